@@ -63,7 +63,8 @@ export interface Constant {
   readonly read: (text: string) => ConstantRead
 }
 
-const alternatives = (texts: ReadonlyArray<string>): string => texts.join(", ").replace(/, ([^,]*)$/, " or $1")
+const alternatives = (texts: ReadonlyArray<string>): string =>
+  new Intl.ListFormat("en-GB", { type: "disjunction" }).format(texts)
 
 /** The noun for a value whose Schema has no more specific check. */
 const NOUNS: { readonly [tag: string]: string } = {
@@ -83,21 +84,28 @@ const listOf = ({ elements, rest }: SchemaAST.Arrays): string => {
 }
 
 /**
- * Describes the expected value in the words of Effect's checks. Some give a noun (`an integer`); others
- * (`a value greater than 0`) qualify it, and follow it.
+ * A check, in the words of its `expected` annotation. That is a noun (`an integer`), or qualifies one (`a value greater
+ * than 0`). Effect has no other annotation that tells the two apart in a user's check.
  */
+const wordsOf = (
+  { annotations }: SchemaAST.Check<unknown>,
+): { readonly noun?: string; readonly qualifier?: string } => {
+  const expected = annotations?.["expected"]
+  if (typeof expected !== "string") return { qualifier: "that its Schema accepts" }
+  const [, qualifier] = /^a value (.*)/s.exec(expected) ?? []
+  if (qualifier === undefined) return { noun: expected }
+  return { qualifier: qualifier.replace("greater than or equal to", "from") }
+}
+
+/** Describes the expected value: the noun of the last check that has one, and then all qualifiers. */
 const expectation = (ast: SchemaAST.AST): string => {
   if (ast._tag === "Literal") return String(ast.literal)
   if (ast._tag === "Enum") return alternatives(ast.enums.map(([, value]) => String(value)))
   if (ast._tag === "Union") return alternatives(ast.types.map(expectation))
-  const checks = (ast.checks ?? []).map(({ annotations }) =>
-    String(annotations?.["expected"] ?? "a value that its Schema accepts")
-  )
-  const which = checks.filter((check) => check.startsWith("a value "))
-  const noun = checks.findLast((check) => !which.includes(check)) ?? NOUNS[ast._tag] ??
+  const checks = (ast.checks ?? []).map(wordsOf)
+  const noun = checks.findLast(({ noun }) => noun !== undefined)?.noun ?? NOUNS[ast._tag] ??
     (ast._tag === "Arrays" ? listOf(ast) : "a value of its Schema")
-  return [noun, ...which.map((check) => check.slice("a value ".length))]
-    .join(" ").replace("greater than or equal to", "from")
+  return [noun, ...checks.flatMap(({ qualifier }) => qualifier ?? [])].join(" ")
 }
 
 /** The literals of a choice, or `undefined` if the Schema also accepts other values. */
@@ -142,7 +150,7 @@ const reader = (schema: Schema.Codec<ConstantValue, unknown>): Decode =>
 
 /** The list types of a Schema: itself, or some members of its union. */
 const lists = (ast: SchemaAST.AST): ReadonlyArray<SchemaAST.Arrays> =>
-  ast._tag === "Arrays" ? [ast] : ast._tag === "Union" ? ast.types.flatMap(lists) : []
+  (ast._tag === "Union" ? ast.types.flatMap(lists) : [ast]).filter(SchemaAST.isArrays)
 
 /**
  * Splits `1,1,0` or a JSON array into items. Returns `undefined` for invalid JSON in brackets, and for nested lists.

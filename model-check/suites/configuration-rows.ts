@@ -24,6 +24,16 @@ export interface Timing {
 /** A scenario, or a function from the constants to one. */
 type ScenarioSource<K, C> = C | ((constants: K) => C)
 
+const scenarioOf = <K, C>(scenario: ScenarioSource<K, C>, constants: K): C =>
+  typeof scenario === "function" ? (scenario as (constants: K) => C)(constants) : scenario
+
+/** A scenario with some of its fields added or replaced. */
+export const amended =
+  <K, A extends object, const B extends object>(scenario: (constants: K) => A, fields: B) => (constants: K): A & B => ({
+    ...scenario(constants),
+    ...fields,
+  })
+
 /** Builds a model with only the named property. */
 type ModelFor<K> = (constants: K, property: string) => AnyModel
 
@@ -39,8 +49,6 @@ export const configurationRows = <K, C extends Timing, S extends { readonly mode
   all: ReadonlyArray<PropertySource<S, K, C>>,
   defaultScenario: NoInfer<ScenarioSource<K, C>>,
 ) => {
-  const scenarioOf = (scenario: ScenarioSource<K, C>, constants: K): C =>
-    typeof scenario === "function" ? scenario(constants) : scenario
   const timed = (model: AnyModel, { timers = (same) => same }: C): AnyModel => timers(model)
   const propertiesOf = (
     system: S,

@@ -1,8 +1,9 @@
 /**
- * Shared lane styles for the pages of commit protocols.
+ * The lane styles and the sentences that the pages of commit protocols share.
  *
  * @module
  */
+import type { Sentences } from "../suite-definition/protocol-page.ts"
 
 /**
  * The lane style of a process, according to its decision.
@@ -20,3 +21,19 @@ export const COORDINATOR = "coordinator"
 
 /** The name of a process in the middle of a sentence. */
 export const called = (process: string): string => process === COORDINATOR ? "the coordinator" : process
+
+/** The name of a process at the start of a sentence. */
+export const subject = (process: string): string => process === COORDINATOR ? "The coordinator" : process
+
+/** The lane order: the coordinator stands between the first participant and the others. */
+export const aroundCoordinator = (
+  [coordinator = "", first = "", ...others]: ReadonlyArray<string>,
+) => [first, coordinator, ...others]
+
+/** The sentences that are the same in all protocols with one coordinator. */
+export const coordinatedWords: Sentences = {
+  start: "The coordinator requests all votes.",
+  Prepare: ({ process }) => `${process} receives the request.`,
+  lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
+  stop: ({ process }) => `${subject(process)} crashes permanently.`,
+}

@@ -150,6 +150,20 @@ const operator = (servers: ReadonlyArray<string>, promotions: Budget) => {
 
 const RULE_KEYS = [...REPLICA_RULE_KEYS, ...HEARTBEAT_RULE_KEYS] as const
 
+/** The keys of {@link Failover}. */
+const FAILOVER_KEYS = [
+  "object",
+  "servers",
+  "members",
+  "clients",
+  "promotions",
+  "safeguards",
+  "faults",
+  "recording",
+  "maxSessions",
+  ...RULE_KEYS,
+] as const
+
 const processesOf = (
   { clients, maxSessions, members, object, promotions = 0, safeguards = {}, servers, ...options }: Failover<any>,
   heartbeat?: HeartbeatTiming,
@@ -220,20 +234,7 @@ export const failover = <R extends Recording | undefined = undefined>(
   const { detector, network, ...service } = knownOptions(
     "failover",
     definition,
-    [
-      "object",
-      "servers",
-      "members",
-      "clients",
-      "promotions",
-      "safeguards",
-      "faults",
-      "recording",
-      "maxSessions",
-      ...RULE_KEYS,
-      "network",
-      "detector",
-    ],
+    [...FAILOVER_KEYS, "network", "detector"],
     { safeguards: SAFEGUARD_KEYS },
   )
   return system({
@@ -287,23 +288,7 @@ export const failoverByHeartbeats = <R extends Recording | undefined = undefined
   const { clock, allowUnsafeTiming = false, network, period, timeout, ...service } = knownOptions(
     "failoverByHeartbeats",
     withCurrentNames("failoverByHeartbeats", definition, { mayBeWrong: "allowUnsafeTiming" }),
-    [
-      "object",
-      "servers",
-      "members",
-      "clients",
-      "promotions",
-      "safeguards",
-      "faults",
-      "recording",
-      "maxSessions",
-      ...RULE_KEYS,
-      "period",
-      "timeout",
-      "allowUnsafeTiming",
-      "network",
-      "clock",
-    ],
+    [...FAILOVER_KEYS, "period", "timeout", "allowUnsafeTiming", "network", "clock"],
     { safeguards: SAFEGUARD_KEYS },
   )
   return system({

@@ -30,3 +30,6 @@ export interface ReplicaRules extends SessionRules {
 
 /** The keys of {@link ReplicaRules}. */
 export const REPLICA_RULE_KEYS = [...PROFILE_KEYS, "reportsHighestSequence", "chunkedTransfer"] as const
+
+/** The option keys of a server whose views a view service decides. */
+export const VIEW_SERVER_KEYS = ["maxSessions", ...REPLICA_RULE_KEYS, "self", "views", "view", "object"] as const

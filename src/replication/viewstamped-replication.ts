@@ -109,6 +109,19 @@ interface Service extends SessionLimit, ReplicaRules {
 
 const RULE_KEYS = [...REPLICA_RULE_KEYS, "acknowledgedHeartbeats", "dataCountsAsHeartbeat"] as const
 
+/** The options that both variants take. */
+const SHARED_KEYS = [
+  "object",
+  "replicas",
+  "clients",
+  "recovery",
+  "maxSessions",
+  ...RULE_KEYS,
+  "network",
+  "faults",
+  "recording",
+] as const
+
 const processesOf = (
   { clients, maxSessions, object, recovery, replicas, ...options }: Service,
   heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout: number },
@@ -168,22 +181,10 @@ export const viewstampedReplication = <R extends Recording | undefined = undefin
     readonly recording?: R
   },
 ) => {
-  const { detector, faults = {}, network, recording, ...service } = knownOptions(
-    "viewstampedReplication",
-    definition,
-    [
-      "object",
-      "replicas",
-      "clients",
-      "recovery",
-      "maxSessions",
-      ...RULE_KEYS,
-      "network",
-      "detector",
-      "faults",
-      "recording",
-    ],
-  )
+  const { detector, faults = {}, network, recording, ...service } = knownOptions("viewstampedReplication", definition, [
+    ...SHARED_KEYS,
+    "detector",
+  ])
   return system({
     options: definition,
     name: "Viewstamped Replication",
@@ -243,21 +244,7 @@ export const viewstampedReplicationByHeartbeats = <R extends Recording | undefin
     knownOptions(
       "viewstampedReplicationByHeartbeats",
       withCurrentNames("viewstampedReplicationByHeartbeats", definition, { mayBeWrong: "allowUnsafeTiming" }),
-      [
-        "object",
-        "replicas",
-        "clients",
-        "recovery",
-        "maxSessions",
-        ...RULE_KEYS,
-        "period",
-        "timeout",
-        "network",
-        "clock",
-        "allowUnsafeTiming",
-        "faults",
-        "recording",
-      ],
+      [...SHARED_KEYS, "period", "timeout", "clock", "allowUnsafeTiming"],
     )
   const timing = heartbeatTiming({ period, timeout, allowUnsafeTiming }, clock, network.delay)
   // StartViewChange there and back, DoViewChange, StartView. With less, each view change could time out the previous one.

@@ -7,13 +7,13 @@
 import { Schema } from "effect"
 import { balancerProperties, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { everyBackendHasKeys, minimalDisruption } from "../../../spec/balance/hashing.ts"
-import { type LoadBalancingVariables } from "../../../spec/balance/load-balancing.ts"
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
-import { type AnyModel, names, type State, variant } from "../../../src/index.ts"
+import { type AnyModel, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { guardedActions } from "../restriction.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash.page.ts"
 
@@ -28,16 +28,7 @@ type Constants = ConstantsOf<typeof constants>
 /** Lets only the last member leave, as the paper assumes, unless `leave` is `any`. */
 const leaving = (model: AnyModel, { leave }: Constants): AnyModel =>
   leave === "any" ? model : variant(model, model.name, () => ({
-    actions: Object.fromEntries(
-      Object.entries(model.actions).filter(([name]) => name === "leave").map(([name, leave]) => [
-        name,
-        {
-          ...leave,
-          run: (s: State<LoadBalancingVariables>, args: { readonly backend: string }) =>
-            s.balancer.members.at(-1) === args.backend && leave.run(s, args),
-        },
-      ]),
-    ),
+    actions: guardedActions(model, { leave: ({ balancer }, { backend }) => balancer.members.at(-1) === backend }),
   }))
 
 const { modelWith, violating } = balancing(

@@ -4,9 +4,10 @@
  * @module
  */
 import { type Stabilization, stabilizing } from "../../../spec/stabilization.ts"
-import { type AnyModel, unordered, variant } from "../../../src/index.ts"
+import { type AnyModel, unordered } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Fuzzing } from "../../suite-definition/expected.ts"
+import { stepsWhen } from "../restriction.ts"
 
 /** Every participant has decided, unless it is read-only. */
 export const allDecided = ({ decision, vote }: AnyState): boolean =>
@@ -24,13 +25,8 @@ export const withLateFaults = <K>(modelOf: (constants: K) => AnyModel) => (const
   const model = modelOf(constants)
   const hasAllVotes = ({ vote }: AnyState): boolean => !Object.values(vote).includes("none")
   const late = Object.entries(model.actions).filter(([name, { fault }]) => fault !== undefined || name === "timeout")
-  return variant(model, `${model.name}, late faults`, () => ({
-    assumption: "faults occur and timers fire only after all participants have voted",
-    actions: Object.fromEntries(late.map(([name, action]) => [
-      name,
-      { ...action, run: (s: AnyState, args: AnyState) => hasAllVotes(s) && action.run(s, args) },
-    ])),
-  }))
+  const guards = Object.fromEntries(late.map(([name]) => [name, hasAllVotes]))
+  return stepsWhen(model, "late faults", "faults occur and timers fire only after all participants have voted", guards)
 }
 
 /** The settings of the configurations that check progress. */

@@ -33,13 +33,14 @@ import { covering, fuzzed, holds, type Suite, violated } from "../../suite-defin
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
-import { becomes, somewhere } from "../progress.ts"
+import { somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { restricted } from "../restriction.ts"
 import { type Change, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS } from "./fuzzing.ts"
 import { paxosCommitPage } from "./paxos-commit.page.ts"
+import { bothOutcomes, outcomeFeatures, resolvesDoubt } from "./transaction.ts"
 
 const constants = {
   participants: atLeast(1, "participants"),
@@ -265,13 +266,9 @@ export const paxosCommitProcessesSuite: Suite = suite({
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), sections 4 and 5",
   constants,
   pairwise: {
-    features: {
-      commit: somewhere(({ decision }) => decision === "committed"),
-      abort: somewhere(({ decision }) => decision === "aborted"),
-      newBallot: somewhere(({ ballot }) => ballot > 0),
-    },
-    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
-    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+    features: { ...outcomeFeatures, newBallot: somewhere(({ ballot }) => ballot > 0) },
+    progress: resolvesDoubt,
+    excluded: bothOutcomes,
   },
   configurations: [
     holds("nothing-fails-2-F0", { participants: 2, F: 0 }, failing([], { ballots: 1 })),

@@ -4,7 +4,14 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionStyle } from "../transaction-style.ts"
+import {
+  aroundCoordinator,
+  called,
+  coordinatedWords,
+  COORDINATOR,
+  subject,
+  transactionStyle,
+} from "../transaction-style.ts"
 
 const decided = (s: any, process: string): string => {
   if (process !== COORDINATOR) return s.decision[process]
@@ -40,7 +47,7 @@ export const presumedAbortPage: ProtocolPage = {
     reaches: (s) =>
       s.decision.p1 === "committed" && s.decision.p2 === "committed" && s.state.coordinator.phase === "forgotten",
   },
-  lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
+  lanes: aroundCoordinator,
   look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
@@ -51,16 +58,15 @@ export const presumedAbortPage: ProtocolPage = {
   },
   labels: { DecisionRequest: "Decision?", ReadOnly: "Read-only" },
   words: {
-    start: "The coordinator requests all votes.",
+    ...coordinatedWords,
     vote: ({ args: { vote }, process }) =>
       vote === "yes"
         ? `${process} votes yes, and is now uncertain.`
         : vote === "no"
         ? `${process} votes no, and aborts.`
         : `${process} is read-only, and is done.`,
-    open: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} opens the transaction.`,
-    forget: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} erases its records.`,
-    Prepare: ({ process }) => `${process} receives the request.`,
+    open: ({ process }) => `${subject(process)} opens the transaction.`,
+    forget: ({ process }) => `${subject(process)} erases its records.`,
     Yes: (event) => narrateVote(`The coordinator receives a yes from ${event.from}.`)(event),
     ReadOnly: (event) => narrateVote(`The coordinator learns that ${event.from} is read-only.`)(event),
     No: ({ from }) => `The coordinator receives a no from ${from}, and aborts.`,
@@ -89,10 +95,8 @@ export const presumedAbortPage: ProtocolPage = {
         ? `${process} has no retries left.`
         : `${process} times out and requests the decision.`
     },
-    lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
     loseUnforced: ({ args }) => `The unforced records of ${called(args["write"].process)} are lost.`,
-    stop: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes permanently.`,
-    crash: ({ process }) => `${process === COORDINATOR ? "The coordinator" : process} crashes.`,
+    crash: ({ process }) => `${subject(process)} crashes.`,
     restart: ({ after, process }) =>
       process !== COORDINATOR
         ? `${process} restarts and reads its log.`

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import type { Schema } from "effect"
 import {
   abortsForCause,
   atomicCommitment,
@@ -24,44 +23,30 @@ import {
   withErasedDecisions,
 } from "../../../spec/commit/presumed-abort.ts"
 import { mayBlock } from "../../../spec/commit/two-phase-commit.ts"
-import { forgetfulPresumedAbort, presumedAbort, type PresumedAbortPhase } from "../../../src/commit/index.ts"
+import { forgetfulPresumedAbort, presumedAbort } from "../../../src/commit/index.ts"
 import {
   andThen,
   type AnyModel,
-  type BagOf,
   type Budget,
-  type Envelope,
   type Faults,
   type Fields,
   fifo,
   type Network,
   type Properties,
-  type RecordOf,
-  type State,
-  type Timer,
   unordered,
-  variant,
 } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
-import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
-import { atLeast } from "../constants.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
+import { stepsWhen } from "../restriction.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
 import { presumedAbortPage } from "./presumed-abort.page.ts"
-
-const constants = { participants: atLeast(1, "participants") }
-
-type Constants = ConstantsOf<typeof constants>
-
-const one = { participants: 1 }
-const two = { participants: 2 }
-const three = { participants: 3 }
+import { bothOutcomes, type Constants, constants, one, three, two } from "./transaction.ts"
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Scenario extends Timing {
@@ -90,37 +75,21 @@ const safety = (system: System): Properties => ({ ...atomicCommitment(system), .
 
 const completion = { nonBlocking, allForget }
 
-/** A timer of the coordinator, or of a participant. */
-type SomeTimer = Timer<"coordinator" | `p${number}`>
-
-/** The variables that {@link whenQuiet} reads. */
-type QuietVariables = {
-  readonly network: BagOf<Envelope>
-  readonly phase: RecordOf<string, Schema.Schema<PresumedAbortPhase | "voting">>
-}
-
 /**
  * Long timeouts: no timer fires while a message is in flight or a vote is pending, and no participant times out before
  * the coordinator has stopped waiting for votes.
  */
 const whenQuiet = (model: AnyModel): AnyModel =>
-  variant(model, `${model.name}, timers when it is quiet`, () => ({
-    assumption:
-      "timers fire only when no message is in flight and all have voted; those of participants only after the voting phase",
-    actions: Object.fromEntries(
-      Object.entries(model.actions).filter(([name]) => name === "timeout").map(([name, timeout]) => [
-        name,
-        {
-          ...timeout,
-          run: (s: State<QuietVariables>, args: { readonly timer: SomeTimer }) => {
-            const { process } = args.timer
-            const isQuiet = !s.network.some({ _tag: "Envelope" }) && !Object.values(s.phase).includes("asked")
-            return isQuiet && (process === "coordinator" || s.phase["coordinator"] !== "voting") && timeout.run(s, args)
-          },
-        },
-      ]),
-    ),
-  }))
+  stepsWhen(
+    model,
+    "timers when it is quiet",
+    "timers fire only when no message is in flight and all have voted; those of participants only after the voting phase",
+    {
+      timeout: ({ network, phase }, { timer }) =>
+        !network.some({ _tag: "Envelope" }) && !Object.values(phase).includes("asked") &&
+        (timer.process === "coordinator" || phase.coordinator !== "voting"),
+    },
+  )
 
 /**
  * Processes that retry until they get a response, under unbounded duplication, reordering and delay. A message that is
@@ -285,7 +254,7 @@ export const presumedAbortSuite: Suite = suite({
     progress: (before, after) =>
       becomes(isErased)(before, after) ||
       Object.keys(after.decision).some((p) => after.vote[p] === "yes" && before.decision[p] !== after.decision[p]),
-    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+    excluded: bothOutcomes,
   },
   configurations: [
     holds("nothing-fails-2", two, nothingFails),

@@ -3,8 +3,15 @@
  *
  * @module
  */
-import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionStyle } from "../transaction-style.ts"
+import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import {
+  aroundCoordinator,
+  called,
+  coordinatedWords,
+  COORDINATOR,
+  subject,
+  transactionStyle,
+} from "../transaction-style.ts"
 
 const decided = (s: any, process: string): string => s.state[process].decision
 
@@ -12,16 +19,10 @@ const isReady = (s: any, process: string): boolean =>
   process === COORDINATOR ? s.state[process].phase === "preCommitted" : s.state[process].preCommitted
 
 /** Narrates a timeout: the process either decides or suspects the leader. */
-const afterTimeout = (
-  { after, before, process, timer }: { after: any; before: any; process: string; timer: string },
-) => {
+const afterTimeout = ({ after, before, process, timer }: StepDetails): string => {
   const decision = decided(after, process)
-  if (decision !== decided(before, process)) {
-    return `${process === COORDINATOR ? "The coordinator" : process} ${
-      decision === "committed" ? "commits" : "aborts"
-    } without ${called(timer)}.`
-  }
-  return `${process === COORDINATOR ? "The coordinator" : process} suspects ${called(timer)}.`
+  if (decision === decided(before, process)) return `${subject(process)} suspects ${called(timer)}.`
+  return `${subject(process)} ${decision === "committed" ? "commits" : "aborts"} without ${called(timer)}.`
 }
 
 /** The page of three-phase commit. */
@@ -45,7 +46,7 @@ export const threePhaseCommitPage: ProtocolPage = {
     reaches: "mayCommit",
     title: "A run without failures, with two participants",
   },
-  lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
+  lanes: aroundCoordinator,
   look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "voted yes", done: "committed", undone: "aborted" },
   state: {
@@ -55,9 +56,8 @@ export const threePhaseCommitPage: ProtocolPage = {
   },
   labels: { PreCommit: "Pre-commit", FallBack: "Fall back", TakeOver: "Take over" },
   words: {
-    start: "The coordinator requests all votes.",
+    ...coordinatedWords,
     vote: ({ args, process }) => `${process} votes ${args["yes"] ? "yes" : "no, and aborts"}.`,
-    Prepare: ({ process }) => `${process} receives the request.`,
     Yes: ({ after, before, from }) =>
       isReady(after, COORDINATOR) && !isReady(before, COORDINATOR)
         ? "All votes are yes. The coordinator pre-commits."
@@ -68,14 +68,12 @@ export const threePhaseCommitPage: ProtocolPage = {
         ? "All have acknowledged. It commits."
         : decided(after, process) === "aborted"
         ? `${process} receives the ack from ${from}, and aborts.`
-        : `${called(process)} receives the ack from ${from}.`.replace(/^t/, "T"),
+        : `${subject(process)} receives the ack from ${from}.`,
     FallBack: ({ from, process }) => `${process} follows ${from}, which is not pre-committed.`,
-    Commit: ({ process }) => `${called(process)} commits.`.replace(/^t/, "T"),
-    Abort: ({ process }) => `${called(process)} aborts.`.replace(/^t/, "T"),
+    Commit: ({ process }) => `${subject(process)} commits.`,
+    Abort: ({ process }) => `${subject(process)} aborts.`,
     timeout: afterTimeout,
     cut: ({ args }) => `A partition isolates ${args["side"].join(", ")}.`,
-    stop: ({ process }) => `${called(process)} crashes permanently.`.replace(/^t/, "T"),
-    lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
     loseUnsent: ({ message, process }) => `“${message._tag}” is never sent to ${called(process)}.`,
   },
   claims: {

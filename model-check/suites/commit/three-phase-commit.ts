@@ -23,24 +23,24 @@ import {
 import { boundedDecisionRequests, threePhaseCommitTimers } from "../../../spec/commit/timer-discipline.ts"
 import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/index.ts"
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { whenQuiet } from "../consensus/timers.ts"
-import { atLeast } from "../constants.ts"
-import { becomes, somewhere } from "../progress.ts"
+import { somewhere } from "../progress.ts"
 import { type HandlerOverride, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { RECOVERY_WALKS } from "./fuzzing.ts"
 import { threePhaseCommitPage } from "./three-phase-commit.page.ts"
-
-const constants = { participants: atLeast(1, "participants") }
-
-type Constants = ConstantsOf<typeof constants>
-
-const one = { participants: 1 }
-const two = { participants: 2 }
-const three = { participants: 3 }
+import {
+  bothOutcomes,
+  type Constants,
+  constants,
+  one,
+  outcomeFeatures,
+  resolvesDoubt,
+  three,
+  two,
+} from "./transaction.ts"
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Scenario extends Timing, Omit<Parameters<typeof threePhaseCommit>[0], "participants" | "network"> {
@@ -174,17 +174,9 @@ export const threePhaseCommitSuite: Suite = suite({
   source: "Skeen, Nonblocking Commit Protocols (1981); Bernstein, Hadzilacos and Goodman (1987), section 7.5",
   constants,
   pairwise: {
-    features: {
-      commit: somewhere(({ decision }) => decision === "committed"),
-      abort: somewhere(({ decision }) => decision === "aborted"),
-      termination: somewhere(({ leader }) => leader > 0),
-    },
-    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
-    excluded: {
-      "commit + abort": "Agreement rules out a run with both outcomes.",
-      loss: { violated: "message-lost-2" },
-      partitions: { violated: "partition-2" },
-    },
+    features: { ...outcomeFeatures, termination: somewhere(({ leader }) => leader > 0) },
+    progress: resolvesDoubt,
+    excluded: { ...bothOutcomes, loss: { violated: "message-lost-2" }, partitions: { violated: "partition-2" } },
   },
   configurations: [
     holds("nothing-fails-2", two, stopping(0)),

@@ -4,7 +4,14 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { called, COORDINATOR, transactionStyle } from "../transaction-style.ts"
+import {
+  aroundCoordinator,
+  called,
+  coordinatedWords,
+  COORDINATOR,
+  subject,
+  transactionStyle,
+} from "../transaction-style.ts"
 
 const decided = (s: any, process: string): string => {
   if (process !== COORDINATOR) return s.decision[process]
@@ -35,7 +42,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
     reaches: "mayCommit",
     title: "A run without failures, with two participants",
   },
-  lanes: ([coordinator = "", first = "", ...others]) => [first, coordinator, ...others],
+  lanes: aroundCoordinator,
   look: (s, process) => transactionStyle(decided(s, process), s.vote[process] === "yes"),
   looks: { waits: "uncertain, holds its locks", done: "committed", undone: "aborted" },
   state: {
@@ -48,10 +55,9 @@ export const twoPhaseCommitPage: ProtocolPage = {
   },
   labels: { DecisionRequest: "Decision?" },
   words: {
-    start: "The coordinator requests all votes.",
+    ...coordinatedWords,
     vote: ({ args, process }) =>
       args["yes"] ? `${process} votes yes, and is now uncertain.` : `${process} votes no, and aborts.`,
-    Prepare: ({ process }) => `${process} receives the request.`,
     Yes: ({ after, before, from }) => {
       if (decided(before, COORDINATOR) !== "none") return `The yes from ${from} arrives too late.`
       return decided(after, COORDINATOR) === "committed"
@@ -76,9 +82,7 @@ export const twoPhaseCommitPage: ProtocolPage = {
       message._tag === "DecisionRequest"
         ? `The decision request from ${from} is lost.`
         : `“${message._tag}” to ${called(process)} is lost.`,
-    stop: ({ process }) =>
-      process === COORDINATOR ? "The coordinator crashes permanently." : `${process} crashes permanently.`,
-    crash: ({ process }) => process === COORDINATOR ? "The coordinator crashes." : `${process} crashes.`,
+    crash: ({ process }) => `${subject(process)} crashes.`,
     restart: ({ after, process }) =>
       process === COORDINATOR && decided(after, process) === "aborted"
         ? "It restarts, finds no decision, and aborts."

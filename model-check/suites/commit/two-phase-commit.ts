@@ -10,23 +10,23 @@ import { boundedDecisionRequests, coordinatorWaits, participantsWait } from "../
 import { blocksOnlyIfUncertain, decisionAnnounced, mayBlock } from "../../../spec/commit/two-phase-commit.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { andThen, type Budget, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
-import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
-import { atLeast } from "../constants.ts"
-import { becomes, somewhere } from "../progress.ts"
+import { somewhere } from "../progress.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
+import {
+  bothOutcomes,
+  type Constants,
+  constants,
+  one,
+  outcomeFeatures,
+  resolvesDoubt,
+  three,
+  two,
+} from "./transaction.ts"
 import { twoPhaseCommitPage } from "./two-phase-commit.page.ts"
-
-const constants = { participants: atLeast(1, "participants") }
-
-type Constants = ConstantsOf<typeof constants>
-
-const one = { participants: 1 }
-const two = { participants: 2 }
-const three = { participants: 3 }
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Scenario extends Timing {
@@ -152,13 +152,9 @@ export const twoPhaseCommitSuite: Suite = suite({
   page: twoPhaseCommitPage,
   constants,
   pairwise: {
-    features: {
-      commit: somewhere(({ decision }) => decision === "committed"),
-      abort: somewhere(({ decision }) => decision === "aborted"),
-      decisionRequest: somewhere(({ decisionRequests }) => decisionRequests > 0),
-    },
-    progress: becomes(({ decision, vote }) => vote === "yes" && decision !== "none"),
-    excluded: { "commit + abort": "Agreement rules out a run with both outcomes." },
+    features: { ...outcomeFeatures, decisionRequest: somewhere(({ decisionRequests }) => decisionRequests > 0) },
+    progress: resolvesDoubt,
+    excluded: bothOutcomes,
   },
   configurations: [
     holds("nothing-fails-2", two, nothingFails),

@@ -8,18 +8,17 @@ import { lockClientsOf, noDeadlock, starvationFree } from "../../../spec/lock/mu
 import { mayReadTogether, notOvertaken, readersAndWriters } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { andThen, type AnyModel, type Clock, type Faults, fifo } from "../../../src/index.ts"
-import { type Admission, minLeaseGranted, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
+import { andThen, type AnyModel } from "../../../src/index.ts"
+import { type Admission, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../configuration-rows.ts"
+import { configurationRows } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { acquires } from "../progress.ts"
-import { afterEachStep, type Change, changed, next, sabotaged } from "../sabotage.ts"
+import { type Change, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { readerWriterLockPage } from "./reader-writer-lock.page.ts"
-import { everyRequestIsNew } from "./semaphore/sabotage.ts"
+import { DRIFTING, type LeaseScenario, leasing, pairwise, requestingForever } from "./shared-lock.ts"
 
 const constants = {
   readers: atLeast(0, "readers"),
@@ -29,31 +28,8 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const TERM = 1
-const DELAY = { min: 0, max: 1 }
-/** One clock may run twice as fast as another, and timers may be late. */
-const DRIFTING: Clock = { rate: { min: 1, max: 2 }, late: 1 }
-
-/**
- * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
- * 0).
- */
-interface Scenario extends Timing {
-  readonly clock?: Clock
-  readonly faults?: Faults
-  readonly missing?: number
-}
-
-const minSafeLease = (clock: Clock) => minLeaseGranted(TERM, clock, DELAY)
-
-const locks = (constants: Constants, { clock = {}, faults = {}, missing = 0 }: Scenario) =>
-  readerWriterLock({
-    ...constants,
-    lease: { term: TERM, lease: minSafeLease(clock) - missing, mayOverlap: missing > 0 },
-    delay: DELAY,
-    clock,
-    faults,
-  })
+const locks = (constants: Constants, scenario: LeaseScenario) =>
+  readerWriterLock({ ...constants, ...leasing(scenario) })
 
 /** Safety properties, which hold under all tolerated faults. */
 const safety = (system: ReturnType<typeof locks>) => ({
@@ -77,7 +53,7 @@ const crashing = modelWith({ faults: { crashRecovery: 1 } }, safety, sharedLockW
 
 /** A server with a different admission rule. */
 const admitting = (admits: Admission) => ({ timers }: AnyProcess) =>
-  sharedLockServer(Object.keys(timers), admits, minSafeLease({}))
+  sharedLockServer(Object.keys(timers), admits, leasing({}).lease.lease)
 
 /** Readers overtake a waiting writer unless a writer holds the lock, so writers may starve. */
 const readersFirst: Change = {
@@ -90,19 +66,9 @@ const readersFirst: Change = {
   },
 }
 
-/**
- * Clients request the lock forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
- * channels.
- */
+/** Clients request the lock forever. */
 const unboundedRequests = (server: Change) => (constants: Constants): AnyModel => {
-  const { definition } = locks(constants, {})
-  const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
-  const looping = sabotaged(
-    { definition: { ...definition, network: fifo({ delay: DELAY }) } },
-    "asked for again and again",
-    (process, name) =>
-      name === "server" ? changed(changed(process, everyRequestIsNew), server) : reusingNumbers(process),
-  )
+  const looping = requestingForever(locks(constants, {}), server)
   return looping.model({ starvationFree: starvationFree(looping) })
 }
 
@@ -126,14 +92,7 @@ export const readerWriterLockSuite: Suite = suite({
   source:
     "Courtois, Heymans and Parnas, Concurrent control with “readers” and “writers” (1971), and Gray and Cheriton, Leases (1989)",
   constants,
-  pairwise: {
-    features: {
-      queue: (s) => s.state.server.queue.length > 0,
-      sharing: (s) => s.state.server.held.length > 1,
-    },
-    progress: acquires,
-    excluded: { pause: { violated: "paused" } },
-  },
+  pairwise,
   configurations: [
     holds("two-readers", { ...base, readers: 2 }, modelWith({}, allProperties, { mayReadTogether })),
     holds("two-writers", { ...base, writers: 2 }, modelWith({}, allProperties)),

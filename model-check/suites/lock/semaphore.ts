@@ -8,17 +8,16 @@ import { noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.
 import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type AnyModel, type Clock, type Faults, fifo, names, system, unordered } from "../../../src/index.ts"
-import { minLeaseGranted, semaphore } from "../../../src/lock/index.ts"
+import { type AnyModel, names, system, unordered } from "../../../src/index.ts"
+import { semaphore } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
-import { configurationRows, type Timing } from "../configuration-rows.ts"
+import { configurationRows } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { acquires } from "../progress.ts"
-import { afterEachStep, type Change, changed, next, sabotaged, without } from "../sabotage.ts"
+import { type Change, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore.page.ts"
-import { everyRequestIsNew } from "./semaphore/sabotage.ts"
+import { DRIFTING, everyRequestIsNew, type LeaseScenario, leasing, pairwise, requestingForever } from "./shared-lock.ts"
 
 const constants = {
   permits: atLeast(1, "permits"),
@@ -28,30 +27,12 @@ const constants = {
 
 type Constants = ConstantsOf<typeof constants>
 
-const TERM = 1
-const DELAY = { min: 0, max: 1 }
-/** One clock may run twice as fast as another, and timers may be late. */
-const DRIFTING: Clock = { rate: { min: 1, max: 2 }, late: 1 }
-
-/**
- * The clocks and faults of a configuration. `missing` is the number of ticks by which the lease is too short (default
- * 0).
- */
-interface Scenario extends Timing {
-  readonly clock?: Clock
-  readonly faults?: Faults
-  readonly missing?: number
+interface Scenario extends LeaseScenario {
   readonly duplication?: number
 }
 
-const semaphores = (constants: Constants, { clock = {}, duplication = 0, faults = {}, missing = 0 }: Scenario) => {
-  const { definition } = semaphore({
-    ...constants,
-    lease: { term: TERM, lease: minLeaseGranted(TERM, clock, DELAY) - missing, mayOverlap: missing > 0 },
-    delay: DELAY,
-    clock,
-    faults,
-  })
+const semaphores = (constants: Constants, { duplication = 0, ...scenario }: Scenario) => {
+  const { definition } = semaphore({ ...constants, ...leasing(scenario) })
   return system({ ...definition, network: unordered({ delay: definition.network.delay, duplication }) })
 }
 
@@ -79,18 +60,9 @@ const crashing = modelWith({ faults: { crashRecovery: 1 } }, safety, sharedLockW
 
 const recovers = (process: string): Scenario => ({ faults: { crashRecovery: { total: 1, of: [process] } } })
 
-/**
- * Clients request permits forever. Request numbers are reused to keep the state space finite, which is sound on FIFO
- * channels.
- */
+/** Clients request permits forever. */
 const unboundedRequests = (bug: Change = {}) => (constants: Constants): AnyModel => {
-  const { definition } = semaphores(constants, {})
-  const reusingNumbers = afterEachStep((state) => next(state.phase === "idle" ? { ...state, request: 0 } : state))
-  const looping = sabotaged(
-    { definition: { ...definition, network: fifo({ delay: DELAY }) } },
-    "asked for again and again",
-    (process, name) => name === "server" ? changed(changed(process, everyRequestIsNew), bug) : reusingNumbers(process),
-  )
+  const looping = requestingForever(semaphores(constants, {}), bug)
   return looping.model({ starvationFree: starvationFree(looping) })
 }
 
@@ -112,14 +84,7 @@ export const semaphoreSuite: Suite = suite({
   description: "Clients that acquire permits of a semaphore, with leases",
   source: "Dijkstra, Cooperating sequential processes (1965), and Gray and Cheriton, Leases (1989)",
   constants,
-  pairwise: {
-    features: {
-      queue: (s) => s.state.server.queue.length > 0,
-      sharing: (s) => s.state.server.held.length > 1,
-    },
-    progress: acquires,
-    excluded: { pause: { violated: "paused" } },
-  },
+  pairwise,
   configurations: [
     holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased),
     holds("one-of-three", { ...base, clients: 3 }, leased),

@@ -27,7 +27,8 @@ import { atLeast } from "../constants.ts"
 import { type Change, mute } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { abdRegisterPage } from "./abd-register.page.ts"
-import { completes, everyCrash, everyPair, serviceFeatures } from "./workload.ts"
+import { completes, everyPair, serviceFeatures } from "./service-features.ts"
+import { everyCrash } from "./service-scenarios.ts"
 
 /** Untyped constructors, for seeded bugs. */
 const { next, reply } = untyped

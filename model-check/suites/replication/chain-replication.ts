@@ -7,59 +7,44 @@ import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.t
 import {
   chainAcknowledges,
   chainKeepsAcknowledged,
-  clientsFinish,
   noPendingOperations,
-  replicatedService,
   servesAsMember,
-  serviceAnswers,
   updatePropagation,
   viewsChange,
 } from "../../../spec/replication/index.ts"
-import {
-  andThen,
-  type Detector,
-  type DetectorKind,
-  type Faults,
-  fifo,
-  ignore,
-  names,
-  type Network,
-  system,
-  unordered,
-} from "../../../src/index.ts"
+import { andThen, fifo, ignore, names, type Network, system, unordered } from "../../../src/index.ts"
 import { chainReplication } from "../../../src/replication/index.ts"
-import { untyped } from "../../../src/system/process/machine.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { amended, configurationRows, omitting, type PropertySource } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { restricted } from "../restriction.ts"
-import { type Change, mapCommands, without } from "../sabotage.ts"
+import { type Change, mapCommands, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { chainReplicationPage } from "./chain-replication.page.ts"
+import { completes, everyPair, joinableFeatures } from "./service-features.ts"
+import { dropsJoin, executesAgain, reusesNumbers } from "./service-sabotage.ts"
 import {
   busy,
-  chunking,
-  clientCrash,
-  completes,
-  dropsJoin,
-  everyCrash,
-  everyPair,
-  executesAgain,
-  hasJoined,
+  clientRestarts,
   leaderFailsAfterJoin,
-  objectOf,
-  requestsOf,
-  retries,
-  reusesNumbers,
-  serviceFeatures,
+  serversAreSlow,
+  serversOf,
+  serversRestart,
+  serversStop,
+  type ServiceScenario,
   suspicionAnd,
-  type Workload,
-  workloadOf,
+} from "./service-scenarios.ts"
+import {
+  answers,
+  chunking,
+  clientsOf,
+  finish,
+  linearizability,
+  objectOf,
+  retryGhosts,
+  workloadOptions,
 } from "./workload.ts"
-
-/** Untyped constructors, for seeded bugs. */
-const { next, send } = untyped
 
 const constants = {
   servers: atLeast(1, "servers in the chain"),
@@ -74,69 +59,51 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and read mode of a configuration. */
-interface Scenario extends Timing, Workload {
-  readonly detector?: DetectorKind | Detector
-  readonly faults?: Faults
+interface Scenario extends ServiceScenario {
   readonly network?: Network
   readonly reads?: "anywhere" | "asUpdates"
   /** The initial members of the chain. Defaults to all servers. */
   readonly members?: ReadonlyArray<string>
   /** The position at which all readers read, instead of one each. */
   readonly readsAt?: number
-  /** Whether a ghost records the clients' retries. */
-  readonly recordsRetries?: boolean
   /** Whether processes declare obsolete messages. */
   readonly obsolete?: boolean
 }
 
 const chains = (constants: Constants, scenario: Scenario) => {
   const { servers, writers } = constants
-  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), reads, readsAt, recordsRetries } =
-    scenario
+  const { detector = "perfect", faults = {}, members, network = fifo(), obsolete = false, reads, readsAt } = scenario
+  const workload = workloadOptions(constants, scenario)
   const { definition } = chainReplication({
-    object: objectOf(scenario),
+    ...workload,
     servers: names("s", servers),
-    clients: workloadOf(constants, scenario).map((client, index) =>
+    clients: workload.clients.map((client, index) =>
       index < writers ? client : { ...client, readsAt: readsAt ?? Math.max(0, servers - 1 - (index - writers)) }
     ),
     ...members !== undefined && { members },
     ...reads !== undefined && { reads },
-    maxSessions,
     network,
     detector,
     faults,
-    obsolete: scenario.obsolete ?? false,
+    obsolete,
     recording: clientHistoryRecording,
   })
-  return system({
-    ...chunking(definition, scenario),
-    ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } },
-  })
+  return system({ ...chunking(definition, scenario), ghosts: retryGhosts(constants, scenario) })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof chains>, Constants, Scenario>
 
-const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
-
 const safe: PropertySet = (system, constants, scenario) => ({
-  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
-  updatePropagation: updatePropagation(system, {
-    object: objectOf(scenario),
-    servers: names("s", constants.servers),
-  }),
+  ...linearizability(system, constants, scenario),
+  updatePropagation: updatePropagation(system, { object: objectOf(scenario), servers: serversOf(constants) }),
   nobodyWaits: noPendingOperations(system, clientsOf(constants)),
 })
-
-const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 
 const keeps: PropertySet = (system, { servers }, scenario) => ({
   keepsAcknowledged: chainKeepsAcknowledged(system, { object: objectOf(scenario), servers: names("s", servers) }),
 })
 
 const acknowledges: PropertySet = (system, { servers }) => chainAcknowledges(system, names("s", servers))
-
-/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 const members: PropertySet = (system, { servers }) => ({ servesAsMember: servesAsMember(system, names("s", servers)) })
 
@@ -145,32 +112,18 @@ const views: PropertySet = (system, { failures }) => viewsChange(system, { chang
 
 const { broken, modelWith, violating } = configurationRows(chains, [safe, answers, keeps], {})
 
-/** Any server may crash permanently, and the view service detects it. */
-const stops = ({ failures, servers }: Constants): Scenario => ({
-  faults: { crashStop: { total: failures, of: names("s", servers) } },
-})
-/** Any server may restart without its state. */
-const restarts = ({ failures, servers }: Constants): Scenario => ({
-  faults: { crashRecovery: { total: failures, of: names("s", servers) } },
-})
-/** No crashes. A wrongly suspected server keeps running, and rejoins as the tail. */
-const slow = (network: Network = fifo()) => ({ failures }: Constants): Scenario => ({
-  network,
-  detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
-  // Reads go down the chain as updates do, so that all members of the view take part.
-  reads: "asUpdates",
-})
+/** Wrong suspicions. Reads go down the chain as updates do, so that all members of the view take part. */
+const slow = (network: Network = fifo()) => amended(serversAreSlow, { network, reads: "asUpdates" })
 const inAnyOrder: Scenario = { network: unordered() }
 
-const counts = (constants: Constants): Scenario => ({ ...stops(constants), counts: true })
-const clientRestarts: Scenario = { counts: true, faults: clientCrash }
+const counts = amended(serversStop, { counts: true })
 const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
 /** s2 restarts while it joins. */
 const joinerRestarts: Scenario = { members: ["s1"], faults: { crashRecovery: { total: 1, of: ["s2"] } } }
 
 /** Three servers form the chain, the others join, and any may stop. Messages arrive in any order. */
 const joining = (constants: Constants): Scenario => ({
-  ...stops(constants),
+  ...serversStop(constants),
   ...inAnyOrder,
   members: names("s", Math.min(3, constants.servers)),
   obsolete: true,
@@ -211,17 +164,14 @@ const middleStopsDuringJoin: Scenario = {
 }
 
 const allFaults = (reads: "anywhere" | "asUpdates") => (constants: Constants): Scenario => ({
-  ...busy,
-  recordsRetries: true,
+  ...busy(serversOf(constants), constants),
   reads,
   members: names("s", constants.servers - (reads === "anywhere" ? 2 : 1)),
-  faults: everyCrash(names("s", constants.servers), clientsOf(constants)),
   ...reads === "anywhere"
     ? { readsAt: 1 }
     : { network: unordered(), detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 } },
 })
-const shared = { ...serviceFeatures, join: hasJoined }
-const bothModes = [...Object.keys(shared), "crashStop", "crashRecovery"]
+const bothModes = [...Object.keys(joinableFeatures), "crashStop", "crashRecovery"]
 
 /** Seeded bug: a restarted server takes the place of its previous incarnation. */
 const sameIncarnation: Change = {
@@ -248,28 +198,28 @@ export const chainReplicationSuite: Suite = suite({
   constants,
   pairwise: {
     // Only the configurations with `reads: "anywhere"` have a witness for `localReads`.
-    features: { ...shared, localReads: shared.reads },
+    features: { ...joinableFeatures, localReads: joinableFeatures.reads },
     progress: completes,
     excluded: { "localReads + wrongSuspicions": { violated: "only-slow" } },
   },
   configurations: [
     holds("in-any-order", { ...base, writers: 2 }, modelWith(inAnyOrder, safe, answers, acknowledges)),
     holds("reads-anywhere", { ...base, readers: 3 }, modelWith({}, safe, answers)),
-    holds("stops", base, modelWith(stops, safe, answers, acknowledges)),
-    holds("reads-anywhere-stops", { ...pair, readers: 2 }, modelWith(stops, safe, answers)),
-    holds("restarts", { ...writes, servers: 2 }, modelWith(restarts, safe, answers, acknowledges)),
+    holds("stops", base, modelWith(serversStop, safe, answers, acknowledges)),
+    holds("reads-anywhere-stops", { ...pair, readers: 2 }, modelWith(serversStop, safe, answers)),
+    holds("restarts", { ...writes, servers: 2 }, modelWith(serversRestart, safe, answers, acknowledges)),
     holds("joins", { ...writes, servers: 2, failures: 0 }, modelWith({ members: ["s1"] }, safe, answers, acknowledges)),
     holds(
       "state-in-chunks",
       pairWrites,
-      modelWith((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, answers),
+      modelWith(amended(serversRestart, { chunkLength: 100 }), safe, answers),
     ),
-    holds("idle-and-restarts", { ...idle, failures: 2 }, modelWith(restarts, safe, views)),
+    holds("idle-and-restarts", { ...idle, failures: 2 }, modelWith(serversRestart, safe, views)),
     holds("idle-and-slow", { ...idle, failures: 2 }, modelWith(slow(unordered()), safe, acknowledges, views)),
-    holds("restarts-3", writes, modelWith(restarts, safe, answers)),
-    { ...holds("restarts-read", pair, modelWith(restarts, safe, answers)), long: true },
+    holds("restarts-3", writes, modelWith(serversRestart, safe, answers)),
+    { ...holds("restarts-read", pair, modelWith(serversRestart, safe, answers)), long: true },
     // The tail does not know that it has been removed from the chain.
-    violating("only-slow", pair, "linearizable", 8, (constants) => ({ ...slow()(constants), reads: "anywhere" })),
+    violating("only-slow", pair, "linearizable", 8, amended(serversAreSlow, { reads: "anywhere" })),
     holds("only-slow-writes", { ...writes, servers: 2 }, modelWith(slow(), safe, answers, acknowledges)),
     { ...holds("only-slow-ordered-reads", pair, modelWith(slow(), safe, answers)), long: true },
     holds(
@@ -383,7 +333,7 @@ export const chainReplicationSuite: Suite = suite({
     // Updates that a failed middle server had not forwarded are never resent.
     broken("sabotage-nothing-sent-again", writes, "nobodyWaits", 9, "s", {
       receive: { NewView: (original) => without(original(), ({ message }) => message?._tag === "Update") },
-    }, stops),
+    }, serversStop),
     broken("sabotage-head-answers", pair, "linearizable", 6, "s1", {
       receive: {
         Request: (original, _, { operation, sequence }, { from }) =>
@@ -430,7 +380,7 @@ export const chainReplicationSuite: Suite = suite({
             ? next({ ...state, view, sessions: { object: "v0", answers: {} } })
             : original(),
       },
-    }, restarts),
+    }, serversRestart),
     // The state sent to a new tail omits the unacknowledged updates.
     broken("sabotage-history-without-sent", pair, "linearizable", 12, "s", {
       receive: {
@@ -442,7 +392,7 @@ export const chainReplicationSuite: Suite = suite({
                 : command
             )),
       },
-    }, restarts),
+    }, serversRestart),
     // A server accepts a delayed update from an earlier view, although its predecessor has changed.
     broken("sabotage-not-fenced", { ...writes, servers: 2, failures: 2 }, "updatePropagation", 14, "s", {
       receive: { Update: (original, state, message) => original(state, { ...message, view: state.view.number }) },
@@ -450,7 +400,7 @@ export const chainReplicationSuite: Suite = suite({
     // A client does not retry in a new view.
     broken("sabotage-asks-once", writes, "answers", 7, "c", {
       receive: { NewView: (original) => without(original(), () => true) },
-    }, stops),
+    }, serversStop),
   ],
   unreachable: {
     "s3 receives Chunk": "chunked transfers are explored with two servers",

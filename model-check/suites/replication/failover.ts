@@ -8,7 +8,6 @@ import { Schema } from "effect"
 import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
-  clientsFinish,
   failoverProperties,
   mayChangePrimary,
   mayTakeOver,
@@ -16,23 +15,11 @@ import {
   noPendingOperations,
   noSpuriousFailover,
   primaryBackupProperties,
-  replicatedService,
   restoresRedundancy,
-  serviceAnswers,
   viewsChange,
 } from "../../../spec/replication/index.ts"
 import type { PrimaryBackupVariables } from "../../../spec/replication/primary-backup.ts"
-import {
-  type Detector,
-  type DetectorKind,
-  type Faults,
-  fifo,
-  ghost,
-  type GhostStep,
-  type Language,
-  names,
-  system,
-} from "../../../src/index.ts"
+import { fifo, ghost, type GhostStep, type Language, names, system } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import {
   failover,
@@ -44,33 +31,27 @@ import {
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { amended, configurationRows, omitting, type PropertySource } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { restricted } from "../restriction.ts"
 import { changed, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeafServer } from "./deaf-server.ts"
 import { failoverPage } from "./failover.page.ts"
+import { completes, everyPair, joinableFeatures } from "./service-features.ts"
+import { dropsJoin, executesAgain, reusesNumbers } from "./service-sabotage.ts"
 import {
   busy,
-  chunking,
-  clientCrash,
-  completes,
-  dropsJoin,
-  everyCrash,
-  everyPair,
-  executesAgain,
-  hasJoined,
+  clientRestarts,
   leaderFailsAfterJoin,
-  objectOf,
-  requestsOf,
-  retries,
-  reusesNumbers,
-  serviceFeatures,
+  serversAreSlow,
+  serversOf,
+  serversRestart,
+  serversStop,
+  type ServiceScenario,
   suspicionAnd,
-  type Workload,
-  workloadOf,
-} from "./workload.ts"
+} from "./service-scenarios.ts"
+import { answers, chunking, clientsOf, finish, linearizability, retryGhosts, workloadOptions } from "./workload.ts"
 
 const constants = {
   servers: atLeast(1, "servers that hold the initial state"),
@@ -84,26 +65,19 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The faults, failure detector and disabled safeguards of a configuration. */
-interface Scenario extends Timing, Workload {
+interface Scenario extends ServiceScenario {
   /** With heartbeats: the rules to turn off, and a server that never receives a message. */
   readonly rules?: FailoverHeartbeatRules
   readonly deaf?: string
-  readonly detector?: DetectorKind | Detector
-  readonly faults?: Faults
   readonly without?: ReadonlyArray<keyof Safeguards>
   /** With a clock, servers detect failures by heartbeats. */
   readonly clock?: HeartbeatClock
   /** The number of ticks by which the heartbeat timeout is too short. */
   readonly missing?: number
-  /** Whether ghosts record retries and handovers. */
-  readonly recordsRetries?: boolean
 }
 
 const delay = { min: 0, max: 1 }
 const period = 2
-
-const serversOf = ({ servers, spares }: Constants) => names("s", servers + spares)
-const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
 
 /** A ghost that records whether a server has accepted a handover. */
 const takeOvers = (servers: ReadonlyArray<string>) =>
@@ -116,20 +90,19 @@ const takeOvers = (servers: ReadonlyArray<string>) =>
   })
 
 const services = (constants: Constants, scenario: Scenario) => {
-  const { clock, detector = "perfect", faults = {}, maxSessions, missing = 0, recordsRetries, without = [] } = scenario
+  const { clock, detector = "perfect", faults = {}, missing = 0, recordsRetries, without = [] } = scenario
   const service = {
-    object: objectOf(scenario),
+    ...workloadOptions(constants, scenario),
     servers: serversOf(constants),
     members: names("s", constants.servers),
-    clients: workloadOf(constants, scenario),
-    maxSessions,
     ...constants.promotions > 0 && { promotions: constants.promotions },
     safeguards: Object.fromEntries(without.map((safeguard) => [safeguard, false])),
     faults,
     recording: clientHistoryRecording,
   }
   const ghosts = {
-    ...recordsRetries && { retried: retries(clientsOf(constants)), tookOver: takeOvers(serversOf(constants)) },
+    ...retryGhosts(constants, scenario),
+    ...recordsRetries && { tookOver: takeOvers(serversOf(constants)) },
   }
   if (clock === undefined) {
     return system({ ...chunking(failover({ ...service, network: fifo(), detector }).definition, scenario), ghosts })
@@ -151,7 +124,7 @@ type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenar
 
 /** The properties that are also checked with asynchronous replication. */
 const safe: PropertySet = (system, constants, scenario) => ({
-  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
+  ...linearizability(system, constants, scenario),
   ...primaryBackupProperties(system, serversOf(constants), "manager"),
   ...failoverProperties(system, serversOf(constants)),
   nobodyWaits: noPendingOperations(system, clientsOf(constants)),
@@ -160,13 +133,9 @@ const safe: PropertySet = (system, constants, scenario) => ({
 const copied: PropertySet = (system, constants, { faults = {} }) => ({
   mayTakeOver: mayTakeOver(system, serversOf(constants), { restarts: "crashRecovery" in faults }),
 })
-const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
 const stableLeader: PropertySet = (system, constants) => ({
   undisturbed: noSpuriousFailover(system, serversOf(constants)),
 })
-
-/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** A spare or a promotion causes one view change. A failure causes up to two: the removal and the rejoin. */
 const viewInvariants: PropertySet = (system, constants) => ({
@@ -195,21 +164,9 @@ const { broken, modelWith, violating } = configurationRows(services, [safe, copi
 
 type Missing = ReadonlyArray<keyof Safeguards>
 
-/** Servers stop. */
-const stops = (without: Missing = []) => (constants: Constants): Scenario => ({
-  faults: { crashStop: { total: constants.failures, of: serversOf(constants) } },
-  without,
-})
-/** No crashes. A slow or unreachable server is wrongly suspected, and keeps running. */
-const slow = (without: Missing = []) => ({ failures }: Constants): Scenario => ({
-  detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
-  without,
-})
-/** Servers restart, and have lost their state. */
-const restarts = (constants: Constants): Scenario => ({
-  faults: { crashRecovery: { total: constants.failures, of: serversOf(constants) } },
-})
-const withHeartbeats = (constants: Constants): Scenario => ({ ...stops()(constants), clock: {} })
+const stops = (without: Missing = []) => amended(serversStop, { without })
+const slow = (without: Missing = []) => amended(serversAreSlow, { without })
+const withHeartbeats = amended(serversStop, { clock: {} })
 
 /** Heartbeats without the rules for one-way and slow links. */
 const plainHeartbeats = { yieldsWhenUnanswered: false, checksReception: false, dataCountsAsHeartbeat: false }
@@ -218,8 +175,7 @@ const plainHeartbeats = { yieldsWhenUnanswered: false, checksReception: false, d
 const deafReplica: Scenario = { clock: {}, deaf: "s2" }
 const deafAndUnaware: Scenario = { ...deafReplica, rules: { checksReception: false } }
 
-const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
-const clientRestarts: Scenario = { counts: true, faults: clientCrash }
+const counts = amended(serversStop, { counts: true })
 /** s1 restarts before s2 suspects it, so only the manager can replace it. */
 const restartsUnnoticed: Scenario = {
   faults: { crashRecovery: leaderFailsAfterJoin.faults.crashRecovery },
@@ -232,17 +188,12 @@ const restartsUnnoticed: Scenario = {
 const restartsAndStops: Scenario = {
   faults: { crashRecovery: { total: 1, of: ["s1"] }, crashStop: { total: 1, of: ["s2"] } },
 }
-const everyCrashOf = (constants: Constants): Scenario => ({
-  ...busy,
-  recordsRetries: true,
-  faults: everyCrash(serversOf(constants), clientsOf(constants)),
-})
-const allFaults = (constants: Constants): Scenario => ({ ...everyCrashOf(constants), ...slow()(constants) })
-const allFaultsTimed = (constants: Constants): Scenario => ({ ...everyCrashOf(constants), clock: {} })
+const allCrashes = (constants: Constants) => busy(serversOf(constants), constants)
+const allFaults = (constants: Constants): Scenario => ({ ...allCrashes(constants), ...serversAreSlow(constants) })
+const allFaultsTimed = amended(allCrashes, { clock: {} })
 
 const shared = {
-  ...serviceFeatures,
-  join: hasJoined,
+  ...joinableFeatures,
   promotion: ({ tookOver }: AnyState) => Object.values(tookOver).includes(true),
 }
 const bothDetectors = [...Object.keys(shared), "crashStop", "crashRecovery"]
@@ -277,7 +228,7 @@ export const failoverSuite: Suite = suite({
   },
   configurations: [
     holds("stops", reads, modelWith(stops(), safe, copied, answers)),
-    holds("restarts", base, modelWith(restarts, safe, copied, answers, viewInvariants)),
+    holds("restarts", base, modelWith(serversRestart, safe, copied, answers, viewInvariants)),
     holds("only-slow", reads, modelWith(slow(), safe, copied, answers)),
     holds(
       "two-replicas-stop",
@@ -306,11 +257,11 @@ export const failoverSuite: Suite = suite({
     holds(
       "state-in-chunks",
       base,
-      modelWith((constants) => ({ ...restarts(constants), chunkLength: 100 }), safe, copied, answers),
+      modelWith(amended(serversRestart, { chunkLength: 100 }), safe, copied, answers),
     ),
     holds("moved-to-joining", switchoverToSpare, modelWith({}, safe, copied, answers, viewInvariants)),
 
-    holds("idle-moved-and-restarts", idle, modelWith(restarts, safe, copied, viewInvariants)),
+    holds("idle-moved-and-restarts", idle, modelWith(serversRestart, safe, copied, viewInvariants)),
     holds("idle-moved-and-slow", { ...idle, servers: 1, spares: 1 }, modelWith(slow(), safe, copied, viewInvariants)),
 
     holds("counter-stops", base, modelWith(counts, safe, copied, answers)),
@@ -378,7 +329,7 @@ export const failoverSuite: Suite = suite({
       "heartbeats",
       base,
       modelWith(
-        (given) => ({ ...withHeartbeats(given), rules: plainHeartbeats }),
+        amended(withHeartbeats, { rules: plainHeartbeats }),
         safe,
         copied,
         answers,

@@ -6,62 +6,36 @@
 import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import {
   backupsAreCopies,
-  clientsFinish,
   mayTakeOver,
   noPendingOperations,
   primaryBackupProperties,
-  replicatedService,
   restoresRedundancy,
-  serviceAnswers,
   viewsChange,
 } from "../../../spec/replication/index.ts"
-import {
-  andThen,
-  type Detector,
-  type DetectorKind,
-  type Faults,
-  fifo,
-  ignore,
-  names,
-  type Network,
-  system,
-  unordered,
-} from "../../../src/index.ts"
+import { andThen, fifo, ignore, names, type Network, system, unordered } from "../../../src/index.ts"
 import { primaryBackup } from "../../../src/replication/index.ts"
-import { untyped } from "../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
-import { configurationRows, omitting, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { amended, configurationRows, omitting, type PropertySource } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { type Change, changed, type HandlerOverride, mapCommands, without } from "../sabotage.ts"
+import { type Change, changed, type HandlerOverride, mapCommands, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { primaryBackupPage } from "./primary-backup.page.ts"
 import { sessionRows } from "./primary-backup/sessions.ts"
+import { completes, everyPair, joinableFeatures } from "./service-features.ts"
+import { dropsJoin, executesAgain, forgetsExpiry, reusesNumbers } from "./service-sabotage.ts"
 import {
   busy,
-  chunking,
-  clientCrash,
-  completes,
-  dropsJoin,
-  everyCrash,
-  everyPair,
-  executesAgain,
-  forgetsExpiry,
-  hasJoined,
   leaderFailsAfterJoin,
-  objectOf,
-  requestsOf,
-  retries,
-  reusesNumbers,
-  serviceFeatures,
+  serversAreSlow,
+  serversOf,
+  serversRestart,
+  serversStop,
+  type ServiceScenario,
   suspicionAnd,
-  type Workload,
-  workloadOf,
-} from "./workload.ts"
-
-/** Untyped constructors, for seeded bugs. */
-const { next, send } = untyped
+} from "./service-scenarios.ts"
+import { answers, chunking, clientsOf, finish, linearizability, retryGhosts, workloadOptions } from "./workload.ts"
 
 const constants = {
   servers: atLeast(1, "servers"),
@@ -74,54 +48,38 @@ const constants = {
 type Constants = ConstantsOf<typeof constants>
 
 /** The network, faults and failure detector of a configuration. */
-interface Scenario extends Timing, Workload {
-  readonly detector?: DetectorKind | Detector
-  readonly faults?: Faults
+interface Scenario extends ServiceScenario {
   readonly network?: Network
   /** The servers of the first view. Defaults to all. */
   readonly members?: ReadonlyArray<string>
-  /** Whether a ghost records the clients' retries. */
-  readonly recordsRetries?: boolean
 }
 
 const services = (constants: Constants, scenario: Scenario) => {
-  const { detector = "perfect", faults = {}, maxSessions, members, network = fifo(), recordsRetries } = scenario
+  const { detector = "perfect", faults = {}, members, network = fifo() } = scenario
   const { definition } = primaryBackup({
-    object: objectOf(scenario),
-    servers: names("s", constants.servers),
+    ...workloadOptions(constants, scenario),
+    servers: serversOf(constants),
     ...members && { members },
-    clients: workloadOf(constants, scenario),
-    maxSessions,
     network,
     detector,
     faults,
     recording: clientHistoryRecording,
   })
-  return system({
-    ...chunking(definition, scenario),
-    ghosts: { ...recordsRetries && { retried: retries(clientsOf(constants)) } },
-  })
+  return system({ ...chunking(definition, scenario), ghosts: retryGhosts(constants, scenario) })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
 
-const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
-
 const safe: PropertySet = (system, constants, scenario) => ({
-  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
-  ...primaryBackupProperties(system, names("s", constants.servers)),
-  mayTakeOver: mayTakeOver(system, names("s", constants.servers), {
+  ...linearizability(system, constants, scenario),
+  ...primaryBackupProperties(system, serversOf(constants)),
+  mayTakeOver: mayTakeOver(system, serversOf(constants), {
     restarts: scenario.faults?.crashRecovery !== undefined,
     views: "views",
   }),
   nobodyWaits: noPendingOperations(system, clientsOf(constants)),
-  regainsCopies: restoresRedundancy(system, names("s", constants.servers), "views"),
+  regainsCopies: restoresRedundancy(system, serversOf(constants), "views"),
 })
-
-const answers: PropertySet = (system, constants) => ({ answers: serviceAnswers(system, clientsOf(constants)) })
-
-/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** Each failure causes at most two view changes: the removal and the rejoin. */
 const copies: PropertySet = (system, { failures, servers }) => ({
@@ -131,47 +89,33 @@ const copies: PropertySet = (system, { failures, servers }) => ({
 
 const { broken, modelWith, violating } = configurationRows(services, [safe, answers, copies], {})
 
-/** Servers crash permanently, and the view service detects it. */
-const stops = (network: Network = fifo()) => ({ failures, servers }: Constants): Scenario => ({
-  faults: { crashStop: { total: failures, of: names("s", servers) } },
-  network,
-})
-/** No crashes. A wrongly suspected server keeps running, and rejoins as a backup. */
-const slow = (network: Network = fifo()) => ({ failures }: Constants): Scenario => ({
-  detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
-  network,
-})
+const stops = (network: Network = fifo()) => amended(serversStop, { network })
+const slow = (network: Network = fifo()) => amended(serversAreSlow, { network })
 /** A server restarts, and has lost its state. */
-const restarts = ({ servers }: Constants): Scenario => ({
-  faults: { crashRecovery: { total: 1, of: names("s", servers) } },
-})
+const restarts = (constants: Constants) => serversRestart({ ...constants, failures: 1 })
 
 /** A client restarts, and the primary stops. */
-const clientRestarts: Scenario = { counts: true, faults: { ...clientCrash, crashStop: { total: 1, of: ["s1"] } } }
+const clientRestarts: Scenario = {
+  counts: true,
+  faults: { crashRecovery: { total: 1, of: ["c1"] }, crashStop: { total: 1, of: ["s1"] } },
+}
 /** Two clients share one session, and a message is duplicated. */
 const expires: Scenario = { counts: true, maxSessions: 1, network: unordered({ duplication: 1 }) }
-const inChunks = (constants: Constants): Scenario => ({
-  ...restarts(constants),
-  chunkLength: 100,
-  network: unordered(),
-})
+const inChunks = amended(restarts, { chunkLength: 100, network: unordered() })
 /** s2 may restart between two chunks of its first state. */
 const joinsInChunks: Scenario = {
   chunkLength: 100,
   members: ["s1"],
   faults: { crashRecovery: { total: 1, of: ["s2"] } },
 }
-const counts = (constants: Constants): Scenario => ({ ...stops()(constants), counts: true })
+const counts = amended(serversStop, { counts: true })
 const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
 const allFaults = (constants: Constants): Scenario => ({
-  ...busy,
-  recordsRetries: true,
+  ...busy(serversOf(constants), constants),
   members: names("s", constants.servers - 1),
   network: unordered({ duplication: 2 }),
   detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 },
-  faults: everyCrash(names("s", constants.servers), clientsOf(constants)),
 })
-const features = { ...serviceFeatures, join: hasJoined }
 
 const base = { servers: 2, writers: 1, readers: 1, reads: 1, failures: 1 }
 const twice = { ...base, reads: 2 }
@@ -230,7 +174,7 @@ export const primaryBackupSuite: Suite = suite({
     "c3 receives NewView": "three clients are explored exhaustively only without a view change",
     "s3 receives StateQuery": "a leader fails during a join only with two servers, or in a fuzzed configuration",
   },
-  pairwise: { features, progress: completes },
+  pairwise: { features: joinableFeatures, progress: completes },
   configurations: [
     holds("stops", twice, modelWith(stops(), safe, answers)),
     holds("stops-unordered", twice, modelWith(stops(unordered()), safe, answers)),
@@ -292,7 +236,7 @@ export const primaryBackupSuite: Suite = suite({
       { ...twice, servers: 5, writers: 2 },
       omitting(modelWith(allFaults, safe, finish), "mayAnswerAll"),
       { walks: 20, depth: 400 },
-      ...everyPair(...Object.keys(features), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
+      ...everyPair(...Object.keys(joinableFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
     ),
     ...sessionRows,
     broken("sabotage-chunks-volatile", writes, "nobodyWaits", 10, "s", { forgets: ["chunks"] }, joinsInChunks),

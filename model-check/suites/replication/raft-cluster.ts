@@ -11,39 +11,35 @@ import { suite } from "../shipped-suite.ts"
 import { raftClusterPage } from "./raft-cluster.page.ts"
 import { withDefaultOptions } from "./raft-cluster/default-options.ts"
 import { withDeployedElections } from "./raft-cluster/deployed-elections.ts"
+import { withExtensions } from "./raft-cluster/extensions.ts"
 import { clientRestart, fuzzedClusters } from "./raft-cluster/fuzzed.ts"
 import type { InitialDisks } from "./raft-cluster/initial-disks.ts"
 import { atSomeServer, leaderChange, membership, progress, reads } from "./raft-cluster/pairwise.ts"
 import { raftSabotage } from "./raft-cluster/sabotage.ts"
 import {
   afterCrash,
-  deafLeader,
+  base,
+  changing,
   despiteRedelivery,
-  extended,
-  inLockstep,
-  lagging,
-  longTimeouts,
-  removedServer,
-  stableLeaders,
-  tinyMessages,
-  unreachableJoiner,
+  diverged,
+  elections,
+  resending,
+  seeking,
+  withoutClients,
+  withoutLearners,
 } from "./raft-cluster/scenarios.ts"
+import { withSeededBugs } from "./raft-cluster/seeded-bugs.ts"
 import {
-  again,
   answers,
   awaitingLeader,
-  basicElections,
   basicRaft,
-  bounded,
   broken,
   catchesUp,
   changes,
   changingTwice,
-  clientConduct,
   constants,
   crashing,
   duplicating,
-  elects,
   fallingBehind,
   lazyHeartbeats,
   leaderDiscovery,
@@ -52,16 +48,12 @@ import {
   makesProgress,
   modelWith,
   patience,
-  reaching,
   retrying,
   safe,
-  safeIfSkipped,
   type Scenario,
-  served,
   settled,
   simulated,
   simulates,
-  stable,
   timerDurations,
   usesAll,
   violating,
@@ -71,28 +63,8 @@ import { withSlowLinks } from "./raft-cluster/slow-links.ts"
 
 const sabotage = raftSabotage(counter)
 
-const base = { terms: [1, 0, 0], clients: 1, requests: 1, crashes: 0 }
-/** The first two servers lead in turn. */
-const changing = { ...base, terms: [1, 2, 0] }
-/** The first two servers lead in turn, without clients. */
-const withoutClients = { ...changing, clients: 0, requests: 0 }
-/** All servers may lead, without clients. */
-const elections = { terms: [1, 1, 1], clients: 0, requests: 0, crashes: 0 }
 /** With four servers, a candidate can have another server's vote and still time out. */
 const twoElections = { ...elections, terms: [2, 0, 0, 0] }
-
-/** A crash skips the reserved sequence numbers, so clients reserve one at a time. */
-const seeking = { numbers: 1 }
-
-/**
- * Like figure 7 of the paper. All servers have the first entry. s2 led term 2 and s1 term 3, both with the vote of s3,
- * and neither replicated its entries.
- */
-const diverged: InitialDisks = {
-  s1: { term: 3, votedFor: "s1", log: [1, 3] },
-  s2: { term: 2, votedFor: "s2", log: [1, 2, 2] },
-  s3: { term: 3, votedFor: "s1", log: [1] },
-}
 
 /**
  * s1 has committed two entries with s3, which is now unreachable, and has taken a snapshot. s2 has conflicting entries
@@ -107,36 +79,11 @@ const compacted: InitialDisks = {
 /** The second server has missed two terms. */
 const ahead = { term: 2, votedFor: "s1", log: [] }
 
-/**
- * A leader drops a silent learner on a timeout, and may then be asked to add it again. With unrestricted election
- * timers, that would fill the channels without bound.
- */
-const withoutLearners = { options: { learners: false } }
-
-/** Message sizes are limited, and a monitored server rule checks the limits. */
-const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
-
-/** All rules of a deployment. */
-const deployed: Scenario = { isWatched: true, options: extended, timers: stableLeaders }
-const deployedAndLimited: Scenario = { ...deployed, ...limited, options: { ...extended, ...limited.options } }
-
-/**
- * With unbounded duplication, each rejection stays in the network, and restarts replication in every later state. So
- * these configurations omit the two rules under which reordering causes rejections. `rejections-repeated`,
- * `slow-link-reordered` and the fuzzed configurations check those with duplication.
- */
-const resending = { pipelining: false, emptyHeartbeats: false }
+/** Unbounded duplication, without the rules that `resending` omits. */
 const repeating: Scenario = { ...duplicating, options: resending }
 
 /** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */
 const duplicatingAndCrashing = crashing({ ...repeating, obsolete: true, timers: (model) => model })
-
-const mayPreVote = ({ role }: any) => role?._tag === "PreCandidate" && role.votes.length === 1
-const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3
-const mayLearn = ({ role }: any) => role?.learner !== undefined
-
-/** The leader of two servers may remove itself, and crash. */
-const selfRemoval = { ...withoutClients, terms: [3, 2], crashes: 1 }
 
 const features = {
   leaderChange,
@@ -423,271 +370,9 @@ export const raftClusterSuite: Suite = suite({
       ),
       long: true,
     },
-    // Figure 4.6 of the dissertation.
-    holds(
-      "removed-leader-crashes",
-      selfRemoval,
-      modelWith(
-        crashing({ of: ["s1"], changes: 1, isWatched: true }),
-        safe,
-        lemmas,
-        changes,
-        makesProgress,
-        reaching({
-          mayLeadAsNonMember: ({ currentTerm, log, role }) =>
-            role._tag === "Leader" && role.nextIndex.s2 > 0 &&
-            log.some(({ members, term }: any) => members?.includes("s1") === false && term < currentTerm),
-        }),
-      ),
-    ),
-    holds(
-      "pre-vote",
-      { ...withoutClients, terms: [2, 2, 0] },
-      modelWith(
-        { isWatched: true, options: extended, timers: longTimeouts },
-        safe,
-        lemmas,
-        reaching({
-          mayPreVote,
-          mayLeadAgain: ({ currentTerm, role }) => role._tag === "Leader" && currentTerm === 2,
-        }),
-      ),
-    ),
-    holds(
-      "pre-vote-repeated",
-      { ...withoutClients, terms: [1, 2] },
-      modelWith({ ...duplicating, isWatched: true, options: extended }, safe, lemmas, reaching({ mayPreVote })),
-    ),
-    holds(
-      "pre-vote-logs-differ",
-      { ...withoutClients, terms: [4, 4, 4] },
-      withDeployedElections(
-        (options) => modelWith({ isWatched: true, past: diverged, options, timers: longTimeouts }, safe, lemmas),
-        { preVote: true },
-      ),
-    ),
-    holds(
-      "removed-server",
-      { ...withoutClients, terms: [1, 0, 2] },
-      modelWith(
-        removedServer,
-        safe,
-        stable,
-        changes,
-        reaching({
-          removedMayCampaign: ({ currentTerm, role }) => role._tag === "PreCandidate" && currentTerm === 1,
-        }),
-      ),
-    ),
-    holds("check-quorum", changing, modelWith(deafLeader, safe, served)),
-    holds(
-      "random-timeouts",
-      { ...withoutClients, terms: [3, 3] },
-      modelWith(inLockstep(5), safe, elects, reaching({ mayLead: ({ role }) => role._tag === "Leader" })),
-    ),
-    holds(
-      "learner-joins",
-      { ...base, terms: [1, 0] },
-      modelWith(
-        { isWatched: true, members: ["s1"], changes: 1, options: extended, timers: longTimeouts },
-        safe,
-        lemmas,
-        changes,
-        reaching({ mayLearn }),
-      ),
-    ),
-    holds(
-      "learner-unreachable",
-      { ...base, terms: [1, 0] },
-      modelWith(unreachableJoiner(true), safe, served, reaching({ mayLearn })),
-    ),
-    holds(
-      "batches",
-      { ...base, terms: [2, 0] },
-      modelWith(
-        { ...limited, past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } }, timers: awaitingLeader },
-        safe,
-        lemmas,
-        bounded,
-        makesProgress,
-        reaching({ mayBeBehind: ({ role }) => role?.behind !== undefined }),
-      ),
-    ),
-    holds(
-      "chunks-repeated",
-      { ...withoutClients, terms: [2, 0] },
-      modelWith(
-        { ...duplicating, ...limited, options: { ...limited.options, ...resending }, past: lagging },
-        safe,
-        lemmas,
-        bounded,
-        reaching({ mayGetChunks }),
-      ),
-    ),
-    holds(
-      "chunks-crash",
-      { ...base, terms: [2, 0], crashes: 1 },
-      modelWith(
-        crashing({ ...limited, of: ["s2"], past: lagging, timers: awaitingLeader }),
-        safe,
-        lemmas,
-        bounded,
-        makesProgress,
-        reaching({ mayGetChunks }),
-      ),
-    ),
-    covering(
-      holds(
-        "automatic-snapshots",
-        { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-        modelWith(
-          crashing({ isWatched: true, options: { limits: { snapshotEntries: 1 } } }),
-          safe,
-          lemmas,
-          makesProgress,
-        ),
-      ),
-      "snapshots + crashRecovery + leaderChange",
-    ),
-    holds(
-      "client-redirected",
-      { ...base, terms: [0, 1] },
-      modelWith(
-        { ...duplicating, isWatched: true, seeking: { ...seeking, hints: true } },
-        safe,
-        clientConduct,
-        leaderDiscovery,
-        reaching({ mayBeRedirected: ({ isRedirected }) => isRedirected === true }),
-      ),
-    ),
-    covering(
-      holds(
-        "session-expires",
-        { ...base, terms: [1], clients: 2 },
-        withDeployedElections((options) =>
-          modelWith({ ...duplicating, seeking, options: { ...options, maxSessions: 1 } }, safeIfSkipped)
-        ),
-      ),
-      "sessionExpiry",
-    ),
-    // Clients that wait for a leader's announcement restart safely too.
-    holds(
-      "announced-client-crashes",
-      { ...base, terms: [1], crashes: 1 },
-      withDeployedElections((options) =>
-        modelWith(
-          crashing({ ...duplicating, options, of: ["c1"] }),
-          safeIfSkipped,
-          reaching({
-            mayAskAfterRestart: ({ asked, session, waiting }) => session !== undefined && asked !== null && !waiting,
-          }),
-        )
-      ),
-    ),
+    ...withExtensions,
     ...fuzzedClusters(),
-    broken(
-      "sabotage-removed-never-campaigns",
-      selfRemoval,
-      "achievesWhileLed",
-      9,
-      "s",
-      sabotage.removedNeverCampaigns,
-      crashing({ of: ["s1"], changes: 1 }),
-    ),
-    violating("sabotage-removed-disrupts", { ...withoutClients, terms: [1, 0, 2] }, "leaderStays", 14, {
-      ...removedServer,
-      options: basicElections,
-    }),
-    violating("sabotage-no-check-quorum", changing, "nobodyWaits", 16, {
-      ...deafLeader,
-      options: { ...extended, checkQuorum: false },
-    }),
-    violating("sabotage-equal-timeouts", { ...withoutClients, terms: [3, 3] }, "splitVotesEnd", 45, inLockstep(0)),
-    violating("sabotage-no-catch-up", { ...base, terms: [1, 0] }, "nobodyWaits", 6, unreachableJoiner(false)),
-    violating("sabotage-unbounded-messages", { ...withoutClients, terms: [2, 0] }, "messagesAreBounded", 7, {
-      ...limited,
-      options: {},
-      past: { ...lagging, s1: { term: 1, votedFor: "s1", log: [1, 1, 1] } },
-      timers: lazyHeartbeats,
-    }),
-    broken(
-      "sabotage-changes-at-once",
-      withoutClients,
-      "leaderCompleteness",
-      8,
-      "s",
-      sabotage.changesAtOnce,
-      { ...withoutLearners, changes: 2 },
-    ),
-    broken(
-      "sabotage-vote-forgotten",
-      { ...elections, crashes: 1 },
-      "electionSafety",
-      8,
-      "s",
-      sabotage.voteForgotten,
-      crashing({ of: ["s3"] }),
-    ),
-    broken("sabotage-any-log-wins", changing, "leaderCompleteness", 14, "s", sabotage.anyLogWins),
-    broken(
-      "sabotage-not-consistent",
-      { ...base, terms: [2, 0], crashes: 1 },
-      "stateMachineSafety",
-      19,
-      "s",
-      sabotage.notConsistent,
-      crashing({ of: ["s1"] }),
-    ),
-    // A follower skips the consistency check, so its log agrees on an entry but not on the earlier ones.
-    again("sabotage-not-consistent-logs", "sabotage-not-consistent", {}, "logMatching", 15),
-    // Losing an entry takes more terms, but the refinement fails immediately.
-    broken(
-      "sabotage-earlier-term-committed",
-      { ...base, terms: [2, 0], crashes: 1 },
-      "committedThere",
-      17,
-      "s",
-      sabotage.earlierTermCommitted,
-      crashing({ of: ["s1"], timers: simulated }),
-    ),
-    broken(
-      "sabotage-entry-replaced",
-      { ...base, terms: [1, 0], clients: 2 },
-      "leaderAppendOnly",
-      9,
-      "s",
-      sabotage.entryReplaced,
-    ),
-    broken("sabotage-answered-early", { ...changing, requests: 2 }, "linearizable", 14, "s", sabotage.answeredEarly),
-    broken("sabotage-nobody-told", base, "answers", 7, "s", sabotage.leaderUnannounced, duplicating),
-    broken("sabotage-applied-twice", { ...base, terms: [1, 2] }, "runsOnce", 19, "s", sabotage.appliedTwice),
-    broken(
-      "sabotage-snapshot-without-answers",
-      { ...base, terms: [1, 2], crashes: 1 },
-      "linearizable",
-      24,
-      "s",
-      sabotage.snapshotWithoutAnswers,
-      crashing({ takesSnapshots: true }),
-    ),
-    broken(
-      "sabotage-log-forgotten",
-      { ...changing, crashes: 1 },
-      "leaderCompleteness",
-      16,
-      "s",
-      sabotage.logForgotten,
-      crashing({ of: ["s3"] }),
-    ),
-    broken(
-      "sabotage-term-forgotten",
-      { ...elections, crashes: 1 },
-      "electionSafety",
-      8,
-      "s",
-      sabotage.termForgotten,
-      crashing({ of: ["s3"] }),
-    ),
+    ...withSeededBugs,
     violating("disk-lost", elections, "electionSafety", 8, { faults: { replacement: { total: 1, of: ["s3"] } } }),
     holds("four-servers-vote", twoElections, modelWith(watched, safe, lemmas)),
     broken(
@@ -709,39 +394,6 @@ export const raftClusterSuite: Suite = suite({
       "no-op-repeated",
       { ...base, terms: [1, 2] },
       modelWith({ ...duplicating, options: { ...resending, leaderNoOp: true }, isWatched: true }, safe, lemmas),
-    ),
-    holds(
-      "defaults-later-log-leads",
-      { ...base, terms: [4, 0, 0] },
-      modelWith({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
-    ),
-    holds(
-      "defaults-longer-log-leads",
-      { ...base, terms: [0, 4, 0] },
-      modelWith({ ...deployed, past: diverged }, safe, lemmas, settled, makesProgress),
-    ),
-    holds("defaults-lost", base, modelWith({ ...deployed, network: fifo({ loss: 1 }) }, safe, lemmas)),
-    holds(
-      "defaults-joins",
-      base,
-      modelWith({ ...deployed, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
-    ),
-    holds(
-      "defaults-chunks-crash",
-      { ...base, terms: [2, 0], crashes: 1 },
-      modelWith(
-        crashing({ ...deployedAndLimited, of: ["s2"], past: lagging }),
-        safe,
-        lemmas,
-        bounded,
-        makesProgress,
-        reaching({ mayGetChunks }),
-      ),
-    ),
-    holds(
-      "defaults-snapshots",
-      { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-      modelWith(crashing({ ...deployed, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
     ),
     ...withDefaultOptions,
     ...withSlowLinks,

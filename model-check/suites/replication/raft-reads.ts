@@ -41,6 +41,7 @@ import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suit
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
+import { dropping, guardedActions, stepsWhen } from "../restriction.ts"
 import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeployedElections } from "./raft-cluster/deployed-elections.ts"
@@ -48,7 +49,6 @@ import { withMembershipInputs } from "./raft-cluster/membership-inputs.ts"
 import { atSomeServer, leaderChange, membership, progress } from "./raft-cluster/pairwise.ts"
 import { extended } from "./raft-cluster/scenarios.ts"
 import { basicElections } from "./raft-cluster/service.ts"
-import { dropping, stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftReadsPage } from "./raft-reads.page.ts"
 import { raftReadsSabotage } from "./raft-reads/sabotage.ts"
 
@@ -211,7 +211,6 @@ const inTurn = (model: AnyModel): AnyModel =>
 
 /** Like `inTurn`, but s1 has requested a lease by then, and c2 writes while s2 leads. */
 const writeInTurn = (model: AnyModel): AnyModel => {
-  const { "c2.ask": ask } = model.actions
   const leased = withTiming(
     inTurn(model),
     "when asked to read",
@@ -223,9 +222,7 @@ const writeInTurn = (model: AnyModel): AnyModel => {
   )
   return variant(leased, leased.name, () => ({
     assumption: "c2 sends requests only while s2 leads",
-    actions: {
-      "c2.ask": { ...ask, run: (s: any, args: any) => s.state.s2.role._tag === "Leader" && ask.run(s, args) },
-    },
+    actions: guardedActions(leased, { "c2.ask": ({ state }) => state.s2.role._tag === "Leader" }),
   }))
 }
 

@@ -9,8 +9,8 @@ import { type AnyModel, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { stepsWhen } from "../restriction.ts"
 import { suite } from "../shipped-suite.ts"
-import { stepsWhen } from "./raft-cluster/steps-when.ts"
 import { raftPage } from "./raft.page.ts"
 
 const constants = {

@@ -13,6 +13,8 @@ import { covering, fuzzed, holds, type Suite, violated } from "../../suite-defin
 import { omitting } from "../configuration-rows.ts"
 import { changed, type HandlerOverride, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { completes, everyPair, serviceFeatures } from "./service-features.ts"
+import { reusesNumbers } from "./service-sabotage.ts"
 import { viewstampedReplicationPage } from "./viewstamped-replication.page.ts"
 import {
   allFaults,
@@ -23,13 +25,11 @@ import {
   breakingLemma,
   broken,
   byHeartbeats,
-  clientRestarts,
   constants,
   crashesDetected,
   crashing,
   deafPrimary,
   duplicating,
-  finish,
   lastRestarts,
   learns,
   lemmas,
@@ -37,6 +37,7 @@ import {
   onlySecondTimesOut,
   overlapping,
   responsesLost,
+  restartingClient,
   safe,
   supersedes,
   viewsSettle,
@@ -44,7 +45,7 @@ import {
   watched,
   withoutCommitMessages,
 } from "./viewstamped-replication/service.ts"
-import { completes, everyPair, reusesNumbers, serviceFeatures } from "./workload.ts"
+import { finish } from "./workload.ts"
 
 const slow = { ...base, suspicions: 1 }
 const twoCrashes = { ...slow, crashes: 2 }
@@ -202,7 +203,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     holds("acknowledged-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0)),
     holds("view-change-in-chunks", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, { chunkLength: 50 })),
     covering(
-      holds("client-restarts", base, modelWith(clientRestarts, safe, finish)),
+      holds("client-restarts", base, modelWith(restartingClient, safe, finish)),
       "clientRestart + crashRecovery",
     ),
     holds("restarts-in-view-change", recovering, modelWith(watched(lastRestarts), safe, lemmas, viewsSettle)),
@@ -220,7 +221,7 @@ export const viewstampedReplicationSuite: Suite = suite({
       { walks: 25, depth: 400 },
       "crashRecovery + wrongSuspicions",
     ),
-    broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, clientRestarts),
+    broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, restartingClient),
     holds("recoveries-overlap", { ...threeRestart, crashes: 2 }, modelWith(overlapping, safe, viewsSettle)),
     holds("responses-lost", threeRestart, modelWith(responsesLost, safe, viewsSettle)),
     // A recovering replica does not ask again when the view changes.

@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import { phaseStyle } from "./saga-style.ts"
 import { sagaPage } from "./saga.page.ts"
 
 const SERVICES = ["stock", "payment", "shipping"]
@@ -62,8 +63,7 @@ export const sagaIsolationPage: ProtocolPage = {
   lanes: (all) => ["cancel1", "order1", ...SERVICES, "order2"].filter((name) => all.includes(name)),
   look: (s, process) => {
     if (SERVICES.includes(process)) return valueAt(s, process) < 0 ? "undone" : "free"
-    const { phase } = s.state[process]
-    return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
+    return phaseStyle(s.state[process].phase)
   },
   looks: { waits: "in progress", done: "done", undone: "compensated, or negative stock" },
   state: {

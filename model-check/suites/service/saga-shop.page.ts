@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import { phaseStyle } from "./saga-style.ts"
 
 const DATABASE = "outbox.service"
 const SERVICES: { readonly [process: string]: string } = {
@@ -70,10 +71,7 @@ export const sagaShopPage: ProtocolPage = {
   },
   lanes: (all) => [DATABASE, "orders", ...Object.keys(SERVICES)].filter((name) => all.includes(name)),
   look: (s, process) => {
-    if (process === "orders") {
-      const phase = phaseOf(s)
-      return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
-    }
+    if (process === "orders") return phaseStyle(phaseOf(s))
     if (process === DATABASE) return s.state[process].committed.length > 0 ? "done" : "free"
     return Object.values(s.state[process].steps).includes("done") ? "done" : "free"
   },

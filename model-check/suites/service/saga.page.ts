@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import { phaseStyle } from "./saga-style.ts"
 
 const isOrder = (process: string): boolean => process.startsWith("order")
 
@@ -82,8 +83,7 @@ export const sagaPage: ProtocolPage = {
   lanes: (all) => ["order1", "order2", "payment", "stock", "shipping"].filter((name) => all.includes(name)),
   look: (s, process) => {
     if (!isOrder(process)) return stepsInEffect(s, process) > 0 ? "done" : "free"
-    const { phase } = s.state[process]
-    return phase === "done" || phase === "undone" ? phase : phase === "idle" ? "free" : "waits"
+    return phaseStyle(s.state[process].phase)
   },
   looks: { waits: "in progress", done: "done", undone: "compensated" },
   labels: { DoStep: "Do", UndoStep: "Undo", StepDone: "Done", StepRefused: "Rejected", StepUndone: "Undone" },

@@ -12,7 +12,7 @@ import { machine, type MachineCommand, type MachineState } from "../../system/pr
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
-import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
+import { type ReplicaRules, VIEW_SERVER_KEYS } from "../replica-rules.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"
@@ -67,14 +67,7 @@ export const chainServer = (
     readonly object: SequentialObject<any, any, any>
   },
 ) => {
-  const { maxSessions, object, self, view: first, views } = knownOptions("chainServer", definition, [
-    "maxSessions",
-    ...REPLICA_RULE_KEYS,
-    "self",
-    "views",
-    "view",
-    "object",
-  ])
+  const { maxSessions, object, self, view: first, views } = knownOptions("chainServer", definition, VIEW_SERVER_KEYS)
   const settings = resolveSettings("chainServer", definition)
   const { chunkedTransfer, reportsHighestSequence } = settings.rules
   const { next, process, send } = server

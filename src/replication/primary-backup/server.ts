@@ -11,7 +11,7 @@ import { machine, type MachineCommand, type MachineState } from "../../system/pr
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
-import { REPLICA_RULE_KEYS, type ReplicaRules } from "../replica-rules.ts"
+import { type ReplicaRules, VIEW_SERVER_KEYS } from "../replica-rules.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { PrimaryBackupMessage } from "./message.ts"
@@ -70,14 +70,11 @@ export const primaryBackupServer = (
     readonly object: SequentialObject<any, any, any>
   },
 ) => {
-  const { maxSessions, object, self, view: first, views } = knownOptions("primaryBackupServer", definition, [
-    "maxSessions",
-    ...REPLICA_RULE_KEYS,
-    "self",
-    "views",
-    "view",
-    "object",
-  ])
+  const { maxSessions, object, self, view: first, views } = knownOptions(
+    "primaryBackupServer",
+    definition,
+    VIEW_SERVER_KEYS,
+  )
   const settings = resolveSettings("primaryBackupServer", definition)
   const { chunkedTransfer, reportsHighestSequence } = settings.rules
   const { broadcast, next, process, send } = server

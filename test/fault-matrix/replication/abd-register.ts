@@ -1,4 +1,4 @@
-import { completes } from "../../../model-check/suites/replication/workload.ts"
+import { completes } from "../../../model-check/suites/replication/service-features.ts"
 import { clientHistoryRecording } from "../../../spec/consensus/replicated-log.ts"
 import { abdAnswers, abdProperties } from "../../../spec/replication/index.ts"
 import { majority } from "../../../src/consensus/index.ts"

@@ -1,4 +1,4 @@
-import { completes } from "../../../model-check/suites/replication/workload.ts"
+import { completes } from "../../../model-check/suites/replication/service-features.ts"
 import { chainKeepsAcknowledged, restoresRedundancy, updatePropagation } from "../../../spec/replication/index.ts"
 import { chainReplication } from "../../../src/replication/index.ts"
 import { faultMatrix } from "../declaration.ts"

@@ -1,4 +1,4 @@
-import { completes } from "../../../model-check/suites/replication/workload.ts"
+import { completes } from "../../../model-check/suites/replication/service-features.ts"
 import {
   backupsAreCopies,
   mayTakeOver,

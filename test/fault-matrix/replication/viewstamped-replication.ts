@@ -1,4 +1,4 @@
-import { completes } from "../../../model-check/suites/replication/workload.ts"
+import { completes } from "../../../model-check/suites/replication/service-features.ts"
 import { viewsSupersede, viewstampedProperties } from "../../../spec/replication/index.ts"
 import type { Detector, Faults } from "../../../src/index.ts"
 import { viewstampedReplication, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"

@@ -225,6 +225,7 @@ describe("the text of a constant", () => {
     [Schema.Int.check(Schema.makeFilter((n) => odd(n) || "only odd\nnumbers")), "2", "only odd; numbers"],
     [Schema.Boolean, "yes", "true or false is expected"],
     [Schema.Literals(["a", "b", "c"]), "d", "a, b or c is expected"],
+    [Schema.Literals(["a", "b, c"]), "d", "a or b, c is expected"],
     [Schema.Literals([1, 2]), "3", "1 or 2 is expected"],
     [Schema.Enum({ Low: 0, High: 1 }), "2", "0 or 1 is expected"],
     [Schema.Union([Schema.Int, Schema.Literal("all")]), "some", "an integer or all is expected"],

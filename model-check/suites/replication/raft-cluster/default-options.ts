@@ -13,10 +13,21 @@ import { holds } from "../../../suite-definition/suite.ts"
 import type { PropertySource } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { acceptingDataLoss } from "../../data-loss.ts"
+import { stepsWhen } from "../../restriction.ts"
 import { raftSabotage } from "./sabotage.ts"
-import { extended, longTimeouts, stableLeaders, tinyMessages } from "./scenarios.ts"
+import {
+  diverged,
+  extended,
+  lagging,
+  limited,
+  longTimeouts,
+  mayGetChunks,
+  stableLeaders,
+  tinyMessages,
+} from "./scenarios.ts"
 import {
   appliesLog,
+  bounded,
   broken,
   changes,
   crashing,
@@ -32,14 +43,15 @@ import {
   safeIfSkipped,
   type Scenario,
   sendsOnce,
+  settled,
   usesAll,
   violating,
 } from "./service.ts"
-import { stepsWhen } from "./steps-when.ts"
 
 const sabotage = raftSabotage(counter)
 
 const base = { terms: [1, 0], clients: 1, requests: 1, crashes: 0 }
+const ofThree = { ...base, terms: [1, 0, 0] }
 const idle = { ...base, clients: 0, requests: 0 }
 
 const leads = ({ role }: any): boolean => role?._tag === "Leader"
@@ -58,6 +70,7 @@ const writingInOrder = (model: AnyModel): AnyModel =>
   )
 
 const defaults: Scenario = { isWatched: true, options: extended, timers: stableLeaders }
+const defaultsAndLimited: Scenario = { ...defaults, ...limited, options: { ...extended, ...limited.options } }
 
 /** Three concurrent writes fill a window of two batches. */
 const pipelined: Scenario = {
@@ -210,6 +223,39 @@ const hasCommittedTwoChanges = ({ commitIndex, log = [] }: any) =>
 
 /** The configurations, for the suite `replication/raft-cluster`. */
 export const withDefaultOptions = [
+  holds(
+    "defaults-later-log-leads",
+    { ...base, terms: [4, 0, 0] },
+    modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
+  ),
+  holds(
+    "defaults-longer-log-leads",
+    { ...base, terms: [0, 4, 0] },
+    modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
+  ),
+  holds("defaults-lost", ofThree, modelWith({ ...defaults, network: fifo({ loss: 1 }) }, safe, lemmas)),
+  holds(
+    "defaults-joins",
+    ofThree,
+    modelWith({ ...defaults, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
+  ),
+  holds(
+    "defaults-chunks-crash",
+    { ...base, terms: [2, 0], crashes: 1 },
+    modelWith(
+      crashing({ ...defaultsAndLimited, of: ["s2"], past: lagging }),
+      safe,
+      lemmas,
+      bounded,
+      makesProgress,
+      reaching({ mayGetChunks }),
+    ),
+  ),
+  holds(
+    "defaults-snapshots",
+    { ...base, terms: [2, 0], requests: 2, crashes: 1 },
+    modelWith(crashing({ ...defaults, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
+  ),
   holds(
     "defaults-crash",
     { ...base, terms: [2, 2, 0], crashes: 1 },

@@ -1,13 +1,25 @@
 /**
- * Scenarios for the dissertation's extensions: the options that turn them on, and the assumptions that keep each model small.
+ * The sizes and scenarios that Raft's configurations share: options, initial disks, and the assumptions that keep each
+ * model small.
  *
  * @module
  */
 import { type AnyModel, fifo, isQuiet } from "../../../../src/index.ts"
 import { withTiming } from "../../consensus/timers.ts"
+import { dropping, stepsWhen } from "../../restriction.ts"
 import type { InitialDisks } from "./initial-disks.ts"
 import { awaitingLeader, lazyHeartbeats, type Scenario } from "./service.ts"
-import { dropping, stepsWhen } from "./steps-when.ts"
+
+/** Only the first of three servers may lead, and one client sends one request. */
+export const base = { terms: [1, 0, 0], clients: 1, requests: 1, crashes: 0 }
+/** The first two servers lead in turn. */
+export const changing = { ...base, terms: [1, 2, 0] }
+/** The first two servers lead in turn, without clients. */
+export const withoutClients = { ...changing, clients: 0, requests: 0 }
+/** All servers may lead, without clients. */
+export const elections = { terms: [1, 1, 1], clients: 0, requests: 0, crashes: 0 }
+/** The leader of two servers may remove itself, and crash. */
+export const selfRemoval = { ...withoutClients, terms: [3, 2], crashes: 1 }
 
 /** The elections of a deployed `raftCluster`. */
 export const extended = { preVote: true, checkQuorum: true, stickyLeader: true } as const
@@ -123,3 +135,35 @@ export const lagging: InitialDisks = {
   s1: { term: 1, votedFor: "s1", log: [1, 1, 1], compacted: 2 },
   s2: { term: 1, votedFor: "s1", log: [] },
 }
+
+/** A crash skips the reserved sequence numbers, so clients reserve one at a time. */
+export const seeking = { numbers: 1 }
+
+/**
+ * Like figure 7 of the paper. All servers have the first entry. s2 led term 2 and s1 term 3, both with the vote of s3,
+ * and neither replicated its entries.
+ */
+export const diverged: InitialDisks = {
+  s1: { term: 3, votedFor: "s1", log: [1, 3] },
+  s2: { term: 2, votedFor: "s2", log: [1, 2, 2] },
+  s3: { term: 3, votedFor: "s1", log: [1] },
+}
+
+/**
+ * A leader drops a silent learner on a timeout, and may then be asked to add it again. With unrestricted election
+ * timers, that would fill the channels without bound.
+ */
+export const withoutLearners = { options: { learners: false } }
+
+/** Message sizes are limited, and a monitored server rule checks the limits. */
+export const limited = { isWatched: true, bounds: tinyMessages, options: { limits: tinyMessages } }
+
+/**
+ * With unbounded duplication, each rejection stays in the network, and restarts replication in every later state. So
+ * these configurations omit the two rules under which reordering causes rejections. `rejections-repeated`,
+ * `slow-link-reordered` and the fuzzed configurations check those with duplication.
+ */
+export const resending = { pipelining: false, emptyHeartbeats: false }
+
+/** A follower has more than one chunk of a snapshot. */
+export const mayGetChunks = ({ role }: any) => role?.incoming?.data.length > tinyMessages.batchBytes / 3

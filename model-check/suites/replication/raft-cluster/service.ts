@@ -51,10 +51,10 @@ import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
+import { guardedActions, stepsWhen } from "../../restriction.ts"
 import { type SeededChange, withBug } from "../../sabotage.ts"
 import { type InitialDisks, withInitialDisks } from "./initial-disks.ts"
 import { withMembershipInputs } from "./membership-inputs.ts"
-import { stepsWhen } from "./steps-when.ts"
 
 /** The constants of a configuration. */
 export const constants = {
@@ -419,7 +419,7 @@ export const fallingBehind = (requests: number) => (model: AnyModel): AnyModel =
       timer !== "election" || process !== "s2" || (s.state["s1"] as Server).commitIndex >= requests,
   )
   const leads = (s: any): boolean => (s.state.s2 as Server).role._tag === "Leader"
-  const { deliver, "s2.compact": compact } = model.actions
+  const { deliver } = model.actions
   const behind = variant(inTurn, `${inTurn.name}, and one falls behind`, () => ({
     assumption: "s3 receives nothing from s1, and nothing else until s2 leads; only s2 compacts its log, as the leader",
     actions: {
@@ -431,11 +431,7 @@ export const fallingBehind = (requests: number) => (model: AnyModel): AnyModel =
           return from === "s1" ? { channels: { "s1 → s3": [] } } : leads(s) && deliver.run(s, args)
         },
       },
-      ...compact !== undefined && {
-        "s1.compact": { ...compact, run: () => false },
-        "s2.compact": { ...compact, run: (s: any, args: any) => leads(s) && compact.run(s, args) },
-        "s3.compact": { ...compact, run: () => false },
-      },
+      ...guardedActions(model, { "s1.compact": () => false, "s2.compact": leads, "s3.compact": () => false }),
     },
   }))
   // Ignore the bound on terms: the leader must make progress even if no other server may campaign.

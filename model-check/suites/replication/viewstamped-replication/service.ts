@@ -6,9 +6,7 @@
 import { Schema } from "effect"
 import { clientHistoryRecording } from "../../../../spec/consensus/replicated-log.ts"
 import {
-  clientsFinish,
   noPendingOperations,
-  replicatedService,
   serviceAnswers,
   viewsAreKnown,
   viewsSupersede,
@@ -42,22 +40,13 @@ import {
   viewstampedReplicationByHeartbeats,
 } from "../../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
+import { amended, configurationRows, type PropertySource, type Timing } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import { restricted } from "../../restriction.ts"
 import { withDeafServer } from "../deaf-server.ts"
-import {
-  busy,
-  chunking,
-  clientCrash,
-  everyCrash,
-  objectOf,
-  requestsOf,
-  retries,
-  type Workload,
-  workloadOf,
-} from "../workload.ts"
+import { busy, clientRestarts } from "../service-scenarios.ts"
+import { chunking, clientsOf, linearizability, retryGhosts, type Workload, workloadOptions } from "../workload.ts"
 
 /** The constants of the suite. */
 export const constants = {
@@ -82,8 +71,6 @@ interface Scenario extends Timing, Workload {
   readonly network?: Network<"unordered">
   /** Replaces the faults that the constants give. */
   readonly faults?: Faults
-  /** Whether a ghost records the clients' retries. */
-  readonly recordsRetries?: boolean
   /** Whether a ghost records the step rules that replicas violate. */
   readonly isWatched?: boolean
 }
@@ -92,24 +79,15 @@ const object = register("v0")
 
 const services = (constants: Constants, scenario: Scenario) => {
   const { crashes, recovery, replicas, stops, suspicions } = constants
-  const {
-    crashing = (all) => all,
-    detector = {},
-    isWatched = false,
-    maxSessions,
-    network = unordered(),
-    recordsRetries,
-  } = scenario
+  const { crashing = (all) => all, detector = {}, isWatched = false, network = unordered() } = scenario
   const all = names("r", replicas)
   const faults: Faults = scenario.faults ?? {
     crashRecovery: { total: crashes, each: 1, of: crashing(all) },
     crashStop: { total: stops, of: all },
   }
   const { definition } = viewstampedReplication({
-    object: objectOf(scenario),
+    ...workloadOptions(constants, scenario),
     replicas: all,
-    clients: workloadOf(constants, scenario),
-    maxSessions,
     recovery,
     network,
     detector: {
@@ -123,18 +101,16 @@ const services = (constants: Constants, scenario: Scenario) => {
     ...chunking(definition, scenario),
     ghosts: {
       ...isWatched && { conduct: ruleViolations(all, viewstampedRules) },
-      ...recordsRetries && { retried: retries(clientsOf(constants)) },
+      ...retryGhosts(constants, scenario),
     },
   })
 }
 
 type PropertySet = PropertySource<ReturnType<typeof services>, Constants, Scenario>
 
-const clientsOf = ({ readers, writers }: Constants) => names("c", writers + readers)
-
 /** Safety properties, which hold under any delivery schedule. */
 export const safe: PropertySet = (system, constants, scenario) => ({
-  ...replicatedService(system, { object: objectOf(scenario), requests: requestsOf(constants, scenario) }),
+  ...linearizability(system, constants, scenario),
   ...viewstampedProperties(system, names("r", constants.replicas)),
 })
 
@@ -165,9 +141,6 @@ export const answers: PropertySet = (system, constants) => ({
   nobodyWaits: noPendingOperations(system, clientsOf(constants)),
   answers: serviceAnswers(system, clientsOf(constants)),
 })
-
-/** Replaces the liveness properties that read the history, for clients that restart or lose their sessions. */
-export const finish: PropertySet = (system, constants) => clientsFinish(system, clientsOf(constants))
 
 /** Every replica eventually executes its whole log. Requires reliable delivery and `Commit` messages. */
 export const learns: PropertySet = (system, { replicas }) => ({
@@ -241,10 +214,10 @@ export const crashesDetected = (constants: Constants): Scenario => ({
 })
 
 /** Like `crashesDetected`, but only backups crash. */
-export const backupsRestart = (constants: Constants): Scenario => ({ ...crashesDetected(constants), crashing: backups })
+export const backupsRestart = amended(crashesDetected, { crashing: backups })
 
-/** The first client restarts. */
-export const clientRestarts: Scenario = { counts: true, faults: clientCrash, timers: withoutCommitMessages }
+/** The first client restarts, and primaries send no `Commit` messages. */
+export const restartingClient: Scenario = { ...clientRestarts, timers: withoutCommitMessages }
 
 /** Each message arrives once, and r3 may restart during a view change. */
 export const lastRestarts: Scenario = { crashing: (all) => all.slice(-1), timers: withoutCommitMessages }
@@ -278,11 +251,9 @@ export const responsesLost: Scenario = {
 
 /** Every feature and fault kind. */
 export const allFaults = (constants: Constants): Scenario => ({
-  ...busy,
-  recordsRetries: true,
+  ...busy(names("r", constants.replicas), constants),
   network: unordered({ duplication: 2 }),
   detector: { recovered: "suspected" },
-  faults: everyCrash(names("r", constants.replicas), clientsOf(constants)),
 })
 
 /** The rule that a configuration with heartbeats may turn off. */

@@ -1,0 +1,79 @@
+/**
+ * The fault scenarios that the suites of replicated services share.
+ *
+ * @module
+ */
+import { type Detector, type DetectorKind, type Faults, names } from "../../../src/index.ts"
+import type { Timing } from "../configuration-rows.ts"
+import { restricted } from "../restriction.ts"
+import { type Clients, clientsOf, type Workload } from "./workload.ts"
+
+/** The workload, faults and failure detector of a configuration. By default, nothing fails and the detector is perfect. */
+export interface ServiceScenario extends Timing, Workload {
+  readonly detector?: DetectorKind | Detector
+  readonly faults?: Faults
+}
+
+/** The constants that determine the servers and their failures. */
+interface Servers {
+  readonly servers: number
+  /** The number of further servers, which join later. */
+  readonly spares?: number
+  readonly failures: number
+}
+
+/** The names of all servers. */
+export const serversOf = ({ servers, spares = 0 }: Servers): ReadonlyArray<string> => names("s", servers + spares)
+
+/** Servers crash permanently. */
+export const serversStop = (constants: Servers): ServiceScenario => ({
+  faults: { crashStop: { total: constants.failures, of: serversOf(constants) } },
+})
+
+/** Servers restart, and have lost their state. */
+export const serversRestart = (constants: Servers): ServiceScenario => ({
+  faults: { crashRecovery: { total: constants.failures, of: serversOf(constants) } },
+})
+
+/** No crashes. A wrongly suspected server keeps running, and rejoins as the last member. */
+export const serversAreSlow = ({ failures }: Servers): ServiceScenario => ({
+  detector: { kind: "eventuallyPerfect", wrongSuspicions: failures },
+})
+
+/** One server is wrongly suspected, and one of these crashes. */
+export const suspicionAnd = (fault: "crashRecovery" | "crashStop", of: ReadonlyArray<string>): ServiceScenario => ({
+  detector: { kind: "eventuallyPerfect", wrongSuspicions: 1 },
+  faults: { [fault]: { total: 1, of } },
+})
+
+/** The first client of a counter restarts. */
+export const clientRestarts = { counts: true, faults: { crashRecovery: { total: 1, of: ["c1"] } } }
+
+/** s2 joins s1, which then stops or restarts. No protocol can survive an earlier failure of the only copy. */
+export const leaderFailsAfterJoin = {
+  faults: { crashStop: { total: 1, of: ["s1"] }, crashRecovery: { total: 1, of: ["s1"] } },
+  timers: restricted(
+    "s1 fails only once s2 has the state",
+    (action, s) => !/(crash|stop)$/i.test(action) || s.state.s2.sessions !== null,
+  ),
+}
+
+/** One server stops, one restarts, and one client restarts. */
+export const everyCrash = (servers: ReadonlyArray<string>, clients: ReadonlyArray<string>): Faults => ({
+  crashStop: { total: 1, of: servers },
+  crashRecovery: {
+    total: 2,
+    each: 1,
+    of: [...servers, ...clients],
+    domains: [{ of: servers, maxConcurrent: 1, total: 1 }, { of: clients, maxConcurrent: 1, total: 1 }],
+  },
+})
+
+/** The base of the fuzzed configurations: {@link everyCrash}, a counter, and fewer sessions than there are clients. */
+export const busy = (servers: ReadonlyArray<string>, constants: Clients): ServiceScenario => ({
+  counts: true,
+  writes: 2,
+  maxSessions: 1,
+  recordsRetries: true,
+  faults: everyCrash(servers, clientsOf(constants)),
+})
