@@ -213,7 +213,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "clusters: the instances of a dissolved one are lost",
     file: "step/transition-table.ts",
-    from: "      cluster.instances.forEach(loosen)\n",
+    from: "      for (const instance of cluster.instances) this.#loosen(instance)\n",
     to: "",
   },
   {

@@ -152,8 +152,8 @@ export const symmetryMutants = [
   {
     name: "symmetry: a word keeps its id when its layout changes",
     file: OCCURRENCES,
-    from: "return isSame ? this.#wordIds[at] : ++this.#lastWordId",
-    to: "return isSame ? this.#wordIds[at] : at + 1",
+    from: "? this.#wordIds[at] : ++this.#lastWordId",
+    to: "? this.#wordIds[at] : at + 1",
   },
   {
     name: "symmetry: the delta cache ignores the content's number",
@@ -200,7 +200,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: keys are not names",
     file: NAMES,
-    from: "assign(image, this.#substituteText(key, substitution),",
-    to: "assign(image, key,",
+    from: "put(image, this.#substituteText(key, substitution),",
+    to: "put(image, key,",
   },
 ]

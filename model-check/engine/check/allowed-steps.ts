@@ -7,6 +7,7 @@
  * @module
  */
 import type { Layout } from "../state/layout.ts"
+import { keyOfSet } from "../step/field-set.ts"
 import { LookUpTable } from "../step/look-up-table.ts"
 
 /** The number of steps that can share a table. Each step takes one bit of a 16-bit cell. */
@@ -34,7 +35,7 @@ export class AllowedSteps {
    * vector: sparse fields cannot index a table.
    */
   add(fields: ReadonlySet<number>): Allowed {
-    const name = [...fields].toSorted((one, other) => one - other).join()
+    const name = keyOfSet(fields)
     const last = this.#last.get(name)
     const shared = last !== undefined && last.bit < 1 << (STEPS - 1) ? last.table.deref() : undefined
     const table = shared ?? new LookUpTable(this.#layout, fields, (size) => new Uint16Array(size))

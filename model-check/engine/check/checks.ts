@@ -98,7 +98,7 @@ export class Checks {
    * The calls that are evaluated on states but decide no property directly. These are the model's constraint, and the
    * state predicates of graph and liveness properties.
    */
-  readonly #auxiliaryCalls: ReadonlyArray<{ readonly call: MemoizedCall }>
+  readonly #auxiliaryCalls: ReadonlyArray<MemoizedCall>
   /** The checkers of graph and liveness properties, which label each state. */
   readonly #labellers: ReadonlyArray<Labeller>
   readonly #refinements: ReadonlyArray<Refinement>
@@ -141,7 +141,6 @@ export class Checks {
       ...(constraint === undefined ? [] : [constraint]),
       ...labellers.flatMap(({ memoizedCalls }) => memoizedCalls),
     ]
-      .map((call) => ({ call }))
     this.#refinements = Object.entries(model.properties).flatMap(([name, property]) =>
       property.about === "behaviours" ? [new Refinement(transitions, name, property, options.seed ?? 0)] : []
     )
@@ -158,10 +157,8 @@ export class Checks {
   }
 
   /** All calls that are evaluated on states, including the constraint. */
-  get memoizedCalls(): ReadonlyArray<{ readonly call: MemoizedCall }> {
-    return this.#auxiliaryCalls.length === 0
-      ? this.predicates.states
-      : [...this.predicates.states, ...this.#auxiliaryCalls]
+  get memoizedCalls(): ReadonlyArray<MemoizedCall> {
+    return [...this.predicates.states.map(({ call }) => call), ...this.#auxiliaryCalls]
   }
 
   /** The maximum number of calls evaluated per state. */
@@ -181,11 +178,6 @@ export class Checks {
   /** The number of calls to functions of the refinements' abstract models. */
   get userCalls(): number {
     return this.#refinements.reduce((calls, { userCalls }) => calls + userCalls, 0)
-  }
-
-  /** @throws InitialStateOutside when an initial state is not within the constraint. */
-  validateInitial(words: Int32Array, index: number): void {
-    this.predicates.validateInitial(words, index)
   }
 
   /**

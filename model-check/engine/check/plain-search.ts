@@ -17,6 +17,7 @@ import { orderIndependent } from "../../../src/model/reduction/order-independent
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { DISABLED, TRUE } from "../abi.ts"
 import type { CallCache } from "../memo/call-cache.ts"
@@ -258,13 +259,14 @@ export class PlainSearch {
     received: ReadonlySet<object>,
   ): { readonly next: Node; readonly isFault: boolean } | undefined {
     const compiled = this.#compiled
-    const after = (outcome: number) => compiled.written(node.state, compiled.writes(node.state, outcome))
+
     // Compare the resulting states, not the actions' writes. A guard such as `draft !== saved` may differ between plain
     // objects and interned copies, but it often only avoids a step that would change nothing.
-    const effectOf = (outcome: number) => outcome === FAILED ? "" : compiled.fingerprint(after(outcome))
+    const effectOf = (outcome: number) =>
+      outcome === FAILED ? "" : compiled.fingerprint(compiled.after(node.state, outcome))
     const outcome = this.#evaluate(call, node, substitutes, effectOf)
     if (outcome === DISABLED) return undefined
-    const state = after(outcome)
+    const state = compiled.after(node.state, outcome)
     const fields = compiled.transitions.outcomes[outcome].filter((_, at) => at % 2 === 0)
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
@@ -278,14 +280,10 @@ export class PlainSearch {
     // Run the call again. An object that both runs write was not allocated by the call, so it keeps its identity.
     this.#run(call, substitutes)
     // Adding an element to a set that already has an equal one keeps the old object.
-    const isKept = (field: number) => this.#isElement(field) && node.state[field] > 0
-    const fresh = new Map(written.entries().filter(([field]) => !isKept(field)))
+    const isPresent = (field: number) => !this.#layout.isValue(field) && node.state[field] > 0
+    const fresh = new Map(written.entries().filter(([field]) => !isPresent(field)))
     const values = this.#stored(node.values, state, fresh, this.#writtenIn(state, fields), received)
     return { next: { state, values, parent: node, callee: call.callee }, isFault: compiled.transitions.faults[outcome] }
-  }
-
-  #isElement(field: number): boolean {
-    return this.#layout.valueField[this.#layout.slotOf[field]] < 0
   }
 
   #slotOf(field: number): Slot {
@@ -305,7 +303,7 @@ export class PlainSearch {
     const written = new Map<number, unknown>()
     for (const field of fields) {
       const slot = this.#layout.slotOf[field]
-      const number = this.#isElement(field) ? this.#layout.elementFields[slot].indexOf(field) : state[field]
+      const number = this.#layout.isValue(field) ? state[field] : this.#layout.elementFields[slot].indexOf(field)
       written.set(field, this.#written.get(`${slot} ${number}`))
     }
     return written
@@ -321,9 +319,9 @@ export class PlainSearch {
   #stored(before: Values, state: CompiledState, written: Values, again: Values, received: ReadonlySet<object>): Values {
     const values = new Map([...before, ...this.#values.retained(written, again, received)])
     for (const [field, value] of values) {
-      const isAbsent = this.#isElement(field) && state[field] === 0
+      const isAbsent = !this.#layout.isValue(field) && state[field] === 0
       const isCopied = this.#slotOf(field).original !== undefined
-      if (isAbsent || isCopied || !(typeof value === "object" && value !== null || Object.is(value, -0))) {
+      if (isAbsent || isCopied || !(isObject(value) || Object.is(value, -0))) {
         values.delete(field)
       } else if (written.has(field) && this.#isSerialised(field)) {
         values.set(field, serialised(value, this.#values.locationOf(field)))

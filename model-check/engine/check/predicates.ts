@@ -21,6 +21,7 @@ import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.
 import type { CallCache } from "../memo/call-cache.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { bind } from "../step/bindings.ts"
+import { fieldsIn, keyOfSet } from "../step/field-set.ts"
 import { denseBits, LookUpTable } from "../step/look-up-table.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
@@ -237,10 +238,9 @@ export class Predicates implements OutcomeImageSource {
   vacuity(name: string, property: Property): string | undefined {
     if (property.about === "behaviours" || property.about === "graph") return undefined
     if (this.tested.has(name)) {
+      if (this.premises.get(name) === false) return "its premise was never true"
       const blind = this.#calls.blind(name)
-      return this.premises.get(name) === false
-        ? "its premise was never true"
-        : blind === undefined
+      return blind === undefined
         ? undefined
         : `it accesses ${blind} but never reads its contents; === is always false for two objects in the state`
     }
@@ -346,7 +346,7 @@ export class Predicates implements OutcomeImageSource {
     for (let at = 0; at < writes.length; at += 2) {
       for (const predicate of this.#dependents[writes[at]] ?? []) found.add(predicate)
     }
-    const name = [...found].toSorted((one, other) => one - other).join()
+    const name = keyOfSet(found)
     const groups = this.#groups.get(name) ?? this.#group(found)
     this.#groups.set(name, groups)
     if (this.#groupsByFields.size < MAX_FIELD_SETS) this.#groupsByFields.set(written, groups)
@@ -365,7 +365,7 @@ export class Predicates implements OutcomeImageSource {
       const predicate = this.#byTree.get(number)
       if (predicate === undefined) continue
       const { direct, tree } = predicate.call
-      const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
+      const fields = fieldsIn(trees.reads(tree))
       if (direct || trees.paths(tree) === 0 || denseBits(layout, fields) > GROUP_BITS) {
         untabulated.push(predicate)
         continue

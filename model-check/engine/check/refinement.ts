@@ -30,7 +30,8 @@ import { equivarianceProver } from "../reduce/equivariance.ts"
 import { FactPermutation } from "../reduce/fact-permutation.ts"
 import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Frontier } from "../state/frontier.ts"
-import type { Layout } from "../state/layout.ts"
+import { type Layout, pathInState } from "../state/layout.ts"
+import { fieldsIn } from "../step/field-set.ts"
 import { denseBits } from "../step/look-up-table.ts"
 import { after, ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Successors } from "../step/successors.ts"
@@ -277,8 +278,7 @@ export class Refinement implements OutcomeImageSource {
   }
 
   #part(layout: Layout, slot: Slot, index: number, mapping: Refines["mapping"]): Part {
-    const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
-    const [variable, ...keys] = path as readonly [string, ...ReadonlyArray<string | number>]
+    const [variable, ...keys] = pathInState(slot) as readonly [string, ...ReadonlyArray<string | number>]
     const callee: ModelCall = { kind: "mapping", name: mappingName(this.property, slot.name), parameters: {} }
     const map = mapping[variable] as (state: object) => unknown
     const writes: Part["writes"] = []
@@ -436,7 +436,7 @@ export class Refinement implements OutcomeImageSource {
   /** Allocates a table for a step once its tree is large enough, and replaces it when the read set grows. */
   #tabulate(step: AbstractStep): void {
     const { layout } = this.#calls
-    const fields = new Set([...this.#trees.reads(step.tree)].map((read) => read >> 1))
+    const fields = fieldsIn(this.#trees.reads(step.tree))
     step.shape = this.#trees.shape
     if (step.allowed?.table.fields.size === fields.size) return
     const isWorthIt = this.#trees.paths(step.tree) >= TABULATED_PATHS && denseBits(layout, fields) <= TABULATED_BITS

@@ -10,6 +10,7 @@
  */
 import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
 import type { CallCache } from "../memo/call-cache.ts"
+import { fieldsIn } from "../step/field-set.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
 import { ByOutcome, type Written } from "../step/outcomes.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -181,7 +182,7 @@ export class StepTable implements OutcomeImageSource {
     this.#ofOutcome.clear()
     this.#wideCheckedState = -1
     for (const { call: { direct, tree } } of predicates) {
-      const fields = new Set([...trees.reads(tree)].map((read) => read >> 1))
+      const fields = fieldsIn(trees.reads(tree))
       if (direct) this.#direct = true
       else if (bitsOf(layout, fields) > STEP_BITS) {
         this.#wide ??= new Set()

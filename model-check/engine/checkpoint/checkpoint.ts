@@ -375,11 +375,14 @@ export class Part {
   }
 }
 
+/** Opens the parts that thread 0 has written in a run, newest first. */
+export const mainParts = (place: RunFolder): ReadonlyArray<Part> =>
+  [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
+    .toSorted((one, other) => other.header.number - one.header.number)
+
 /** The latest checkpoint of a run for which every thread has written its part, if any. */
 export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefined => {
-  const firsts = [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
-    .toSorted((one, other) => other.header.number - one.header.number)
-  const candidates = firsts.map((first) => {
+  const candidates = mainParts(place).map((first) => {
     const { helpers, number } = first.header
     const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
     const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]

@@ -25,7 +25,6 @@ import { FRONTIER_PAGE } from "../thresholds.ts"
 import { LevelFrontier } from "../transfer/level-frontier.ts"
 import { countsOf } from "../transfer/partial-report.ts"
 import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
-import { stateAfterPath } from "../transfer/portable-trace.ts"
 import type { StateVisitor } from "../transfer/state-transfer.ts"
 import { CheckpointDriver } from "./checkpoint-driver.ts"
 import { type OpenFolder, release } from "./checkpoint-folder.ts"
@@ -232,7 +231,7 @@ export class ResumableSearch implements LivenessSearch {
     this.#replayed = found.size
     for (const { instance, state } of found.values()) {
       const { initial, instances } = this.#traces.path(state)
-      stateAfterPath(exploration, initial, instance < 0 ? instances : [...instances, instance])
+      exploration.initial.after(initial, instance < 0 ? instances : [...instances, instance])
     }
     findings.forgetTraces()
   }

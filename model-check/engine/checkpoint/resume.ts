@@ -11,12 +11,12 @@ import type { Found } from "../check/checks.ts"
 import type { Exploration } from "../explore/exploration.ts"
 import { LimitReached } from "../memory.ts"
 import { OutsideDomain } from "../state/layout.ts"
-import { type Batch, FULL } from "../state/visited-set.ts"
+import { allocateBatch, type Batch, FULL } from "../state/visited-set.ts"
 import { AUDITED_PAGES, RESUME_BATCH } from "../thresholds.ts"
 import type { LevelFrontier } from "../transfer/level-frontier.ts"
 import { mergeCounts } from "../transfer/partial-report.ts"
 import { REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
-import { nameOf, stateAfterPath } from "../transfer/portable-trace.ts"
+import { nameOf } from "../transfer/portable-trace.ts"
 import { instanceCodecOf, revived } from "../transfer/portable.ts"
 import type { StateNumbering } from "../transfer/state-transfer.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
@@ -120,12 +120,7 @@ class Resumption {
   *#loadStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search
     const initial = part.thread === 0 ? traces.count : 0
-    const batch = {
-      count: 0,
-      lo: new Int32Array(RESUME_BATCH),
-      hi: new Int32Array(RESUME_BATCH),
-      found: new Int32Array(RESUME_BATCH),
-    }
+    const batch = allocateBatch(RESUME_BATCH)
     if (part.header.states < initial) this.#reject("the initial states have changed")
     let state = 0
     for (const records of part.states()) {
@@ -224,11 +219,7 @@ export const verifyPath = (
 ): void => {
   const fingerprint = new Int32Array(2)
   if (path !== undefined) {
-    exploration.transitions.layout.fingerprint(
-      stateAfterPath(exploration, path.initial, path.instances),
-      0,
-      fingerprint,
-    )
+    exploration.transitions.layout.fingerprint(exploration.initial.after(path.initial, path.instances), 0, fingerprint)
   }
   if (path === undefined || fingerprint[0] !== lo || fingerprint[1] !== hi) {
     throw behavesDifferently(writer.folder, "a stored path leads elsewhere")

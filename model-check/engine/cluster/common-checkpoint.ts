@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { Part, runsIn, withFileErrors } from "../checkpoint/checkpoint.ts"
+import { mainParts, type Part, runsIn, withFileErrors } from "../checkpoint/checkpoint.ts"
 import { ClusterFailed } from "./runners.ts"
 
 /** Identifies a checkpoint across runners. */
@@ -19,14 +19,7 @@ export interface CheckpointRef {
 
 /** Opens the checkpoints in a runner's folder, newest first. The caller must close them. */
 export const checkpointsIn = (folder: string): ReadonlyArray<Part> =>
-  withFileErrors(
-    { folder },
-    () =>
-      runsIn(folder).flatMap((run) =>
-        [0, 1].flatMap((parity) => Part.read({ folder, run }, 0, parity) ?? [])
-          .toSorted((one, other) => other.header.number - one.header.number)
-      ),
-  )
+  withFileErrors({ folder }, () => runsIn(folder).flatMap((run) => mainParts({ folder, run })))
 
 /**
  * For each runner, the index of the checkpoint from which it resumes; `undefined` if all start from scratch.

@@ -18,7 +18,7 @@ import { resume, samplesOf, verifyPath } from "../checkpoint/resume.ts"
 import type { Suspension } from "../checkpoint/suspension.ts"
 import { LimitReached } from "../memory.ts"
 import type { Progress, Stopped } from "../report.ts"
-import type { Batch } from "../state/visited-set.ts"
+import { allocateBatch, type Batch } from "../state/visited-set.ts"
 import { AUDITED } from "../thresholds.ts"
 import { REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
 import { NoSuchStep, type PortableTrace, portableTraceTo, retrace } from "../transfer/portable-trace.ts"
@@ -46,7 +46,7 @@ interface RunnerStatus extends Progress {
   readonly areSets: ReadonlyMap<string, boolean> | undefined
 }
 
-const NO_BATCH: Batch = { count: 0, lo: new Int32Array(0), hi: new Int32Array(0), found: new Int32Array(0) }
+const NO_BATCH = allocateBatch(0)
 
 /** The maximum number of states that one runner may find. Higher numbers refer to states received from others. */
 const MAX_STATES = REMOTE_BASE - 2 ** 24

@@ -36,7 +36,7 @@ export class CrossCheck {
     const turn = this.#turn++ % (instances.length + memoizedCalls.length)
     const call = turn < instances.length
       ? successors.table.groups.deciding(turn, current.words, at + HEADER)
-      : memoizedCalls[turn - instances.length]?.call
+      : memoizedCalls.at(turn - instances.length)
     if (call === undefined) return
     calls.about(current.words[at + NUMBER], -1)
     calls.crossCheck(call, current.words, at + HEADER)

@@ -30,6 +30,7 @@ import { DeadMessageReduction } from "./dead-message-reduction.ts"
 import type { Sample } from "./depth-samples.ts"
 import { ExplicitSearch } from "./explicit-search.ts"
 import { Fallback } from "./fallback.ts"
+import { overallVerdict } from "./findings.ts"
 import { type Faults, NO_FAULTS } from "./minimal-faults.ts"
 import { inMemory, type Parts, type Reducible, type Reduction } from "./parts.ts"
 import type { SearchOptions } from "./search-options.ts"
@@ -157,8 +158,7 @@ export class DeadMessageSearch implements Search {
       const earlier = report.stopped === "violation" ? undefined : this.#violations.get(name)
       return earlier ?? (result.trace === undefined ? result : { name, kind, verdict: "incomplete" })
     })
-    const isViolated = properties.some(({ verdict }) => verdict === "violated")
-    const verdict = isViolated ? "violated" : report.verdict === "holds" ? "holds" : "incomplete"
+    const verdict = overallVerdict(properties, report.verdict === "holds")
     const remarks = this.#remarks(properties).map((text) => ({ kind: "reduction", text }) as const)
     return withRemarks({ ...report, ...this.#exercised(report), properties, verdict }, ...remarks)
   }

@@ -9,7 +9,7 @@
  */
 import { DEPTH, FRESH, HEADER, HI, LO, NUMBER } from "../abi.ts"
 import type { Page } from "../state/frontier.ts"
-import { type Batch, FULL } from "../state/visited-set.ts"
+import { allocateBatch, FULL } from "../state/visited-set.ts"
 import type { Components } from "./components.ts"
 import type { KernelDriver } from "./kernel-driver.ts"
 import { representSuccessors } from "./representatives.ts"
@@ -32,10 +32,7 @@ export class Discovery {
    */
   #found = 0
   /** Scratch space for looking up one initial state. */
-  readonly #single: { readonly batch: Batch; readonly fingerprint: Int32Array } = {
-    batch: { count: 1, lo: new Int32Array(1), hi: new Int32Array(1), found: new Int32Array(1) },
-    fingerprint: new Int32Array(2),
-  }
+  readonly #single = { batch: allocateBatch(1), fingerprint: new Int32Array(2) }
 
   /** @param initial - the number of initial states. */
   constructor(components: Components, options: SearchOptions, kernel: KernelDriver | undefined, initial: number) {
@@ -65,7 +62,7 @@ export class Discovery {
   /** Discovers the remaining initial states. */
   seed(): void {
     const { checks, counts, facts, initial, transitions: { calls } } = this.#components
-    initial.pack(checks)
+    initial.pack(checks.predicates)
     if (counts.distinct === 0 && facts !== undefined) initial.assertSymmetric(facts)
     while (this.#initial < this.#end) {
       const index = this.#initial

@@ -185,7 +185,7 @@ export class ExplicitSearch implements LivenessSearch {
    */
   initial(): InitialStates {
     const { checks, initial } = this.#exploration
-    initial.pack(checks)
+    initial.pack(checks.predicates)
     return initial
   }
 

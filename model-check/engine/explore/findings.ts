@@ -101,6 +101,16 @@ export const exercised = (
   }
 }
 
+/** The verdict on a property for which a complete search has, or has not, found the example or counterexample. */
+export const verdictOn = (sought: Property["sought"], isFound: boolean): Verdict =>
+  isFound === (sought === "example") ? "holds" : "violated"
+
+/** The verdict on a model. It holds only if the search is complete and every property holds. */
+export const overallVerdict = (properties: ReadonlyArray<PropertyResult>, isComplete: boolean): Verdict => {
+  if (properties.some(({ verdict }) => verdict === "violated")) return "violated"
+  return isComplete && properties.every(({ verdict }) => verdict === "holds") ? "holds" : "incomplete"
+}
+
 /** Rebuilds traces. */
 export interface Tracer {
   readonly trace: (found: Found) => Trace
@@ -170,21 +180,18 @@ export class Findings {
       if (found === undefined) {
         const isChecked = extent === "complete" || (extent === "explored" && !isLiveness(property))
         const isDecided = isChecked && !this.#undecided.has(name) && (sought === "counterexample" || outside === 0)
-        const verdict: Verdict = !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds"
-        return { name, kind, verdict }
+        return { name, kind, verdict: isDecided ? verdictOn(sought, false) : "incomplete" }
       }
       const trace = this.#traces.get(found) ?? this.#tracer.trace(found)
       this.#traces.set(found, trace)
-      const verdict = sought === "example" ? "holds" : "violated"
+      const verdict = verdictOn(sought, true)
       const fairness = found.lasso?.fairness.map(({ step, ...witness }) => ({
         ...witness,
         ...(step !== undefined && { step: (trace.loop ?? 0) + step }),
       }))
       return { name, kind, verdict, parameters: found.parameters, trace, ...(fairness !== undefined && { fairness }) }
     })
-    const isHeld = extent === "complete" && properties.every(({ verdict }) => verdict === "holds")
-    const isViolated = properties.some(({ verdict }) => verdict === "violated")
-    return { properties, verdict: isViolated ? "violated" : isHeld ? "holds" : "incomplete" }
+    return { properties, verdict: overallVerdict(properties, extent === "complete") }
   }
 
   /** The report's remarks and assumptions, including the bounds that leave properties undecided. */

@@ -6,7 +6,7 @@
 import { NoInitialState } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import type { Checks } from "../check/checks.ts"
+import type { Predicates } from "../check/predicates.ts"
 import type { FactPermutation } from "../reduce/fact-permutation.ts"
 import { assertSymmetric } from "../reduce/symmetry.ts"
 import type { Transitions } from "../step/transitions.ts"
@@ -47,7 +47,7 @@ export class InitialStates {
    *
    * @throws a ModelError, including for a state outside the constraint; `Paused`, after which the next call resumes.
    */
-  pack(checks: Pick<Checks, "validateInitial">): void {
+  pack(predicates: Pick<Predicates, "validateInitial">): void {
     const { layout, calls } = this.#transitions
     for (; this.#packed < this.#model.initial.length; calls.slice.done(layout.fieldCount)) {
       const index = this.#packed
@@ -56,7 +56,7 @@ export class InitialStates {
         const vector = this.#transitions.initial(this.#model, index)
         this.#words.set(vector, this.#count++ * this.#stride)
       }
-      checks.validateInitial(this.vector(index), index)
+      predicates.validateInitial(this.vector(index), index)
       this.#packed++
     }
   }
@@ -84,6 +84,21 @@ export class InitialStates {
   /** All initial states, as plain data. */
   get plain(): ReadonlyArray<PlainState> {
     return this.#vectors.map((words) => this.#transitions.layout.plain(words, 0))
+  }
+
+  /**
+   * The state at the end of a path from an initial state. This may widen fields, and so repack all stored vectors, if
+   * the path has values that this thread has not seen, as after resuming from a checkpoint.
+   */
+  after(index: number, taken: ReadonlyArray<number>): Int32Array {
+    const { layout } = this.#transitions
+    // A replay stops at the first value that does not fit its field. So widen the fields and retry, until all values
+    // fit.
+    for (;;) {
+      layout.settle()
+      const words = this.#transitions.after(this.vector(index), taken)
+      if (layout.isSettled) return words
+    }
   }
 
   /** Replays previously taken instances from an initial state, and returns the trace. */

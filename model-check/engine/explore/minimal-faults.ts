@@ -15,6 +15,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import type { Variables } from "../../../src/model/variables/variable.ts"
+import { pathInState } from "../state/layout.ts"
 
 /**
  * A fault budget. `count` is the number of faults allowed. `inSteps` says whether a fault may interrupt a step, as a
@@ -42,10 +43,10 @@ const counterName = (variables: Variables, name = "faults"): string =>
 
 /** Compares two state views on these variables. Values are interned, so identity comparison suffices. */
 const equalOn = (variables: Variables): (one: AnyState, other: AnyState) => boolean => {
-  const parts = slots(variables).map(({ kind, path, place }) => {
-    const keys = place === undefined ? path : path.slice(0, -1)
+  const parts = slots(variables).map((slot) => {
+    const keys = pathInState(slot)
     const at = (state: AnyState): unknown => keys.reduce((part, key) => part[key], state)
-    return kind === "value" && place === undefined
+    return slot.kind === "value" && slot.place === undefined
       ? (state: AnyState) => [at(state)]
       : (state: AnyState) => [...at(state) as Iterable<unknown>]
   })

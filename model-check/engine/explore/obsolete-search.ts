@@ -7,7 +7,6 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
-import { slotAt } from "../reduce/obsolete-messages.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
 import { withRemarks } from "../remarks.ts"
@@ -41,7 +40,7 @@ export class ObsoleteSearch implements Search {
       ...parts,
       reduction: (reducible) => {
         const { layout, calls } = reducible.transitions
-        const slot = slotAt(layout, [obsolescence.variable])
+        const slot = layout.slotAt([obsolescence.variable])
         readers = new ObsoleteReaders(calls, model, obsolescence, slot, nameOf)
         return new ObsoleteReduction(reducible, obsolescence, readers, () => this.#verify())
       },

@@ -29,17 +29,12 @@ export class Paths {
   }
 
   /**
-   * Rebuilds the vector of a state by replaying its path. This may change the layout and repack stored vectors. That
-   * happens after resuming from a checkpoint, when the path contains values that this process has not seen yet.
+   * Rebuilds the vector of a state by replaying its path. Like {@link InitialStates.after}, it may repack stored
+   * vectors.
    */
   vector(state: number): Int32Array {
     const { initial, instances } = this.#path(state)
-    const { layout } = this.#transitions
-    for (;;) {
-      layout.settle()
-      const words = this.#transitions.after(this.#initial.vector(initial), instances)
-      if (layout.isSettled) return words
-    }
+    return this.#initial.after(initial, instances)
   }
 
   /**

@@ -33,14 +33,14 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
   const enabled = Array.from(instances).flatMap((instance) => {
     const outcome = transitions.outcome(instance, words, 0)
     if (outcome === DISABLED) return []
-    const successor = compiled.written(state, compiled.writes(state, outcome))
+    const successor = compiled.after(state, outcome)
     const role = obligations.roleOf(instance, outcome, compiled.fingerprint(successor) !== here, words, 0)
     return role === NO_ROLE ? [] : [{ role, successor }]
   })
   const steps = enabled.map(({ role, successor }) => {
     const change = transitions.represented(compiled.pack(successor))
     if (change === DISABLED) return { role, to: compiled.fingerprint(successor) }
-    const to = compiled.written(successor, compiled.writes(successor, change))
+    const to = compiled.after(successor, change)
     return {
       role: obligations.afterRenumbering(role, compiled.pack(successor)),
       to: compiled.fingerprint(to),

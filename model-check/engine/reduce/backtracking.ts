@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Traverses the tree of choices depth-first, one run per leaf, or samples runs at random. */
+/** Traverses the tree of choices depth-first, one run per leaf. */
 export class Backtracking {
   /** For each choice of the current run, the index of the option that the run takes. */
   readonly #path: Array<number> = []
@@ -15,20 +15,12 @@ export class Backtracking {
   /** The number of choices that the current run has made so far. */
   #depth = 0
   #shared = -1
-  /** The number of random runs left; 0 in an exhaustive enumeration. */
-  #samplesLeft = 0
-  #seed = 1
 
-  /**
-   * Starts another computation.
-   *
-   * @param samples - the number of random runs; by default, every run is enumerated once.
-   */
-  start(samples = 0): void {
+  /** Starts another computation. */
+  start(): void {
     this.#length = 0
     this.#depth = 0
     this.#shared = -1
-    this.#samplesLeft = samples
   }
 
   /** The number of choices that the current run has made. */
@@ -49,17 +41,8 @@ export class Backtracking {
     this.#depth = depth
   }
 
-  /** Makes the next choice of the current run. */
-  choose<A>(options: ReadonlyArray<A>): A {
-    return options[this.index(options.length)]
-  }
-
-  /** Like {@link choose}, but returns an index below `count`. */
+  /** Makes the next choice of the current run among `count` options, and returns the index of the chosen one. */
   index(count: number): number {
-    if (this.#samplesLeft > 0) {
-      this.#seed = Math.imul(this.#seed, 1_103_515_245) + 12_345 | 0
-      return (this.#seed >>> 8) % count
-    }
     const at = this.#depth++
     // Beyond the replayed prefix, a run takes the first option of each choice.
     if (at === this.#length) this.#path[this.#length++] = 0
@@ -69,7 +52,6 @@ export class Backtracking {
 
   /** Advances to the next run; returns false if there is none. */
   next(): boolean {
-    if (this.#samplesLeft > 0) return --this.#samplesLeft > 0
     const depth = this.#depth
     this.#depth = 0
     // Take the next option of the deepest choice that has one, and drop the choices below it.

@@ -83,7 +83,7 @@ export class FactPermutation {
 
   /** The names that occur in the value with this number. */
   namesInValue(field: number, number: number): ReadonlyArray<number> {
-    return this.#isValue(field) ? this.#valueEntry(field, number).inValue : NONE
+    return this.layout.isValue(field) ? this.#valueEntry(field, number).inValue : NONE
   }
 
   /**
@@ -91,11 +91,12 @@ export class FactPermutation {
    * as just one of its sides. That side also determines the other, so such a value depends on every name.
    */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
-    const [inField, inValue] = [this.namesInField(field), this.namesInValue(field, number)]
+    const inField = this.namesInField(field)
+    const inValue = this.namesInValue(field, number)
     if (inValue.length > 0 && this.#listKey(this.layout.slotOf[field]) === BIPARTITION) {
       return [...this.names.names.keys()]
     }
-    return inValue.length === 0 ? inField : inField.length === 0 ? inValue : [...new Set([...inField, ...inValue])]
+    return inValue.length === 0 ? inField : this.#valueEntry(field, number).names
   }
 
   /** Returns the field to which a permutation maps this field. Allocates a field if the permuted element is new. */
@@ -105,7 +106,7 @@ export class FactPermutation {
     if (known !== undefined) return known
     const { layout } = this
     const slot = this.slotOf(layout.slotOf[field], permutation)
-    const found = this.#isValue(field)
+    const found = this.layout.isValue(field)
       ? layout.valueField[slot]
       : layout.element(slot, this.#permuted(field, layout.elementOf(field), permutation))
     return images.set(permutation, found, layout.memory)
@@ -116,7 +117,7 @@ export class FactPermutation {
    * permuted value. For an element of a set or bag, it is the unchanged count.
    */
   number(field: number, number: number, permutation: Permutation): number {
-    if (!this.#isValue(field)) return this.#copies(this.field(field, permutation), number)
+    if (!this.layout.isValue(field)) return this.#copies(this.field(field, permutation), number)
     const images = this.#valueEntry(field, number)
     const known = images.names.length === 0 ? number : images.get(permutation)
     if (known !== undefined) return known
@@ -129,7 +130,7 @@ export class FactPermutation {
   /** The fingerprint key of a field and its value after a permutation. The permuted value is not interned. */
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
-    const isValue = this.#isValue(field)
+    const isValue = this.layout.isValue(field)
     // Reuse the stored key if the permuted field and value are interned, as they usually are after the symmetry check.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
@@ -154,9 +155,9 @@ export class FactPermutation {
     const { layout, names } = this
     const slot = layout.slotOf[field]
     const { instances } = layout.slots[slot]
-    const value = this.#isValue(field) ? layout.value(field, number) : layout.elementOf(field)
+    const value = this.layout.isValue(field) ? layout.value(field, number) : layout.elementOf(field)
     const ofValue = names.signature(name, value, this.#listKey(slot), instances)
-    return `${names.signature(name, this.#path(slot), "")} ${ofValue} ${this.#isValue(field) ? "" : number}`
+    return `${names.signature(name, this.#path(slot), "")} ${ofValue} ${this.layout.isValue(field) ? "" : number}`
   }
 
   /**
@@ -166,7 +167,7 @@ export class FactPermutation {
    * @throws OrderMatters
    */
   noteOrder(field: number, number: number): void {
-    if (this.#isValue(field)) this.#valueEntry(field, number)
+    if (this.layout.isValue(field)) this.#valueEntry(field, number)
     else this.#fieldEntry(field)
   }
 
@@ -177,10 +178,6 @@ export class FactPermutation {
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"
     return isBag && number > 0 ? this.layout.count(field, number) : number
-  }
-
-  #isValue(field: number): boolean {
-    return this.layout.valueField[this.layout.slotOf[field]] >= 0
   }
 
   #path(slot: number): ReadonlyArray<string> {
@@ -213,7 +210,7 @@ export class FactPermutation {
 
   #addField(field: number): Images<number> {
     const slot = this.layout.slotOf[field]
-    const inElement = this.#isValue(field) ? NONE : this.#scan(slot, this.layout.elementOf(field))
+    const inElement = this.layout.isValue(field) ? NONE : this.#scan(slot, this.layout.elementOf(field))
     return this.#fields[field] = new Images([...new Set([...this.#imagesOfSlot(slot).names, ...inElement])])
   }
 

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import { type Key, key } from "../state/fingerprint.ts"
 import type { Layout } from "../state/layout.ts"
@@ -365,7 +366,7 @@ export class NameOccurrences {
 
   /** Rebuilds the index of fields after the layout has grown or moved. */
   #index(): void {
-    const { fieldCount, mask, settled, shift, slotOf, stride, valueField, word } = this.#layout
+    const { fieldCount, mask, settled, shift, stride, word } = this.#layout
     const before = this.#values
     const values = Array.from({ length: stride }, (): Array<number> => [])
     const constants: Array<number> = []
@@ -374,15 +375,11 @@ export class NameOccurrences {
     this.#isElement = new Uint8Array(fieldCount)
     for (let field = 0; field < fieldCount; field++) {
       const [at, bits] = [word[field], mask[field]]
-      if (valueField[slotOf[field]] >= 0) (bits === 0 ? constants : values[at])?.push(field)
+      if (this.#layout.isValue(field)) (bits === 0 ? constants : values[at])?.push(field)
       else if (bits !== 0) {
         this.#isElement[field] = 1
         this.#elements[at] |= bits << shift[field]
-        this.#fieldAt.fill(
-          field,
-          32 * at + shift[field],
-          32 * at + shift[field] + 32 - Math.clz32(bits),
-        )
+        this.#layout.indexBits(field, this.#fieldAt)
       }
     }
     this.#values = values
@@ -391,11 +388,10 @@ export class NameOccurrences {
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
     if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }
-    this.#wordIds = Int32Array.from(values, (fields, at) => {
-      const isSame = before[at]?.length === fields.length &&
-        fields.every((field, index) => field === before[at]?.[index])
-      return isSame ? this.#wordIds[at] : ++this.#lastWordId
-    })
+    this.#wordIds = Int32Array.from(
+      values,
+      (fields, at) => isSameValue(fields, before[at]) ? this.#wordIds[at] : ++this.#lastWordId,
+    )
     this.#settled = settled
     if (this.#table.length < 2 * (SIGNATURE_CACHE + 3 * stride)) this.#resetCache()
     else this.#clear()

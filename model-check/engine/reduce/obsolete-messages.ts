@@ -10,10 +10,6 @@ import type { Layout } from "../state/layout.ts"
 import type { Batch, VisitedSet } from "../state/visited-set.ts"
 import { OBSOLETE, ObsoleteTable, type TableListener, UNKNOWN } from "./obsolete-table.ts"
 
-/** Returns the index of the slot that has this path, or -1 if there is none. */
-export const slotAt = ({ slots }: Pick<Layout, "slots">, path: ReadonlyArray<string>): number =>
-  slots.findIndex((slot) => slot.path.length === path.length && slot.path.every((key, at) => key === path[at]))
-
 /** Finds the obsolete messages in states. */
 export class ObsoleteMessages {
   readonly tables: ReadonlyArray<ObsoleteTable>
@@ -40,9 +36,9 @@ export class ObsoleteMessages {
   constructor(calls: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
     const layout = this.#layout = calls.layout
     this.tables = receivers.map((receiver) =>
-      new ObsoleteTable(calls, receiver, layout.valueField[slotAt(layout, receiver.path)], listener)
+      new ObsoleteTable(calls, receiver, layout.valueField[layout.slotAt(receiver.path)], listener)
     )
-    const slot = slotAt(layout, [variable])
+    const slot = layout.slotAt([variable])
     const add = (field: number) => {
       const table = this.tables.find(({ receiver }) => receiver.receives(layout.elementOf(field)))
       while (this.#columnOf.length <= field) {
@@ -134,9 +130,9 @@ export class ObsoleteMessages {
     this.#fields = memory.grown(this.#fields, 32 * stride)
     this.#tableOf.forEach((table, field) => {
       if (table === undefined || mask[field] === 0) return
-      const first = (word[field] << 5) + shift[field]
+
       this.#masks[word[field]] |= mask[field] << shift[field]
-      this.#fields.fill(field, first, first + 32 - Math.clz32(mask[field]))
+      this.#layout.indexBits(field, this.#fields)
     })
     this.#settled = settled
   }

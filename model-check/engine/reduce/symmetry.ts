@@ -61,7 +61,7 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
   const { layout, names } = facts
   const valuesOf = (words: Int32Array) =>
     Array.from({ length: layout.fieldCount }, (_, field) => [field, layout.get(words, 0, field)] as const)
-      .filter(([field, number]) => number > 0 || layout.valueField[layout.slotOf[field]] >= 0)
+      .filter(([field, number]) => number > 0 || layout.isValue(field))
   const all = states.map(valuesOf)
   const calleeOf = (index: number): ModelCall => ({
     kind: "initial state",

@@ -23,7 +23,6 @@ import { DISABLED } from "../abi.ts"
 import { bind } from "../step/bindings.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../step/compiled-model.ts"
 import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } from "../thresholds.ts"
-import { Backtracking } from "./backtracking.ts"
 
 /**
  * The base cost of one transition in the audit's budget. The number of slots in the layout is added to it, so that the
@@ -82,6 +81,17 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
 const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<number>): string =>
   encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
 
+/**
+ * Makes pseudo-random choices with a linear congruential generator. Its seed is fixed, so the audit is deterministic.
+ */
+const randomChooser = (): <A>(options: ReadonlyArray<A>) => A => {
+  let seed = 1
+  return (options) => {
+    seed = Math.imul(seed, 1_103_515_245) + 12_345 | 0
+    return options[(seed >>> 8) % options.length]
+  }
+}
+
 /** Compares the reachable states of one model with their representatives. */
 class ViewAudit {
   readonly #model: AnyModel
@@ -126,17 +136,16 @@ class ViewAudit {
       yield
     }
     if (next === queue.length) return
-    const random = new Backtracking()
-    random.start(Infinity)
+    const choose = randomChooser()
     while (this.#spent < budget) {
-      let node = random.choose(initial)
+      let node = choose(initial)
       for (let length = 0; length < VIEW_AUDIT_DEPTH && this.#spent < budget; length++) {
         this.#spent++
         const steps = this.#visit(node)
         yield
         if (steps.length === 0) break
         const unvisited = steps.filter(({ state }) => !this.#steps.has(this.#key(state)))
-        const step = random.choose(unvisited.length > 0 ? unvisited : steps)
+        const step = choose(unvisited.length > 0 ? unvisited : steps)
         node = { state: step.state, from: { node, step } }
       }
     }
@@ -212,7 +221,7 @@ class ViewAudit {
       const outcome = transitions.outcome(number, words, 0)
       return outcome === DISABLED ? [] : [{
         instance: transitions.instances[number],
-        after: compiled.written(state, compiled.writes(state, outcome)),
+        after: compiled.after(state, outcome),
         isFault: transitions.faults[outcome],
       }]
     })
@@ -239,12 +248,8 @@ class ViewAudit {
   }
 
   #represent(state: CompiledState): CompiledState {
-    const compiled = this.#compiled
     const key = this.#key(state)
-    const known = this.#representatives.get(key)
-    if (known !== undefined) return known
-    const outcome = compiled.transitions.represented(compiled.pack(state))
-    const representative = outcome === DISABLED ? state : compiled.written(state, compiled.writes(state, outcome))
+    const representative = this.#representatives.get(key) ?? this.#compiled.represent(state)
     this.#representatives.set(key, representative)
     return representative
   }

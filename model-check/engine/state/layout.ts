@@ -13,7 +13,7 @@
  * @module
  */
 import type { PlainState } from "../../../src/model/trace.ts"
-import { encode, negativeZeros } from "../../../src/model/values/encoding.ts"
+import { encode, isSameValue, negativeZeros } from "../../../src/model/values/encoding.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { STRUCTS } from "../abi.ts"
 import { assertInvariant } from "../assert-invariant.ts"
@@ -49,6 +49,9 @@ interface VectorOwner {
   /** An upper bound on the extra bytes that the owner needs to relocate its vectors, given the new words per vector. */
   readonly bytes: (stride: number) => number
 }
+
+/** The keys that lead from a plain state to the data of a slot. All slots of a list have the path of that list. */
+export const pathInState = ({ path, place }: Slot): Slot["path"] => place === undefined ? path : path.slice(0, -1)
 
 /** Packs and unpacks the states of one model. */
 export class Layout {
@@ -211,6 +214,22 @@ export class Layout {
     return 2 ** this.#bits[field]
   }
 
+  /** Whether a field holds the number of a value, as opposed to the count of an element of a set or bag. */
+  isValue(field: number): boolean {
+    return this.valueField[this.slotOf[field]] >= 0
+  }
+
+  /** The index of the slot that has this path, or -1 if there is none. */
+  slotAt(path: ReadonlyArray<string>): number {
+    return this.slots.findIndex((slot) => isSameValue(slot.path, path))
+  }
+
+  /** Enters a field in a table that maps each bit of a vector, at `32 * word + bit`, to the field that owns the bit. */
+  indexBits(field: number, fieldAt: Int32Array): void {
+    const first = 32 * this.word[field] + this.shift[field]
+    fieldAt.fill(field, first, first + 32 - Math.clz32(this.mask[field]))
+  }
+
   /** Decodes the number in a value field. */
   value(field: number, number: number): unknown {
     return this.#interner.value(this.slotOf[field], number)
@@ -218,7 +237,7 @@ export class Layout {
 
   /** Decodes the number in any field: a value, the field's element, or undefined if the element is absent. */
   content(field: number, number: number): unknown {
-    if (this.valueField[this.slotOf[field]] === field) return this.value(field, number)
+    if (this.isValue(field)) return this.value(field, number)
     return number > 0 ? this.elementOf(field) : undefined
   }
 
@@ -465,7 +484,7 @@ export class Layout {
     const state: { [variable: string]: unknown } = {}
     this.slots.forEach((slot, index) => {
       const { place } = slot
-      const path = place === undefined ? slot.path : slot.path.slice(0, -1)
+      const path = pathInState(slot)
       let parent = state
       for (const key of path.slice(0, -1)) {
         if (!Object.hasOwn(parent, key)) define(parent, key, {})

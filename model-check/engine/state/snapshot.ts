@@ -72,7 +72,8 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
   return record
 }
 
-const isPlain = (value: object): boolean => {
+/** Whether a value is a plain object, an array, a set, a map or a date, as opposed to an instance of another class. */
+const isBuiltIn = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value)
   return prototype === Object.prototype || prototype === Array.prototype || prototype === null ||
     prototype === Set.prototype || prototype === Map.prototype || prototype === Date.prototype
@@ -88,7 +89,7 @@ export const snapshot = <A>(value: A, instances: InstanceConverter = knownInstan
   if (value === 0) return 0 as A
   // Existing snapshots are shared: most values are built from parts of older ones.
   if (typeof value !== "object" || value === null || isImmutable(value) || unchanged.has(value)) return value
-  if (!isPlain(value)) {
+  if (!isBuiltIn(value)) {
     const { plain, revive } = instances(value)
     const frozen = snapshot(plain, instances)
     const copied = revive(frozen)
@@ -128,7 +129,7 @@ export const seal = <A extends { readonly [key: string]: unknown }>(record: A): 
 /** Whether {@link snapshot} may reuse a value, or an object within it, instead of copying it. */
 export const holdsSnapshot = (value: unknown): boolean => {
   if (typeof value !== "object" || value === null) return false
-  if (isImmutable(value) || unchanged.has(value) || !isPlain(value)) return true
+  if (isImmutable(value) || unchanged.has(value) || !isBuiltIn(value)) return true
   const isListed = Array.isArray(value) || value instanceof Set || value instanceof Map
   return (isListed ? [...value] : Object.values(value)).some(holdsSnapshot)
 }

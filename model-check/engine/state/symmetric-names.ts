@@ -14,8 +14,9 @@ import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Bipartition, NameEncoding } from "../../../src/model/reduction/name-encoding.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { type InstanceConverter, knownInstances } from "../../../src/model/values/instance.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { SPLIT_LENGTH, SPLIT_TEXTS } from "../thresholds.ts"
-import { define } from "./snapshot.ts"
+import { put } from "./snapshot.ts"
 
 /**
  * Maps the index of each name to the index of its image. In a partial permutation, a name that has no image yet maps to
@@ -50,14 +51,6 @@ export class OrderMatters extends Error {
       `a list of names is sorted in some states, as if it represented a set, but not in others: ${list.join(", ")}`,
     )
   }
-}
-
-const isPlain = (value: object): boolean => [Object.prototype, null].includes(Object.getPrototypeOf(value))
-
-/** Adds a field. Assigning to `__proto__` would set the prototype instead. */
-const assign = (object: { [key: string]: unknown }, key: string, value: unknown): void => {
-  if (key === "__proto__") define(object, key, value)
-  else object[key] = value
 }
 
 /** Maps the index of a name to the string that replaces it. */
@@ -171,7 +164,7 @@ export class SymmetricNames {
     const visit = (part: unknown): void => {
       if (typeof part === "string") {
         for (const word of this.#split(part)) if (typeof word === "number" && !found.includes(word)) found.push(word)
-      } else if (typeof part !== "object" || part === null || part instanceof Date) return
+      } else if (!isObject(part) || part instanceof Date) return
       else if (Array.isArray(part) || part instanceof Set || part instanceof Map) {
         for (const item of part) {
           visit(item)
@@ -180,7 +173,7 @@ export class SymmetricNames {
       else {
         for (const key of Object.keys(part)) {
           visit(key)
-          visit((part as { readonly [key: string]: unknown })[key])
+          visit(part[key])
         }
       }
     }
@@ -237,7 +230,7 @@ export class SymmetricNames {
         this.#substituteText(value, (other) => `${other === name ? SELF : OTHER}${this.group[other]?.[0]} `),
       )
     }
-    if (typeof value !== "object" || value === null || value instanceof Date) return encode(value)
+    if (!isObject(value) || value instanceof Date) return encode(value)
     const all = (parts: Iterable<unknown>) =>
       Array.from(parts, (part) => this.signature(name, part, listKey, instances))
     // Sorted, because a permutation may reorder the parts.
@@ -274,7 +267,7 @@ export class SymmetricNames {
    * @throws {@link OrderMatters}
    */
   noteOrder(value: unknown, listKey: string, instances: InstanceConverter = knownInstances): void {
-    if (typeof value !== "object" || value === null) return
+    if (!isObject(value)) return
     if (Array.isArray(value) && listKey === BIPARTITION) {
       // A bipartition must be stored in canonical form, as the side that lacks the first name. Reject any other list,
       // because permuting it would not be a group action.
@@ -313,7 +306,7 @@ export class SymmetricNames {
     substitution: Substitution,
   ): unknown {
     if (typeof value === "string") return this.#substituteText(value, substitution)
-    if (typeof value !== "object" || value === null || value instanceof Date) return value
+    if (!isObject(value) || value instanceof Date) return value
     const part = (part: unknown) => this.#substitute(part, listKey, instances, substitution)
     if (Array.isArray(value)) {
       const items: ReadonlyArray<unknown> = Array.from(value, part)
@@ -334,9 +327,9 @@ export class SymmetricNames {
     }
     const image = {}
     for (const key of Object.keys(value)) {
-      const item = (value as { readonly [key: string]: unknown })[key]
+      const item = value[key]
       const below = listKey && this.#listKeyBelow(listKey, key)
-      assign(image, this.#substituteText(key, substitution), this.#substitute(item, below, instances, substitution))
+      put(image, this.#substituteText(key, substitution), this.#substitute(item, below, instances, substitution))
     }
     return image
   }

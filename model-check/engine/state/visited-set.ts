@@ -24,6 +24,14 @@ export interface Batch {
   readonly found: Int32Array
 }
 
+/** Allocates a batch of this many successors, for the caller to fill. */
+export const allocateBatch = (count: number): Batch => ({
+  count,
+  lo: new Int32Array(count),
+  hi: new Int32Array(count),
+  found: new Int32Array(count),
+})
+
 /** The probe result for a known state, if the set does not store state numbers. */
 export const KNOWN = 0x7fff_ffff
 /** The probe result for a new state that does not fit. */

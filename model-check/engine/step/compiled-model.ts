@@ -131,17 +131,21 @@ export class CompiledModel {
         : [{
           action,
           parameters,
-          state: this.written(state, this.writes(state, outcome)),
+          state: this.after(state, outcome),
           isFault: this.transitions.faults[outcome],
         }]
-    }).map((step) => ({ ...step, state: this.#represent(step.state) }))
+    }).map((step) => ({ ...step, state: this.represent(step.state) }))
   }
 
-  /** The representative of a state under the model's view. */
-  #represent(state: CompiledState): CompiledState {
+  /**
+   * The representative of a state under the model's view.
+   *
+   * @internal
+   */
+  represent(state: CompiledState): CompiledState {
     if (!this.transitions.hasView) return state
     const outcome = this.transitions.represented(this.pack(state))
-    return outcome === DISABLED ? state : this.written(state, this.writes(state, outcome))
+    return outcome === DISABLED ? state : this.after(state, outcome)
   }
 
   /**
@@ -185,7 +189,7 @@ export class CompiledModel {
     this.#bind()
     const instance = this.#instances.get(encode([action, parameters]))
     const outcome = instance === undefined ? DISABLED : this.transitions.outcome(instance, words, 0)
-    return outcome === DISABLED ? undefined : this.#represent(this.written(state, this.writes(state, outcome)))
+    return outcome === DISABLED ? undefined : this.represent(this.after(state, outcome))
   }
 
   /** Converts a state to plain data. */
@@ -267,6 +271,15 @@ export class CompiledModel {
     written.set(state)
     for (let at = 0; at < writes.length; at += 2) written[writes[at]] = writes[at + 1]
     return written
+  }
+
+  /**
+   * The successor of a state by an outcome (the interned writes of a step).
+   *
+   * @internal
+   */
+  after(state: CompiledState, outcome: number): CompiledState {
+    return this.written(state, this.writes(state, outcome))
   }
 
   /** Registers the instances created for newly discovered set elements. */

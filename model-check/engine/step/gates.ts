@@ -59,9 +59,7 @@ export class Gates {
       if (this.ungated === this.#open.length) this.#grow()
       this.#copies[this.ungated] = 1
       this.#open[this.ungated++] = instance
-    } else {
-      if ((this.#behind[field] ??= []).push(instance) === 1) this.#added.push(field)
-    }
+    } else if ((this.#behind[field] ??= []).push(instance) === 1) this.#added.push(field)
   }
 
   /** Whether any instance is behind a gate. */
@@ -158,9 +156,7 @@ export class Gates {
       const bits = mask[field] << shift[field]
       assertInvariant(bits !== 0, "a gate has a position before it is indexed")
       this.#masks[at] = this.#masks[at] | bits
-      for (let bit = shift[field]; bit < 32 && (bits >>> bit & 1) === 1; bit++) {
-        this.#fields[(at << 5) + bit] = field
-      }
+      this.#layout.indexBits(field, this.#fields)
     }
     this.#added = []
     this.#moves = this.#layout.moves

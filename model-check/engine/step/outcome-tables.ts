@@ -20,6 +20,7 @@ import { DISABLED } from "../abi.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import type { Address, Heap } from "../heap.ts"
 import { INSTANCES_PER_READER, MAX_OUTCOME_CELLS, MAX_OUTCOME_TABLES, OUTCOME_BITS } from "../thresholds.ts"
+import { fieldsIn, keyOfSet } from "./field-set.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "./gather.ts"
 import type { Transitions } from "./transitions.ts"
 
@@ -110,7 +111,7 @@ export class OutcomeTables {
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
-      const name = [...fields].toSorted((one, other) => one - other).join()
+      const name = keyOfSet(fields)
       const same = byReadSet.get(name)
       if (same === undefined) byReadSet.set(name, { fields, instances: [number] })
       else same.instances.push(number)
@@ -306,7 +307,7 @@ export class OutcomeTables {
     const readers = new Map<number, number>()
     for (const number of instances) {
       const { members: [gate], call: { tree } } = this.#transitions.instances[number]
-      for (const field of new Set([...trees.reads(tree)].map((read) => read >> 1))) {
+      for (const field of fieldsIn(trees.reads(tree))) {
         if (field !== gate && !fields.has(field)) readers.set(field, (readers.get(field) ?? 0) + 1)
       }
     }
@@ -324,7 +325,7 @@ export class OutcomeTables {
    */
   #guardFields(number: number): Set<number> {
     const { members: [gate], call: { tree } } = this.#transitions.instances[number]
-    const fields = new Set([...this.#transitions.calls.trees.readsOfZero(tree)].map((read) => read >> 1))
+    const fields = fieldsIn(this.#transitions.calls.trees.readsOfZero(tree))
     if (gate !== undefined) fields.delete(gate)
     return fields
   }
@@ -334,9 +335,8 @@ export class OutcomeTables {
    * the state of the receiving process.
    */
   #values(number: number): Set<number> {
-    const { instances, layout: { slotOf, valueField }, calls: { trees } } = this.#transitions
-    const reads = Array.from(trees.reads(instances[number].call.tree), (read) => read >> 1)
-    return new Set(reads.filter((field) => valueField[slotOf[field]] === field))
+    const { instances, layout, calls: { trees } } = this.#transitions
+    return new Set(fieldsIn(trees.reads(instances[number].call.tree)).values().filter((field) => layout.isValue(field)))
   }
 
   /** In the masks `open`, sets the bits of the set element that an instance takes, if it takes one. */

@@ -8,7 +8,7 @@
  */
 import type { Scope } from "../../../src/model/reduction/counter-scope.ts"
 import { renumbered, someNumber } from "../../../src/model/reduction/renumbering.ts"
-import type { Layout } from "../state/layout.ts"
+import { type Layout, pathInState } from "../state/layout.ts"
 import { VIEW_RADIX } from "../thresholds.ts"
 import type { Writes } from "./outcomes.ts"
 
@@ -84,7 +84,7 @@ export class Representation {
     const { multiplesOf = 1, per } = root.numbers
     this.#layout = layout
     this.#multiplesOf = multiplesOf
-    this.#scopes = layout.slots.map(({ path, place }) => root.at(place === undefined ? path : path.slice(0, -1)))
+    this.#scopes = layout.slots.map((slot) => root.at(pathInState(slot)))
     this.#surplus = new Float64Array(1 + (per?.owners.length ?? 0))
     this.#ordered = Array.from(this.#surplus, () => [])
   }
@@ -104,7 +104,7 @@ export class Representation {
       const number = layout.get(words, 0, field)
       const image = this.#imageOf(field, number, this.#heldCounters[at])
       if (image === undefined) continue
-      if (this.#isValue(field)) writes.set(field, image)
+      if (this.#layout.isValue(field)) writes.set(field, image)
       else {
         writes.set(field, 0)
         added.push(image, number)
@@ -144,7 +144,7 @@ export class Representation {
     this.#count = 0
     for (const field of this.#fields) {
       const number = layout.get(words, 0, field)
-      const isValue = this.#isValue(field)
+      const isValue = this.#layout.isValue(field)
       if (!isValue && number === 0) continue
       const counters = this.#counters[field]?.[isValue ? number : 0] ?? this.#extract(field, isValue ? number : 0)
       if (counters === NO_COUNTERS) continue
@@ -201,7 +201,7 @@ export class Representation {
       (number, scope) => scope.kind === "nothing" ? 0 : this.#lowered(scaleOf(scope), number),
       this.#scopes[slot],
     )
-    const image = this.#isValue(field) ? layout.number(field, value) : layout.element(slot, value)
+    const image = this.#layout.isValue(field) ? layout.number(field, value) : layout.element(slot, value)
     layout.memory.take(IMAGE)
     images.set(key, image)
     return image
@@ -227,16 +227,12 @@ export class Representation {
   #mayCount(field: number): boolean {
     const slot = this.#layout.slotOf[field]
     const { place, values } = this.#layout.slots[slot]
-    const possible = this.#isValue(field) ? values : [this.#layout.elementOf(field)]
+    const possible = this.#layout.isValue(field) ? values : [this.#layout.elementOf(field)]
     return place !== "length" &&
       (possible === undefined || someNumber(possible, () => true, this.#scopes[slot]))
   }
 
   #contentOf(field: number, number: number): unknown {
-    return this.#isValue(field) ? this.#layout.value(field, number) : this.#layout.elementOf(field)
-  }
-
-  #isValue(field: number): boolean {
-    return this.#layout.valueField[this.#layout.slotOf[field]] >= 0
+    return this.#layout.isValue(field) ? this.#layout.value(field, number) : this.#layout.elementOf(field)
   }
 }

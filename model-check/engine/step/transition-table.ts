@@ -15,6 +15,7 @@ import { CHANGING, EMPTY, ENABLED, FIRST, LISTED, LISTED_INSTANCE, VISITS } from
 import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import { CLUSTER_BITS, FEW_GATED, SMALL_BITS } from "../thresholds.ts"
+import { keyOfSet } from "./field-set.ts"
 import { Gates } from "./gates.ts"
 import { type Gather, gatherer } from "./gather.ts"
 import { InstanceGroups } from "./instance-groups.ts"
@@ -130,12 +131,12 @@ export class TransitionTable {
     assertInvariant(layout.isSettled, "every field has its position when the tables are revalidated")
     this.#epoch = this.#transitions.epoch
     this.version++
-    const loosen = (number: number): void => this.#loosen(number)
+
     this.#kernelCounts = layout.memory.grown(this.#kernelCounts, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
       if (instances[this.#instances].members.length === 0) this.ungated++
-      loosen(this.#instances++)
+      this.#loosen(this.#instances++)
     }
     const outdated = new Set<Cluster>()
     for (const tree of this.#changed) {
@@ -146,7 +147,7 @@ export class TransitionTable {
     if (outdated.size > 0) {
       for (const cluster of this.clusters.filter((cluster) => outdated.has(cluster))) {
         this.#dissolve(cluster)
-        cluster.instances.forEach(loosen)
+        for (const instance of cluster.instances) this.#loosen(instance)
       }
       this.#use(this.clusters.filter((cluster) => !outdated.has(cluster)))
     }
@@ -186,7 +187,7 @@ export class TransitionTable {
         this.#loosen(number)
         return
       }
-      const name = [...fields].toSorted((one, other) => one - other).join()
+      const name = keyOfSet(fields)
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
         // An instance with the same fields chose this group, and no group has changed since. Reusing that choice

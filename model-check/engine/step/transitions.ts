@@ -378,10 +378,6 @@ export class Transitions implements OutcomeImageSource {
    * {@link CallCache.run} in which the action was called.
    */
   outcomeOfUpdate(action: number, callee: ModelCall, returned: unknown): number {
-    return this.#number(callee, returned, this.#definitions[action].fault !== undefined)
-  }
-
-  #number(callee: ModelCall, returned: unknown, isAlwaysFault: boolean): number {
     if (returned === false || returned === undefined) return DISABLED
     const writes = this.#writes.clear()
     this.updates.write(callee, returned, writes)
@@ -392,6 +388,7 @@ export class Transitions implements OutcomeImageSource {
       if (this.milestones.size > size) this.calls.isNovel = true
       admitCaught(returned as Update, this.#expectsFailures, this.milestones)
     }
+    const isAlwaysFault = this.#definitions[action].fault !== undefined
     return this.#outcomes.number(writes, isAlwaysFault || (returned as Update)[FAULT] === true)
   }
 

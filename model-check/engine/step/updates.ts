@@ -16,7 +16,7 @@ import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { CallCache } from "../memo/call-cache.ts"
-import { type Layout, OutsideDomain } from "../state/layout.ts"
+import { type Layout, OutsideDomain, pathInState } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
 /**
@@ -38,7 +38,7 @@ interface Shape {
 const shapeOf = (slots: ReadonlyArray<Slot>): Shape => {
   const root: Shape = { kind: "record", path: [], key: "", slots: [], parts: new Map() }
   slots.forEach((slot, index) => {
-    const path = slot.place === undefined ? slot.path : slot.path.slice(0, -1)
+    const path = pathInState(slot)
     let shape = root
     path.forEach((key, depth) => {
       const kind = depth < path.length - 1 ? "record" : slot.place === undefined ? "slot" : "list"
@@ -223,11 +223,8 @@ export class Updates {
     // Adding `n` copies is encoded as `−n`, so that the old count need not be read. If an earlier update in this step
     // has written an absolute count, the result is an absolute count too.
     if (less === 0) {
-      return written === undefined
-        ? -more
-        : written < 0
-        ? written - more
-        : this.#layout.count(element, written + more)
+      if (written === undefined || written < 0) return (written ?? 0) - more
+      return this.#layout.count(element, written + more)
     }
     return this.#layout.count(element, Math.max(0, this.#calls.recorder.readAfter(element, writes) - less) + more)
   }

@@ -250,11 +250,11 @@ export class CaseAnalysis {
    */
   #plan(check: Check): Planned {
     const { fieldAt, levelOf } = this.#sets
-    const { slotOf, valueField } = this.#transitions.layout
+
     check.refresh()
     const levels = [...check.fields].filter((field) => field < levelOf.length).map((field) => levelOf[field])
       .toSorted((one, other) => other - one)
-    const values = levels.filter((level) => valueField[slotOf[fieldAt[level]]] >= 0)
+    const values = levels.filter((level) => this.#transitions.layout.isValue(fieldAt[level]))
     const text = (some: ReadonlyArray<number>): string => some.map((level) => 1e6 + level).join()
     return { check, levels, key: `${text(values)} ${text(levels)}` }
   }

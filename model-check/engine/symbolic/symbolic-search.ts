@@ -9,7 +9,7 @@
 import { isModelError } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Sample } from "../explore/depth-samples.ts"
-import { exercised, remarksOn } from "../explore/findings.ts"
+import { exercised, overallVerdict, remarksOn, verdictOn } from "../explore/findings.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { type SearchOptions, validate } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
@@ -109,20 +109,20 @@ export class SymbolicSearch implements Search {
       const found = evidence.get(name)
       if (found !== undefined) {
         const { parameters, trace } = found
-        return { name, kind, verdict: sought === "example" ? "holds" : "violated", parameters, trace }
+        return { name, kind, verdict: verdictOn(sought, true), parameters, trace }
       }
       // As in explicit search, a violation or an error that stops the search leaves the other properties undecided.
       const isDecided = cleared.has(name) && !examiner.undecided.has(name) && stopped !== "violation" &&
         stopped !== "error"
-      return { name, kind, verdict: !isDecided ? "incomplete" : sought === "example" ? "violated" : "holds" }
+      return { name, kind, verdict: isDecided ? verdictOn(sought, false) : "incomplete" }
     })
-    const holds = isComplete && properties.every(({ verdict }) => verdict === "holds")
+
     const coverage = actions.map((name, action) => ({ name, enabled: totals.enabled[action] ?? 0, fresh: 0 }))
     const open = undecided.map(([name, why]): Remark => ({ kind: "undecided", text: `${name} is undecided: ${why}` }))
     return {
       model: model.name,
       properties,
-      verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : holds ? "holds" : "incomplete",
+      verdict: overallVerdict(properties, isComplete),
       coverage,
       stuttering: totals.stuttering,
       ...(model.constraint !== undefined && { outside: totals.outside }),

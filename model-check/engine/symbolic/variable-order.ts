@@ -11,6 +11,7 @@
  * @module
  */
 import type { Layout } from "../state/layout.ts"
+import { fieldsIn } from "../step/field-set.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { FORCE_ITERATIONS } from "../thresholds.ts"
 
@@ -38,7 +39,7 @@ const edgesOf = ({ instances, calls: { trees } }: Transitions): ReadonlyArray<Ed
     (ofAction) => {
       const distinct = new Map<string, ReadonlyArray<number>>()
       for (const { call, writes } of ofAction) {
-        const used = new Set([...writes, ...trees.reads(call.tree).values().map((read) => read >> 1)])
+        const used = writes.union(fieldsIn(trees.reads(call.tree)))
         const fields = [...used].toSorted((one, other) => one - other)
         if (fields.length > 1) distinct.set(fields.join(), fields)
       }

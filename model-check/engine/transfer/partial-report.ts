@@ -6,6 +6,7 @@
 import type { Found } from "../check/checks.ts"
 import type { ExplicitSearch } from "../explore/explicit-search.ts"
 import type { Exploration } from "../explore/exploration.ts"
+import { overallVerdict } from "../explore/findings.ts"
 import type { ActionCoverage, Progress, PropertyResult, Report, Stopped } from "../report.ts"
 import type { PortableOrders } from "../state/insertion-orders.ts"
 import type { PartitionedTraceStore } from "./partitioned-trace-store.ts"
@@ -122,8 +123,7 @@ export const interimReport = (search: ExplicitSearch, traces: PartitionedTraceSt
   const properties = report.properties.map(({ kind, name, ...found }): PropertyResult =>
     isKnown(name) ? { kind, name, ...found } : { kind, name, verdict: "incomplete" }
   )
-  const isViolated = properties.some(({ verdict }) => verdict === "violated")
-  return { ...report, properties, verdict: isViolated ? "violated" : "incomplete" }
+  return { ...report, properties, verdict: overallVerdict(properties, false) }
 }
 
 /** Adds another search's counts and coverage to an exploration. */

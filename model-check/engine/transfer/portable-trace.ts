@@ -34,22 +34,6 @@ export const portableTraceTo = (
 export class NoSuchStep extends Error {}
 
 /**
- * The state at the end of a path from an initial state. A replay stops early if it meets a new value that does not fit
- * in its field. This function then widens the fields (`layout.settle()`) and retries, until the whole path fits.
- */
-export const stateAfterPath = (
-  { initial, transitions }: Exploration,
-  from: number,
-  taken: ReadonlyArray<number>,
-): Int32Array => {
-  for (;;) {
-    transitions.layout.settle()
-    const state = transitions.after(initial.vector(from), taken)
-    if (transitions.layout.isSettled) return state
-  }
-}
-
-/**
  * Replays named steps from an initial state, and returns their local instance numbers. It calls `layout.settle()`, so
  * fields and stored vectors may move.
  */
@@ -71,7 +55,7 @@ export const retrace = (
       throw new NoSuchStep("internal error: a thread took a step that does not exist")
     }
     taken.push(instance)
-    stateAfterPath(exploration, initial, taken)
+    exploration.initial.after(initial, taken)
   }
   return taken
 }

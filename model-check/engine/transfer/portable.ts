@@ -5,6 +5,7 @@
  * @module
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
+import { isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { define } from "../state/snapshot.ts"
 
@@ -48,7 +49,7 @@ const mapChildren = (value: unknown, part: (value: unknown) => unknown): unknown
   if (Array.isArray(value)) return Array.from(value, part)
   if (value instanceof Set) return new Set(Array.from(value, part))
   if (value instanceof Map) return new Map(Array.from(value, ([key, item]) => [part(key), part(item)]))
-  if (![Object.prototype, null].includes(Object.getPrototypeOf(value) as object | null)) return undefined
+  if (!isPlain(value)) return undefined
   const record = {}
   for (const [key, item] of Object.entries(value)) define(record, key, part(item))
   return record

@@ -74,12 +74,8 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
   const sent = (slot: number, value: unknown) => hasInstances ? portable(value, layout.slots[slot]) : value
   for (let field = 0; field < layout.fieldCount; field++) {
     const slot = layout.slotOf[field]
-    const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]] as [
-      number,
-      number,
-      number,
-    ]
-    const isValue = layout.valueField[slot] === field
+    const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]]
+    const isValue = layout.isValue(field)
     const maxCount = (bits[HEADER + word] >>> shift) & mask
     // Skip the field of a set or bag element that occurs in none of the packed states. That applies to most elements.
     if (!isValue && maxCount === 0) continue

@@ -6,7 +6,7 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Liveness } from "../../../src/model/properties/liveness.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { encode } from "../../../src/model/values/encoding.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { fairSteps } from "../liveness/fair-steps.ts"
 import { Obligations } from "../liveness/obligations.ts"
 import { bind } from "../step/bindings.ts"
@@ -26,7 +26,7 @@ export interface LassoVerdict {
 const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArray<CompiledState> => {
   const [first, ...others] = steps
   const start = compiled.model.initial.map((_, index) => compiled.initial(index))
-    .find((state) => encode(compiled.plain(state)) === encode(first?.state)) as CompiledState
+    .find((state) => isSameValue(compiled.plain(state), first?.state)) as CompiledState
   const states = [start]
   for (const { action, parameters } of others) {
     states.push(compiled.step(states.at(-1) as CompiledState, String(action), parameters) as CompiledState)
@@ -164,7 +164,7 @@ export const validateLasso = (model: AnyModel, trace: Trace): LassoVerdict => {
   }
   const plain = steps.map(({ state }) => state)
   const violation = livenessViolation(model, compiled, plain, loop)
-  if (violation !== undefined) return { violation: violation, difference: undefined }
+  if (violation !== undefined) return { violation, difference: undefined }
   for (const [property, refines] of Object.entries(model.properties)) {
     if (refines.about !== "behaviours" || refines.liveness !== true) continue
     const abstract = new CompiledModel(refines.abstract)

@@ -11,7 +11,7 @@ import { oneOf } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Sample } from "../explore/depth-samples.ts"
-import { remarksOn } from "../explore/findings.ts"
+import { overallVerdict, remarksOn } from "../explore/findings.ts"
 import { type Faults, NO_FAULTS } from "../explore/minimal-faults.ts"
 import { validateLimit } from "../explore/search-options.ts"
 import type { Search } from "../explore/search.ts"
@@ -191,7 +191,7 @@ export class WalkSearch implements Search {
     const gaps = this.#isDecided() ? [] : [...this.#goals.remarks(), ...this.#auditRemarks()]
     return {
       model: this.#model.name,
-      verdict: properties.some(({ verdict }) => verdict === "violated") ? "violated" : "incomplete",
+      verdict: overallVerdict(properties, false),
       properties,
       coverage: [],
       stuttering: 0,

@@ -53,8 +53,7 @@ export class CarrierMasks {
       this.ends[2 * field + 1] = carrier.to
       this.masks[carrier.from * stride + word[field]] |= mask[field] << shift[field]
       this.masks[carrier.to * stride + word[field]] |= mask[field] << shift[field]
-      const first = (word[field] << 5) + shift[field]
-      this.fields.fill(field, first, first + 32 - Math.clz32(mask[field]))
+      this.#layout.indexBits(field, this.fields)
     }
     this.#settled = settled
   }

@@ -14,7 +14,6 @@ import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { CHANGE } from "../../abi.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../step/compiled-model.ts"
 import { kindOf } from "../../step/step-kind.ts"
-import { slotAt } from "../obsolete-messages.ts"
 import { MessageIndex } from "./message-index.ts"
 
 /** The budget of one search for a concrete behaviour: it may visit this many states per step of the reduced trace. */
@@ -44,7 +43,7 @@ export class Concretization {
     this.#compiled = new CompiledModel(model)
     this.#index = new MessageIndex(this.#compiled.layout, messaging)
     this.#consumers = new Set(messaging.consumers)
-    this.#frozen = new Set(messaging.frozen.map((path) => slotAt(this.#compiled.layout, path)))
+    this.#frozen = new Set(messaging.frozen.map((path) => this.#compiled.layout.slotAt(path)))
   }
 
   /**

@@ -20,7 +20,6 @@ import { HypotheticalCall } from "../../memo/hypothetical-call.ts"
 import { LimitReached } from "../../memory.ts"
 import type { Permutation } from "../../state/symmetric-names.ts"
 import { FactPermutation } from "../fact-permutation.ts"
-import { slotAt } from "../obsolete-messages.ts"
 import type { Message, MessageIndex } from "./message-index.ts"
 
 /** The estimated size of a local state or a future, in bytes. */
@@ -102,7 +101,7 @@ export class LocalGraphs {
     this.#facts = prover && FactPermutation.of(layout, prover.names)
     this.#ids = new NumberLists(layout.memory)
     this.fields = [...messaging.processes.values()]
-      .map((paths) => paths.map((path) => layout.valueField[slotAt(layout, path)]))
+      .map((paths) => paths.map((path) => layout.valueField[layout.slotAt(path)]))
   }
 
   /**

@@ -8,7 +8,6 @@
  */
 import type { Messaging, StoredMessage } from "../../../../src/model/reduction/messaging.ts"
 import type { Layout } from "../../state/layout.ts"
-import { slotAt } from "../obsolete-messages.ts"
 
 /** The estimated size in bytes of one entry: a message, or the contents of a carrier. */
 const ENTRY = 200
@@ -59,8 +58,8 @@ export class MessageIndex {
     this.#layout = layout
     this.#names = [...processes.keys()]
     this.#columns = this.#names.map(() => 0)
-    this.queues = channels.map((channel) => this.#add(layout.valueField[slotAt(layout, channel.path)], channel, true))
-    this.slot = network === undefined ? -1 : slotAt(layout, network)
+    this.queues = channels.map((channel) => this.#add(layout.valueField[layout.slotAt(channel.path)], channel, true))
+    this.slot = network === undefined ? -1 : layout.slotAt(network)
     const add = (field: number) => this.#add(field, layout.elementOf(field) as StoredMessage, false)
     layout.elementFields[this.slot]?.forEach(add)
     layout.onElement((slot, field) => slot === this.slot && add(field))

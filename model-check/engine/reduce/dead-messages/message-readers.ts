@@ -11,7 +11,6 @@ import type { Dependence, Messaging } from "../../../../src/model/reduction/mess
 import type { CallCache } from "../../memo/call-cache.ts"
 import type { Watcher } from "../../memo/recorder.ts"
 import { bind } from "../../step/bindings.ts"
-import { slotAt } from "../obsolete-messages.ts"
 import type { MessageIndex } from "./message-index.ts"
 
 type Reader = Pick<ModelCall, "kind" | "name">
@@ -48,7 +47,7 @@ export class MessageReaders implements Watcher {
     this.#messaging = messaging
     this.#index = index
     this.#propertyOf = propertyOf
-    this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => slotAt(layout, path)))
+    this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => layout.slotAt(path)))
     recorder.watcher = this
     // A pattern search also depends on which matching messages are absent. So when a new message matches an earlier
     // search, it counts as read too.
