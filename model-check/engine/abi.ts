@@ -7,7 +7,7 @@
  * @module
  */
 
-/** The offset of the fingerprint's low half in a frontier record. The two 32-bit halves are called *lanes*. */
+/** The offset of the fingerprint's low half in a frontier record. */
 export const LO = 0
 /** The offset of the fingerprint's high half in a frontier record. */
 export const HI = 1
@@ -294,7 +294,7 @@ export const STRUCTS = {
     cells: "usize",
   },
   /** The cache of the steps that are known to satisfy all step predicates (`check/step-table.ts`). */
-  StepTable: { groups: "List<List<i32>>", places: "Words" },
+  StepTable: { groups: "List<List<i32>>", cellIndices: "Words" },
   /**
    * A class of concrete steps: those that make the same writes to the fields that a refinement mapping reads
    * (`check/refinement.ts`). The look-up table `cells` is indexed by the source state. If a cell has the mask `bit`

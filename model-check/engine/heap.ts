@@ -2,8 +2,8 @@
  * The heap: WebAssembly memory that holds the tables shared by JavaScript and the kernel.
  *
  * An array moves to the heap when the kernel first needs it, and its owner keeps using it as before. Other structures
- * are described by an *image*: numbers and addresses in the layout that `kernel/assembly` expects. Space is never
- * reused, so a stale address never points into another table. When a heap is full, live data moves to a new one.
+ * are marshalled: copied to the heap as numbers and addresses, in the layout that `kernel/assembly` expects. Space is
+ * never reused, so a stale address never points into another table. When a heap is full, live data moves to a new one.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export class Heap {
   readonly words: Int32Array<ArrayBuffer>
   /** The bytes allocated so far. It only grows, and is a multiple of 4, so every address is word-aligned. */
   #used = RESERVED
-  readonly #images = new WeakMap<object, Address>()
+  readonly #addresses = new WeakMap<object, Address>()
 
   /** @param bytes - how much of `memory` the heap may use. */
   constructor(memory: ArrayBuffer, bytes: number) {
@@ -44,7 +44,7 @@ export class Heap {
    *
    * @throws {@link HeapFull}, as do all the methods below.
    */
-  room(length: number): Address {
+  allocate(length: number): Address {
     assertInvariant(Number.isInteger(length) && length >= 0, "an allocation is a whole number of words")
     const address = this.#used
     if (address + 4 * length > this.words.byteLength) throw new HeapFull()
@@ -53,18 +53,18 @@ export class Heap {
   }
 
   /** Moves an array into the heap. The caller must use the returned array, whose address is its `byteOffset`. */
-  house<Array extends HeapArray>(array: Array): Array {
+  adopt<Array extends HeapArray>(array: Array): Array {
     const { buffer } = this.words
     if (array.buffer === buffer) return array
     const Kind = array.constructor as new(buffer: ArrayBuffer, at: number, length: number) => Array
-    const housed = new Kind(buffer, this.room(Math.ceil(array.byteLength / 4)), array.length)
-    housed.set(array)
-    return housed
+    const adopted = new Kind(buffer, this.allocate(Math.ceil(array.byteLength / 4)), array.length)
+    adopted.set(array)
+    return adopted
   }
 
   /** Copies numbers into the heap. */
   copy(numbers: ArrayLike<number>): Address {
-    const address = this.room(numbers.length)
+    const address = this.allocate(numbers.length)
     this.words.set(numbers, address / 4)
     return address
   }
@@ -82,23 +82,17 @@ export class Heap {
     return this.copy(Object.keys(STRUCTS[name]).map((field) => fields[field as keyof Struct<Name>]))
   }
 
-  /**
-   * The address of an immutable object's *image*, which is its representation in the heap. On first use, `make` writes
-   * the image.
-   */
+  /** The address of an immutable object's copy in the heap. On first use, `make` writes that copy. */
   once(of: object, make: () => Address): Address {
-    const image = this.#images.get(of) ?? make()
-    this.#images.set(of, image)
-    return image
+    const address = this.#addresses.get(of) ?? make()
+    this.#addresses.set(of, address)
+    return address
   }
 }
 
-/**
- * Writes the kernel's data for an outcome (the interned writes of a step) to the heap. That data is the outcome's
- * *image*.
- */
-export interface OutcomeImageSource {
-  /** Increases whenever the images become stale. */
+/** Writes the kernel's data for an outcome (the interned writes of a step) to the heap. */
+export interface OutcomeMarshaller {
+  /** Increases whenever the data that was written to the heap becomes stale. */
   readonly version: number
-  imageOf(heap: Heap, outcome: number): Address
+  marshalOutcome(heap: Heap, outcome: number): Address
 }

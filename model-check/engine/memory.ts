@@ -33,7 +33,7 @@ export interface MemoryPool {
 /** The memory of one exploration. */
 export class Memory {
   /** The memory that this thread shares with other worker threads. Only the command line sets it. */
-  static neighbours: MemoryPool | undefined
+  static pool: MemoryPool | undefined
 
   /** The limit, in bytes. */
   limit = Infinity
@@ -81,7 +81,7 @@ export class Memory {
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
     // The pool that is shared with other threads is checked here, but not in `fits`. So the memory use of other threads
     // can stop this search, but cannot change a decision that is based on `fits`.
-    if (bytes + POOL_CHECK_BYTES > (Memory.neighbours?.room() ?? Infinity)) throw this.#exceed()
+    if (bytes + POOL_CHECK_BYTES > (Memory.pool?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
 
@@ -152,7 +152,7 @@ export class Memory {
 
   #exceed(): LimitReached {
     this.exceeded = true
-    Memory.neighbours?.onExceeded()
+    Memory.pool?.onExceeded()
     return new LimitReached()
   }
 }

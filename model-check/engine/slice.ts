@@ -73,7 +73,7 @@ export class Slice {
   }
 
   /** Runs `work` with the deadline suspended. */
-  whole(work: () => void): void {
+  uninterrupted(work: () => void): void {
     const deadline = this.#deadline
     this.#deadline = Infinity
     try {

@@ -219,8 +219,8 @@ export const PRESIZE_SHARE = 1 / 64
 /** A visited set grows directly to its expected size only if there is memory for this many sets of that size. */
 export const PRESIZE_HEADROOM = 4
 /**
- * The shared set quadruples until it has `2 ** QUADRUPLE_LOG2` slots, and doubles after that. Growing less often helps,
- * because all threads wait while it grows.
+ * The shared set quadruples until it has `2 ** QUADRUPLE_LOG2` entries, and doubles after that. Growing less often
+ * helps, because all threads wait while it grows.
  */
 export const QUADRUPLE_LOG2 = 24
 /** The number of states on a page of the exact visited set, which stores whole vectors. */

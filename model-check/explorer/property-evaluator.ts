@@ -83,13 +83,13 @@ export class PropertyEvaluator {
       (all, step) => all | kindOf(this.#compiled.fingerprint(step.state) !== here, step.isFault === true),
       0,
     )
-    const isDecided = ({ decisive, call }: Predicate): boolean => calls.evaluate(call, is, 0) === decisive
+    const isDecided = ({ decidingResult, call }: Predicate): boolean => calls.evaluate(call, is, 0) === decidingResult
     // Step properties do not apply to stuttering steps.
     const isStep = before !== undefined && this.#compiled.fingerprint(before) !== here
     const predicates = [
       ...this.#predicates.states.filter(isDecided),
-      ...this.#predicates.steps.filter(({ decisive, call }) =>
-        was !== undefined && isStep && calls.evaluateStep(call, was, 0, is, 0) === decisive
+      ...this.#predicates.steps.filter(({ decidingResult, call }) =>
+        was !== undefined && isStep && calls.evaluateStep(call, was, 0, is, 0) === decidingResult
       ),
       ...this.#predicates.ends.filter((end) => (kinds & end.progressKinds) === 0 && isDecided(end)),
     ]

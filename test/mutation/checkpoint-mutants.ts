@@ -27,7 +27,7 @@ export const checkpointMutants = [
   {
     name: "checkpoints: only the first thread is asked for its part",
     file: THREAD,
-    from: "helpers: Atomics.load(words, Word.helpers) })",
+    from: "helpers: Atomics.load(words, Word.workers) })",
     to: "helpers: 0 })",
   },
   {

@@ -213,13 +213,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "clusters: the instances of a dissolved one are lost",
     file: "step/transition-table.ts",
-    from: "      for (const instance of cluster.instances) this.#loosen(instance)\n",
+    from: "      for (const instance of cluster.instances) this.#addUnclustered(instance)\n",
     to: "",
   },
   {
     name: "successors: (0, 0) counts as recent",
     file: "step/recent.ts",
-    from: "    this.#lanes[0] = 1\n",
+    from: "    this.#halves[0] = 1\n",
     to: "",
   },
   {
@@ -249,8 +249,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "refinement: steps are not recomputed when the mapping reads more",
     file: "check/refinement.ts",
-    from: "    if (this.#shape !== trees.shape) {",
-    to: "    if (this.#shape === -1) {",
+    from: "    if (this.#readSetVersion !== trees.readSetVersion) {",
+    to: "    if (this.#readSetVersion === -1) {",
   },
   {
     name: "refinement: an instance may write less",
@@ -357,7 +357,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "epoch: new reads of trees are not noticed",
     file: "step/transitions.ts",
-    from: " + this.calls.trees.shape",
+    from: " + this.calls.trees.readSetVersion",
     to: "",
   },
   { name: "epoch: moves are not noticed", file: "step/transitions.ts", from: " + this.layout.moves", to: "" },
@@ -444,7 +444,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "steps: the shape of trees is ignored",
     file: "check/step-table.ts",
-    from: "this.#isReshaped || ",
+    from: "this.#hasReadSetChanged || ",
     to: "",
   },
   {
@@ -486,8 +486,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "checks: a group holds although one of it is decisive",
     file: "check/checks.ts",
-    from: "hold.cells[at] = holds",
-    to: "hold.cells[at] = 1",
+    from: "passed.cells[at] = holds",
+    to: "passed.cells[at] = 1",
   },
   {
     name: "checks: a decided property is decided on all later walks",

@@ -79,7 +79,7 @@ export const kernelMutants = [
   mutant(
     "it ignores steps of a refinement that read more",
     "check/refinement.ts",
-    "this.#changes + this.#trees.shape",
+    "this.#changes + this.#trees.readSetVersion",
     "this.#changes",
   ),
   mutant(

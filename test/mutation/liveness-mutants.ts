@@ -23,7 +23,7 @@ export const livenessMutants = [
   {
     name: "liveness: the kernel reports no back edges",
     file: "explore/kernel-driver.ts",
-    from: "if (found[index] !== FRESH) liveness.leads(parent, found[index])",
+    from: "if (found[index] !== FRESH) liveness.addEdge(parent, found[index])",
     to: "if (found[index] !== FRESH) continue",
   },
   {
@@ -227,7 +227,7 @@ export const livenessMutants = [
   {
     name: "liveness: fair steps that reach the goal are dropped",
     file: ESCAPES,
-    from: "if (stays || this.#obligations.roles[role].enables.length > 0)",
+    from: "if (stays || this.#obligations.effects[effect].enables.length > 0)",
     to: "if (stays)",
   },
   {
@@ -275,13 +275,13 @@ export const livenessMutants = [
   {
     name: "liveness: a step recurs although its prerequisites are unfulfilled",
     file: COMPONENTS,
-    from: "if (this.#role(step).needs.length > 0) conditional.push(step)",
+    from: "if (this.#effect(step).needs.length > 0) conditional.push(step)",
     to: "",
   },
   {
     name: "liveness: pending obligations are ignored",
     file: "liveness/expander.ts",
-    from: "if (pending !== NO_ROLE) this.#inner.push(before, state, pending, NOWHERE)",
+    from: "if (pending !== NO_EFFECT) this.#unbatched.push(before, state, pending, NOWHERE)",
     to: "",
   },
   {

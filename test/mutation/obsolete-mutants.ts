@@ -33,7 +33,7 @@ export const obsoleteMutants = [
   {
     name: "obsolete: parameters that range over the network are not watched",
     file: "reduce/obsolete-readers.ts",
-    from: "for (const field of members) this.#read(field, () => reader)",
+    from: "for (const field of elementFields) this.#read(field, () => reader)",
     to: "",
   },
   {

@@ -26,7 +26,7 @@ export const symmetryMutants = [
   {
     name: "symmetry: a run is resumed beyond a search",
     file: "reduce/permuted-run.ts",
-    from: "permutation !== undefined && this.#marks.length === 0",
+    from: "permutation !== undefined && this.#searched.length === 0",
     to: "permutation !== undefined",
   },
   {

@@ -36,13 +36,13 @@ export const threadMutants = [
   {
     name: "threads: a thread that receives work still counts as idle",
     file: BARRIER,
-    from: "      Atomics.sub(words, Word.resting, 1)\n",
+    from: "      Atomics.sub(words, Word.idle, 1)\n",
     to: "",
   },
   {
     name: "threads: the idle count is not reset for the next level",
     file: BARRIER,
-    from: "    Atomics.store(words, Word.resting, 0)\n",
+    from: "    Atomics.store(words, Word.idle, 0)\n",
     to: "",
   },
   {

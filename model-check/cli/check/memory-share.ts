@@ -26,7 +26,7 @@ export const watchMemory = (given: number | undefined, workers: () => number): (
   const limit = given ?? usedMemory() + DEFAULT_FRACTION * availableMemory()
   let isExceeded = false
   observed.peak = 0
-  Memory.neighbours = {
+  Memory.pool = {
     room: () => workers() === 1 ? Infinity : (limit - usedMemory()) / workers(),
     onExceeded: () => {
       isExceeded = true

@@ -207,15 +207,15 @@ export class Checks {
     if (this.#labellers.length > 0) this.#label(number, words, base)
     const groups = this.predicates.affected(outcome)
     for (let position = 0; position < groups.length; position++) {
-      const { hold, predicates } = groups[position]
-      const at = hold === undefined ? 0 : hold.at(words, base)
-      if (hold !== undefined && hold.cells[at] === 1) continue
+      const { passed, predicates } = groups[position]
+      const at = passed === undefined ? 0 : passed.at(words, base)
+      if (passed !== undefined && passed.cells[at] === 1) continue
       this.#calls.about(number, -1)
       let holds = 1
       for (let index = 0; index < predicates.length; index++) {
         if (this.#check(predicates[index], words, base, number, depth)) holds = 0
       }
-      if (hold !== undefined) hold.cells[at] = holds
+      if (passed !== undefined) passed.cells[at] = holds
     }
     this.#removeDecided()
   }
@@ -225,17 +225,17 @@ export class Checks {
    * what each predicate reads in it. The check of its successors needs these read sets, because it skips the predicates
    * that read none of the written fields.
    */
-  see(words: Int32Array, base: number, number: number): void {
+  learnReads(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
-    for (const { hold, predicates } of this.predicates.all) {
-      const at = hold === undefined ? 0 : hold.at(words, base)
-      if (hold?.cells[at] === 1) continue
+    for (const { passed, predicates } of this.predicates.all) {
+      const at = passed === undefined ? 0 : passed.at(words, base)
+      if (passed?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
       // Cache these field values as checked even if a predicate fails. The search that found the state reports the
       // violation.
-      if (hold !== undefined) hold.cells[at] = 1
+      if (passed !== undefined) passed.cells[at] = 1
     }
-    for (const refinement of this.#refinements) refinement.see(words, base)
+    for (const refinement of this.#refinements) refinement.learnReads(words, base)
     this.#calls.slice.done(this.work)
   }
 
@@ -283,7 +283,7 @@ export class Checks {
   /** Like {@link end}, but it never pauses, so a reduction can call it in the middle of a batch. */
   endUninterrupted(record: number, kinds: number): void {
     const { slice } = this.#calls
-    slice.whole(() => {
+    slice.uninterrupted(() => {
       slice.done(0)
       this.end(record, kinds)
       slice.done(1)
@@ -298,7 +298,7 @@ export class Checks {
   }
 
   #witnessBinding(
-    { decisive, parameters, call }: Predicate,
+    { decidingResult, parameters, call }: Predicate,
     words: Int32Array,
     base: number,
   ): WitnessBinding | undefined {
@@ -306,7 +306,7 @@ export class Checks {
     const cached = this.#permutedWitnesses.size === 0 ? undefined : this.#permutedWitnesses.get(call)
     if (cached !== undefined && slice.isCurrent(cached.unit)) return cached.deciding
     try {
-      return this.#calls.evaluate(call, words, base) === decisive ? { parameters } : undefined
+      return this.#calls.evaluate(call, words, base) === decidingResult ? { parameters } : undefined
     } catch (error) {
       if (!(error instanceof PermutedWitness)) throw error
       const deciding = { parameters: error.parameters, renaming: error.permutation }
@@ -358,7 +358,7 @@ export class Checks {
     this.#calls.about(state, instance)
     let holds = true
     for (const predicate of this.predicates.steps) {
-      if (this.#calls.evaluateStep(predicate.call, words, at + HEADER, after, 0) !== predicate.decisive) continue
+      if (this.#calls.evaluateStep(predicate.call, words, at + HEADER, after, 0) !== predicate.decidingResult) continue
       this.#decide(predicate, { parameters: predicate.parameters }, state, instance, depth)
       holds = false
     }

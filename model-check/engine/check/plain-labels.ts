@@ -37,9 +37,13 @@ const mappingCall = (calls: CallCache, name: string, { abstract, mapping }: Refi
 export const labelsOf = (calls: CallCache, model: AnyModel): ReadonlyArray<MemoizedCall> => {
   const { layout, recorder } = calls
   const labels: Array<MemoizedCall> = []
-  const add = (callee: ModelCall, holds: (state: any, args: any) => unknown, members: ReadonlyArray<number> = []) => {
+  const add = (
+    callee: ModelCall,
+    holds: (state: any, args: any) => unknown,
+    elementFields: ReadonlyArray<number> = [],
+  ) => {
     const apply = () => holds(recorder.view(0), recorder.argumentsOf(callee.parameters))
-    labels.push(memoizePredicate(calls, callee, apply, { members }))
+    labels.push(memoizePredicate(calls, callee, apply, { elementFields }))
   }
   for (const [name, property] of Object.entries(model.properties)) {
     if (property.about === "behaviours") labels.push(mappingCall(calls, name, property))
@@ -48,8 +52,8 @@ export const labelsOf = (calls: CallCache, model: AnyModel): ReadonlyArray<Memoi
     }
     if (property.about === "cycles") {
       const predicates = property.after === undefined ? [property.holds] : [property.after, property.holds]
-      bind(layout, `property ${name}`, property.parameters, (parameters, members) => {
-        for (const holds of predicates) add({ kind: "property", name, parameters }, holds, members)
+      bind(layout, `property ${name}`, property.parameters, (parameters, elementFields) => {
+        for (const holds of predicates) add({ kind: "property", name, parameters }, holds, elementFields)
       })
     }
   }

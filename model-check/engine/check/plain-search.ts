@@ -246,8 +246,8 @@ export class PlainSearch {
     }
   }
 
-  #check({ call, decisive, property }: Predicate, node: Node, substitutes: Substitutes): void {
-    if (this.decided.has(property) || this.#evaluate(call, node, substitutes) !== decisive) return
+  #check({ call, decidingResult, property }: Predicate, node: Node, substitutes: Substitutes): void {
+    if (this.decided.has(property) || this.#evaluate(call, node, substitutes) !== decidingResult) return
     this.decided.set(property, () => this.#traceTo(node))
   }
 

@@ -17,7 +17,7 @@ import {
 } from "../../../src/model/properties/property.ts"
 import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import { CHANGE, STUTTER, TRUE } from "../abi.ts"
-import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import { type Address, type Heap, NONE, type OutcomeMarshaller } from "../heap.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import { bind } from "../step/bindings.ts"
@@ -45,8 +45,8 @@ interface PredicateOptions {
    * The fields of the set elements that the predicate's arguments are bound to. The predicate runs only in states that
    * contain all these elements.
    */
-  readonly members?: ReadonlyArray<number>
-  /** The predicate's result in a state that lacks one of the set elements in `members`. */
+  readonly elementFields?: ReadonlyArray<number>
+  /** The predicate's result in a state that lacks one of the set elements in `elementFields`. */
   readonly vacuous?: number
   /** Whether the search looks for a state that satisfies the predicate. */
   readonly isSought?: boolean
@@ -57,10 +57,10 @@ export const memoizePredicate = (
   calls: CallCache,
   callee: ModelCall,
   holds: () => unknown,
-  { isSought = false, members = [], steps = false, vacuous = TRUE }: PredicateOptions = {},
+  { isSought = false, elementFields = [], steps = false, vacuous = TRUE }: PredicateOptions = {},
 ): MemoizedCall => {
   const compute = (): number => {
-    for (const field of members) if (calls.recorder.read(0, field) === 0) return vacuous
+    for (const field of elementFields) if (calls.recorder.read(0, field) === 0) return vacuous
     const truth = calls.run(callee, holds)
     // Require a Boolean: a promise or a generator would always be truthy.
     if (typeof truth === "boolean") return truth ? TRUE : 0
@@ -79,7 +79,7 @@ export interface Predicate {
   readonly parameters: { readonly [name: string]: unknown }
   readonly call: MemoizedCall
   /** The result that decides the property: false for a counterexample, true for an example. */
-  readonly decisive: number
+  readonly decidingResult: number
 }
 
 /** A predicate that is evaluated on potentially terminal states. */
@@ -102,11 +102,11 @@ export interface PredicateGroup {
    * none of the group's properties. Absent if the predicates cannot be tabulated, for example because they read too
    * many bits.
    */
-  readonly hold: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
+  readonly passed: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
 
 /** The predicates of one model. */
-export class Predicates implements OutcomeImageSource {
+export class Predicates implements OutcomeMarshaller {
   /** The undecided state predicates. */
   states: ReadonlyArray<Predicate> = []
   /** The undecided step predicates. */
@@ -192,7 +192,7 @@ export class Predicates implements OutcomeImageSource {
             sought,
             parameters: {},
             call,
-            decisive: 0,
+            decidingResult: 0,
             progressKinds: progressKinds(property),
           }
           this.ends = [end, ...this.ends]
@@ -213,7 +213,7 @@ export class Predicates implements OutcomeImageSource {
       }
     }
     const others = new Set([this.constraint?.tree, ...this.ends.map(({ call }) => call.tree)])
-    calls.trees.onReshape((tree) => {
+    calls.trees.onReadSetChange((tree) => {
       if (this.#byTree.has(tree)) this.#changed.add(tree)
       else if (others.has(tree)) this.#changed.add(OTHER)
     })
@@ -300,22 +300,24 @@ export class Predicates implements OutcomeImageSource {
   }
 
   /** Writes the groups that {@link affected} returns to the kernel's heap, and returns their address. */
-  imageOf(heap: Heap, outcome: number): Address {
+  marshalOutcome(heap: Heap, outcome: number): Address {
     const { trees } = this.#calls
-    const imageOf = ({ hold, predicates }: PredicateGroup) =>
+    const marshalGroup = ({ passed, predicates }: PredicateGroup) =>
       heap.struct("PredicateGroup", {
-        predicates: heap.list(predicates.flatMap(({ decisive, call }) => [trees.root(call.tree), decisive])),
-        ...hold?.addresses(heap) ?? { runs: NONE, cells: NONE },
+        predicates: heap.list(
+          predicates.flatMap(({ decidingResult, call }) => [trees.root(call.tree), decidingResult]),
+        ),
+        ...passed?.addresses(heap) ?? { runs: NONE, cells: NONE },
       })
     const groups = this.affected(outcome)
-    return heap.once(groups, () => heap.list(groups.map(imageOf)))
+    return heap.once(groups, () => heap.list(groups.map(marshalGroup)))
   }
 
   /**
    * Writes the predicates that are evaluated when a state is expanded to the kernel's heap, and returns their address.
    * These are the constraint and the predicates of terminal states.
    */
-  endsImage(heap: Heap): Address {
+  marshalEnds(heap: Heap): Address {
     const { trees } = this.#calls
     return heap.struct("Ends", {
       constraint: heap.list(this.constraint === undefined ? [] : [trees.root(this.constraint.tree)]),
@@ -340,7 +342,7 @@ export class Predicates implements OutcomeImageSource {
     for (let at = 0; at < writes.length; at += 2) maxAffected += this.#dependents[writes[at]]?.size ?? 0
     if (!this.#isStable && maxAffected >= Math.max(MANY_PREDICATES, this.states.length / 4)) {
       this.#groupAt = Math.min(this.#groupAt, this.#calls.states + GROUPING_COST)
-      return this.#affected.set(outcome, this.#ungrouped ??= [{ predicates: [...this.states], hold: undefined }])
+      return this.#affected.set(outcome, this.#ungrouped ??= [{ predicates: [...this.states], passed: undefined }])
     }
     const found = new Set(this.#alwaysAffected)
     for (let at = 0; at < writes.length; at += 2) {
@@ -383,10 +385,10 @@ export class Predicates implements OutcomeImageSource {
         this.#bytes += GROUP_BYTES + size
         return new Uint8Array(size)
       }
-      return { predicates, hold: new LookUpTable(layout, fields, make) }
+      return { predicates, passed: new LookUpTable(layout, fields, make) }
     })
     if (untabulated.length === 0) return grouped
-    return [...grouped, { predicates: untabulated, hold: undefined }]
+    return [...grouped, { predicates: untabulated, passed: undefined }]
   }
 
   #index(): void {
@@ -419,15 +421,15 @@ export class Predicates implements OutcomeImageSource {
   #add(name: string, property: StateProperty | StepProperty): void {
     const { recorder } = this.#calls
     const { about, kind, sought } = property
-    const decisive = sought === "example" ? TRUE : 0
+    const decidingResult = sought === "example" ? TRUE : 0
     const condition = property.holds as ((...args: ReadonlyArray<unknown>) => boolean) & {
       readonly [PREMISE]?: (...given: ReadonlyArray<unknown>) => unknown
     }
     const premise = condition[PREMISE]
     if (premise !== undefined) this.premises.set(name, false)
     let isTested = false
-    const onBinding = (parameters: Predicate["parameters"], members: ReadonlyArray<number>): void => {
-      if (this.#decided.has(name)) return void this.#suspended.push(() => onBinding(parameters, members))
+    const onBinding = (parameters: Predicate["parameters"], elementFields: ReadonlyArray<number>): void => {
+      if (this.#decided.has(name)) return void this.#suspended.push(() => onBinding(parameters, elementFields))
       const callee: ModelCall = { kind: "property", name, parameters }
       const apply = <A>(predicate: (...args: ReadonlyArray<unknown>) => A, state: object, second: object): A =>
         about === "steps" ? predicate(state, second, recorder.argumentsOf(parameters)) : predicate(state, second)
@@ -446,11 +448,11 @@ export class Predicates implements OutcomeImageSource {
       // The predicate is vacuous while an argument is absent from the set that it ranges over.
       const call = memoizePredicate(this.#calls, callee, holds, {
         steps: about === "steps",
-        members,
-        vacuous: TRUE - decisive,
+        elementFields,
+        vacuous: TRUE - decidingResult,
         isSought: about === "states" && sought === "example",
       })
-      const predicate = { property: name, kind, sought, parameters, call, decisive }
+      const predicate = { property: name, kind, sought, parameters, call, decidingResult }
       ;(this[about] as Array<Predicate>).push(predicate)
       if (about === "states") this.#watch(predicate)
     }

@@ -21,7 +21,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { show } from "../../../src/model/values/show.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { ALLOWED, DISABLED, HEADER, INVISIBLE_STEP } from "../abi.ts"
-import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import { type Address, type Heap, NONE, type OutcomeMarshaller } from "../heap.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { DecisionTrees, Inconsistent, type Reader } from "../memo/decision-tree.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
@@ -68,10 +68,10 @@ interface AbstractStep {
   /** A look-up table that is faster than `tree`. It exists only if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
   /**
-   * The trees' version number (`DecisionTrees.shape`) when the table `allowed` was last compared with the read set of
-   * `tree`. If the version has changed since, the table may be out of date.
+   * The trees' version number (`DecisionTrees.readSetVersion`) when the table `allowed` was last compared with the read
+   * set of `tree`. If the version has changed since, the table may be out of date.
    */
-  shape: number
+  readSetVersion: number
   /**
    * The number of further misses in `tree` that add no path to it. It is positive only after a long path, because long
    * paths rarely recur.
@@ -104,7 +104,7 @@ interface Mapped {
 export const mappingName = (property: string, variable: string): string => `${property} of ${variable}`
 
 /** Checks one refinement. */
-export class Refinement implements OutcomeImageSource {
+export class Refinement implements OutcomeMarshaller {
   readonly property: string
 
   readonly #calls: CallCache
@@ -121,8 +121,11 @@ export class Refinement implements OutcomeImageSource {
    * reads.
    */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
-  /** The version number (`DecisionTrees.shape`) of the concrete model's trees at the last call of `#revalidate`. */
-  #shape = -1
+  /**
+   * The version number (`DecisionTrees.readSetVersion`) of the concrete model's trees at the last call of
+   * `#revalidate`.
+   */
+  #readSetVersion = -1
   /** The total size of the parts' read sets at the last call of `#revalidate`. */
   #reads = 0
   /**
@@ -203,20 +206,20 @@ export class Refinement implements OutcomeImageSource {
   }
 
   /** Evaluates the mapping on a state that another search found, to record its read set. */
-  see(words: Int32Array, base: number): void {
+  learnReads(words: Int32Array, base: number): void {
     for (const { call } of this.#parts) if (!call.direct) this.#calls.evaluate(call, words, base)
   }
 
   /**
    * The first step at or after `from` that is not cached as an abstract step or stutter, or the end of the batch.
    *
-   * Every reached state must have passed through this method, {@link allows} or {@link see}. The parts' trees then
-   * cover all reached states, so a step that writes nothing in a part's read set cannot change that part.
+   * Every reached state must have passed through this method, {@link allows} or {@link learnReads}. The parts' trees
+   * then cover all reached states, so a step that writes nothing in a part's read set cannot change that part.
    */
   firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
     this.#revalidate()
     const { words } = current
-    const { shape } = this.#trees
+    const { readSetVersion } = this.#trees
     /**
      * The table cell that was loaded last. It is reused while `table` and `state` stay the same, since most steps out
      * of one state share a cell.
@@ -229,7 +232,7 @@ export class Refinement implements OutcomeImageSource {
       if (step === null) continue
       const base = parents[index] * stride + HEADER
       const { allowed } = step
-      if (allowed !== undefined && step.shape === shape) {
+      if (allowed !== undefined && step.readSetVersion === readSetVersion) {
         if (allowed.table !== table || base !== state) {
           ;({ table } = allowed)
           state = base
@@ -247,32 +250,32 @@ export class Refinement implements OutcomeImageSource {
    * stored in the step's look-up table.
    */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
-    if (step.shape !== this.#trees.shape) this.#tabulate(step)
+    if (step.readSetVersion !== this.#trees.readSetVersion) this.#tabulate(step)
     if (this.#trees.walk(step.tree, words, base) !== ALLOWED) return false
     const { allowed } = step
     if (allowed !== undefined) allowed.table.cells[allowed.table.at(words, base)] |= allowed.bit
     return true
   }
 
-  /** Increases whenever the structs that {@link imageOf} has written to the kernel's heap become stale. */
+  /** Increases whenever the structs that {@link marshalOutcome} has written to the kernel's heap become stale. */
   get version(): number {
     this.#revalidate()
-    return this.#changes + this.#trees.shape
+    return this.#changes + this.#trees.readSetVersion
   }
 
   /** Describes the steps' decision trees in the kernel's heap, and returns the address of that struct. */
-  image(heap: Heap): Address {
-    return this.#trees.image(heap)
+  marshal(heap: Heap): Address {
+    return this.#trees.marshal(heap)
   }
 
   /**
    * Writes the `AbstractStep` struct for the steps with this outcome (their interned writes) to the kernel's heap, and
    * returns its address. Returns `INVISIBLE_STEP` if they write nothing that the mapping reads.
    */
-  imageOf(heap: Heap, outcome: number): Address {
+  marshalOutcome(heap: Heap, outcome: number): Address {
     const step = this.#stepOf(outcome)
     if (step === null) return INVISIBLE_STEP
-    if (step.shape !== this.#trees.shape) this.#tabulate(step)
+    if (step.readSetVersion !== this.#trees.readSetVersion) this.#tabulate(step)
     const { runs, cells } = step.allowed?.table.addresses(heap) ?? { runs: NONE, cells: NONE }
     return heap.struct("AbstractStep", { root: this.#trees.root(step.tree), bit: step.allowed?.bit ?? 0, runs, cells })
   }
@@ -293,7 +296,7 @@ export class Refinement implements OutcomeImageSource {
         }
         if (slot.kind === "value") {
           const field = layout.valueField[index]
-          const number = layout.held(index, value)
+          const number = layout.numberOfPart(index, value)
           writes[number] ??= [[field, number]]
           return number
         }
@@ -320,8 +323,8 @@ export class Refinement implements OutcomeImageSource {
    */
   #revalidate(): void {
     const { trees } = this.#calls
-    if (this.#shape !== trees.shape) {
-      this.#shape = trees.shape
+    if (this.#readSetVersion !== trees.readSetVersion) {
+      this.#readSetVersion = trees.readSetVersion
       // The trees' version usually changes because an action's read set has grown, which does not matter here. Read
       // sets never shrink, so the mapping's read sets have grown exactly if their total size has changed.
       const reads = this.#parts.reduce(
@@ -371,7 +374,7 @@ export class Refinement implements OutcomeImageSource {
       tree: this.#trees.add(),
       allowing: [],
       allowed: undefined,
-      shape: -1,
+      readSetVersion: -1,
       unlearned: 0,
     }
     this.#steps.set(name, step)
@@ -437,7 +440,7 @@ export class Refinement implements OutcomeImageSource {
   #tabulate(step: AbstractStep): void {
     const { layout } = this.#calls
     const fields = fieldsIn(this.#trees.reads(step.tree))
-    step.shape = this.#trees.shape
+    step.readSetVersion = this.#trees.readSetVersion
     if (step.allowed?.table.fields.size === fields.size) return
     const isWorthIt = this.#trees.paths(step.tree) >= TABULATED_PATHS && denseBits(layout, fields) <= TABULATED_BITS
     step.allowed = isWorthIt ? this.#allowed.add(fields) : undefined
@@ -488,7 +491,7 @@ export class Refinement implements OutcomeImageSource {
     else {
       trees.retrace(call.tree, {
         read: (field) => recorder.read(0, field),
-        mark: (search) => recorder.mark(0, search),
+        endSearch: (search) => recorder.endSearch(0, search),
       })
     }
   }
@@ -514,14 +517,14 @@ export class Refinement implements OutcomeImageSource {
         readPart(layout.slotOf[field])
         return layout.get(this.#before.abstract, 0, field)
       },
-      mark: (search) => readPart(recorder.searches[search]?.slot),
+      endSearch: (search) => readPart(recorder.searches[search]?.slot),
     }
     if (call.direct) {
       recorder.begin()
       call.compute()
       recorder.log.forEach((logged, at) => {
         if (at % 2 !== 0) return
-        if (logged < 0) reader.mark((-1 - logged) >> 1)
+        if (logged < 0) reader.endSearch((-1 - logged) >> 1)
         else reader.read(logged >> 1)
       })
     } else trees.retrace(call.tree, reader)

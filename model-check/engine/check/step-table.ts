@@ -8,7 +8,7 @@
  *
  * @module
  */
-import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
+import type { Address, Heap, OutcomeMarshaller } from "../heap.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { fieldsIn } from "../step/field-set.ts"
 import { bitsOf, type Gather, gatherer, runsOf } from "../step/gather.ts"
@@ -45,7 +45,7 @@ interface OutcomeSteps {
 }
 
 /** Caches which steps of a model satisfy its step predicates. */
-export class StepTable implements OutcomeImageSource {
+export class StepTable implements OutcomeMarshaller {
   /** Increases whenever the tables are rebuilt. */
   version = 0
   /** The total size of the tables. */
@@ -58,7 +58,7 @@ export class StepTable implements OutcomeImageSource {
   /** The decision trees of `#predicates`. */
   #trees = new Set<number>()
   /** Whether the read set of one of `#trees` has changed since the tables were built. */
-  #isReshaped = false
+  #hasReadSetChanged = false
   #moves = -1
   #isSettled = false
   #groups: Array<Group> = []
@@ -85,8 +85,8 @@ export class StepTable implements OutcomeImageSource {
   constructor({ outcomes, calls }: Pick<Transitions, "outcomes" | "calls">) {
     this.#outcomes = outcomes
     this.#calls = calls
-    calls.trees.onReshape((tree) => {
-      if (this.#trees.has(tree)) this.#isReshaped = true
+    calls.trees.onReadSetChange((tree) => {
+      if (this.#trees.has(tree)) this.#hasReadSetChanged = true
     })
   }
 
@@ -106,13 +106,13 @@ export class StepTable implements OutcomeImageSource {
     if (this.#direct) return false
     const { tables, touches } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
     if (touches || (this.#wide !== undefined && state !== this.#wideCheckedState)) return false
-    const places = this.#indices
+    const cellIndices = this.#indices
     if (state !== this.#gathered) {
-      this.#gather(words, base, places)
+      this.#gather(words, base, cellIndices)
       this.#gathered = state
     }
     for (let group = 0; group < tables.length; group++) {
-      if (tables[group].cells[places[group]] === 0) return false
+      if (tables[group].cells[cellIndices[group]] === 0) return false
     }
     return true
   }
@@ -137,18 +137,18 @@ export class StepTable implements OutcomeImageSource {
   }
 
   /** Writes the bit ranges that index each group's tables to the kernel's heap, and returns the struct's address. */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     const groups = this.#groups.map(({ fields }) => heap.list(runsOf(this.#calls.layout, fields)))
-    return heap.struct("StepTable", { groups: heap.list(groups), places: heap.room(groups.length) })
+    return heap.struct("StepTable", { groups: heap.list(groups), cellIndices: heap.allocate(groups.length) })
   }
 
   /**
    * Moves the tables for the steps with this outcome (their interned writes) to the kernel's heap. Returns the address
    * of an array of their addresses.
    */
-  imageOf(heap: Heap, outcome: number): Address {
+  marshalOutcome(heap: Heap, outcome: number): Address {
     const { tables } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
-    return heap.copy(tables.map((table) => (table.cells = heap.house(table.cells)).byteOffset))
+    return heap.copy(tables.map((table) => (table.cells = heap.adopt(table.cells)).byteOffset))
   }
 
   /** Forgets the cached state numbers. Call it when the search starts numbering states anew. */
@@ -161,7 +161,7 @@ export class StepTable implements OutcomeImageSource {
     // A new field gets its bits in the state vector only at the next `layout.settle()`. Tables that were built before
     // that call must be rebuilt to cover such fields.
     const hasSettled = !this.#isSettled && layout.isSettled
-    return hasSettled || this.#isReshaped || this.#moves !== layout.moves || this.#predicates !== predicates ||
+    return hasSettled || this.#hasReadSetChanged || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length
   }
 
@@ -169,7 +169,7 @@ export class StepTable implements OutcomeImageSource {
     const { layout, trees } = this.#calls
     this.version++
     this.#trees = new Set(predicates.map(({ call }) => call.tree))
-    this.#isReshaped = false
+    this.#hasReadSetChanged = false
     this.#moves = layout.moves
     this.#isSettled = layout.isSettled
     this.#predicates = predicates

@@ -57,8 +57,8 @@ export class CheckpointDriver {
   readonly #driven: Driven
   #writtenAt = performance.now()
 
-  constructor(place: RunFolder, thread: number, driven: Driven) {
-    this.writer = new CheckpointWriter(place, thread)
+  constructor(runFolder: RunFolder, thread: number, driven: Driven) {
+    this.writer = new CheckpointWriter(runFolder, thread)
     this.#driven = driven
   }
 
@@ -93,7 +93,7 @@ export class CheckpointDriver {
       }
     }
     try {
-      exploration.calls.slice.whole(() => {
+      exploration.calls.slice.uninterrupted(() => {
         const firstUses = lookUp(resume(parts, search, this.writer))
         const sampler = new Sampler(search, this.writer, { firstUses, size: sizes.audit })
         const audited = lookUp(audit(model, options, sampler))

@@ -53,9 +53,11 @@ const UNFINISHED = "search.json.unfinished"
 /** The entries that an unused folder may contain. A fresh volume has `lost+found`. */
 const HARMLESS: ReadonlySet<string> = new Set([UNFINISHED, "lost+found"])
 
-/** A locked checkpoint folder. This process writes to `place`, and resumes from `parts` if there is a checkpoint. */
+/**
+ * A locked checkpoint folder. This process writes to `runFolder`, and resumes from `parts` if there is a checkpoint.
+ */
 export interface OpenFolder {
-  readonly place: RunFolder
+  readonly runFolder: RunFolder
   readonly parts: ReadonlyArray<Part> | undefined
   /** Upgrades `search.json` to the current format: see {@link takeFolder} for when to call it. */
   readonly upgrade: () => void
@@ -215,11 +217,11 @@ export const hadAnyCheckpoint = (folder: string): boolean =>
 export const createRunFolder = (folder: string, from: Part | undefined): RunFolder =>
   withFileErrors({ folder }, () => {
     const { fs, join } = node()
-    const place = { folder, run: `run-${1 + Number(runsIn(folder)[0]?.slice(4) ?? 0)}` }
-    removeOtherRuns(folder, from?.place.run)
-    fs.mkdirSync(join(folder, place.run), PRIVATE_FOLDER)
+    const runFolder = { folder, run: `run-${1 + Number(runsIn(folder)[0]?.slice(4) ?? 0)}` }
+    removeOtherRuns(folder, from?.runFolder.run)
+    fs.mkdirSync(join(folder, runFolder.run), PRIVATE_FOLDER)
     syncFolder(folder)
-    return place
+    return runFolder
   })
 
 const latestIn = (folder: string): ReadonlyArray<Part> | undefined =>
@@ -243,5 +245,5 @@ export const openFolder = (folder: string, search: SearchIdentity, format = FORM
     release(folder)
     throw damaged(folder)
   }
-  return { place: createRunFolder(folder, parts?.[0]), parts, upgrade }
+  return { runFolder: createRunFolder(folder, parts?.[0]), parts, upgrade }
 }

@@ -41,30 +41,30 @@ export class CheckpointWriter {
   readonly folder: string
   readonly #journal: Journal
   /** The fingerprints of the states that are not in the journal yet, as two words each. */
-  #lanes = new Int32Array(4 * JOURNAL_BATCH)
+  #halves = new Int32Array(4 * JOURNAL_BATCH)
   /** The number of states that are buffered, and not in the journal yet. */
   #buffered = 0
   /** The number of states in the journal. */
   #written = 0
 
-  constructor(place: RunFolder, thread: number) {
+  constructor(runFolder: RunFolder, thread: number) {
     this.#thread = thread
-    this.folder = place.folder
-    this.#journal = new Journal(place, thread)
+    this.folder = runFolder.folder
+    this.#journal = new Journal(runFolder, thread)
   }
 
   /** Buffers the new states of a batch that was looked up. */
   buffer(batch: Batch): void {
     const { count, found, hi, lo } = batch
-    if (2 * (this.#buffered + count) > this.#lanes.length) {
-      const longer = new Int32Array(2 * this.#lanes.length + 2 * count)
-      longer.set(this.#lanes)
-      this.#lanes = longer
+    if (2 * (this.#buffered + count) > this.#halves.length) {
+      const longer = new Int32Array(2 * this.#halves.length + 2 * count)
+      longer.set(this.#halves)
+      this.#halves = longer
     }
     for (let index = 0; index < count; index++) {
       if (found[index] !== FRESH) continue
-      this.#lanes[2 * this.#buffered] = lo[index]
-      this.#lanes[2 * this.#buffered++ + 1] = hi[index]
+      this.#halves[2 * this.#buffered] = lo[index]
+      this.#halves[2 * this.#buffered++ + 1] = hi[index]
     }
   }
 
@@ -97,8 +97,8 @@ export class CheckpointWriter {
     const records = new Int32Array(RECORD * this.#buffered)
     for (let index = 0; index < this.#buffered; index++) {
       const at = RECORD * index
-      records[at + Stored.lo] = this.#lanes[2 * index]
-      records[at + Stored.hi] = this.#lanes[2 * index + 1]
+      records[at + Stored.lo] = this.#halves[2 * index]
+      records[at + Stored.hi] = this.#halves[2 * index + 1]
       ;[records[at + Stored.parent], records[at + Stored.instance]] = traces.step(this.#written + index)
     }
     this.#journal.add(records)

@@ -219,27 +219,27 @@ class FileWriter {
 
 /** Writes the checkpoint files of one thread. */
 export class Journal {
-  readonly #place: RunFolder
+  readonly #runFolder: RunFolder
   readonly #thread: number
   #states: FileWriter | undefined
 
-  constructor(place: RunFolder, thread: number) {
-    this.#place = place
+  constructor(runFolder: RunFolder, thread: number) {
+    this.#runFolder = runFolder
     this.#thread = thread
   }
 
   /** Appends states to the journal. Each state takes {@link RECORD} words. */
   add(states: Int32Array): void {
-    withFileErrors(this.#place, () => {
-      this.#states ??= new FileWriter(pathOf(this.#place, this.#thread, "states"))
+    withFileErrors(this.#runFolder, () => {
+      this.#states ??= new FileWriter(pathOf(this.#runFolder, this.#thread, "states"))
       this.#states.write(new Uint8Array(states.buffer, states.byteOffset, states.byteLength))
     })
   }
 
   /** Reads a journalled state. This also works after the journal is closed. */
   record(state: number): Int32Array {
-    return withFileErrors(this.#place, () => {
-      const file = this.#states ?? new InputFile(pathOf(this.#place, this.#thread, "states"))
+    return withFileErrors(this.#runFolder, () => {
+      const file = this.#states ?? new InputFile(pathOf(this.#runFolder, this.#thread, "states"))
       try {
         return new Int32Array(file.at(4 * RECORD * state, 4 * RECORD).buffer)
       } finally {
@@ -251,9 +251,9 @@ export class Journal {
   /** Fsyncs the journal, then atomically writes the header, the attachments and the frontier. */
   checkpoint(header: PartHeader, waiting: Iterable<StateTransfer>, attachments: Iterable<Int32Array> = []): void {
     this.add(new Int32Array(0))
-    withFileErrors(this.#place, () => {
+    withFileErrors(this.#runFolder, () => {
       this.#states?.sync()
-      const path = (suffix: number | string) => pathOf(this.#place, this.#thread, suffix)
+      const path = (suffix: number | string) => pathOf(this.#runFolder, this.#thread, suffix)
       replaceFile(path(header.number % 2), path("unfinished"), (file) => {
         file.value(header)
         file.value(this.#states?.sum)
@@ -264,7 +264,7 @@ export class Journal {
     })
     // The second checkpoint starts only after all threads have written the first. So this run has a complete
     // checkpoint, and earlier runs are obsolete.
-    if (this.#thread === 0 && header.number === 2) removeOtherRuns(this.#place.folder, this.#place.run)
+    if (this.#thread === 0 && header.number === 2) removeOtherRuns(this.#runFolder.folder, this.#runFolder.run)
   }
 
   close(): void {
@@ -315,29 +315,29 @@ class InputFile {
 export class Part {
   readonly thread: number
   readonly header: PartHeader
-  readonly place: RunFolder
+  readonly runFolder: RunFolder
   readonly #rest: InputFile
   readonly #states: InputFile
 
-  private constructor(place: RunFolder, thread: number, rest: InputFile) {
-    this.place = place
+  private constructor(runFolder: RunFolder, thread: number, rest: InputFile) {
+    this.runFolder = runFolder
     this.thread = thread
     this.#rest = rest
-    this.#states = new InputFile(pathOf(place, thread, "states"))
+    this.#states = new InputFile(pathOf(runFolder, thread, "states"))
     const [header] = rest.values()
     this.header = header as PartHeader
   }
 
   /** Opens a part; `undefined` if it is missing or its checksum is wrong. */
-  static read(place: RunFolder, thread: number, parity: number): Part | undefined {
+  static read(runFolder: RunFolder, thread: number, parity: number): Part | undefined {
     const { crc32, fs } = node()
-    const path = pathOf(place, thread, parity)
+    const path = pathOf(runFolder, thread, parity)
     // A crash during the deletion of a checkpoint may leave only some of its files.
-    if (![path, pathOf(place, thread, "states")].every((path) => fs.existsSync(path))) return undefined
+    if (![path, pathOf(runFolder, thread, "states")].every((path) => fs.existsSync(path))) return undefined
     const file = new InputFile(path)
     let sum = 0
     for (const bytes of file.bytes(file.size)) sum = crc32(bytes, sum)
-    if (sum === CRC_RESIDUE) return new Part(place, thread, file)
+    if (sum === CRC_RESIDUE) return new Part(runFolder, thread, file)
     file.close()
     return undefined
   }
@@ -350,13 +350,13 @@ export class Part {
   *states(): Generator<Int32Array> {
     const [, sum] = this.#rest.values()
     const length = 4 * RECORD * this.header.states
-    if (this.#states.size < length) throw damaged(this.place.folder)
+    if (this.#states.size < length) throw damaged(this.runFolder.folder)
     let read = 0
     for (const bytes of this.#states.bytes(length)) {
       read = node().crc32(bytes, read)
       yield new Int32Array(bytes.buffer, 0, bytes.length >> 2)
     }
-    if (read !== sum && sum !== MISSING_CHECKSUM) throw damaged(this.place.folder)
+    if (read !== sum && sum !== MISSING_CHECKSUM) throw damaged(this.runFolder.folder)
   }
 
   /** The arrays that a search with liveness properties has attached. */
@@ -376,16 +376,16 @@ export class Part {
 }
 
 /** Opens the parts that thread 0 has written in a run, newest first. */
-export const mainParts = (place: RunFolder): ReadonlyArray<Part> =>
-  [0, 1].flatMap((parity) => Part.read(place, 0, parity) ?? [])
+export const mainParts = (runFolder: RunFolder): ReadonlyArray<Part> =>
+  [0, 1].flatMap((parity) => Part.read(runFolder, 0, parity) ?? [])
     .toSorted((one, other) => other.header.number - one.header.number)
 
 /** The latest checkpoint of a run for which every thread has written its part, if any. */
-export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefined => {
-  const candidates = mainParts(place).map((first) => {
+export const latestCheckpoint = (runFolder: RunFolder): ReadonlyArray<Part> | undefined => {
+  const candidates = mainParts(runFolder).map((first) => {
     const { helpers, number } = first.header
     const others = Array.from({ length: 32 }, (_, thread) => thread).filter((thread) => (helpers & (1 << thread)) !== 0)
-    const parts = [first, ...others.flatMap((thread) => Part.read(place, thread, number % 2) ?? [])]
+    const parts = [first, ...others.flatMap((thread) => Part.read(runFolder, thread, number % 2) ?? [])]
     return { parts, isWhole: parts.length > others.length && parts.every(({ header }) => header.number === number) }
   })
   const last = candidates.find(({ isWhole }) => isWhole)
@@ -398,10 +398,10 @@ export const latestCheckpoint = (place: RunFolder): ReadonlyArray<Part> | undefi
  * cases. Either thread 0 has written no part, or its only part belongs to the first checkpoint, which the other threads
  * may not have finished. An unreadable part is never due to a crash, because parts are renamed into place.
  */
-export const hadCheckpoint = (place: RunFolder): boolean => {
-  const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(place, 0, parity)))
+export const hadCheckpoint = (runFolder: RunFolder): boolean => {
+  const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(runFolder, 0, parity)))
   if (hasEven || !hasOdd) return hasEven === true
-  const only = Part.read(place, 0, 1)
+  const only = Part.read(runFolder, 0, 1)
   only?.close()
   return only?.header.number !== 1
 }

@@ -55,19 +55,19 @@ class GuardedFrontier extends LevelFrontier {
   isHeldBack = false
   readonly #mayTake: () => boolean
 
-  constructor(layout: Layout, room: number, see: StateVisitor, mayTake: () => boolean) {
-    super(layout, room, see)
+  constructor(layout: Layout, pageSize: number, onReceived: StateVisitor, mayTake: () => boolean) {
+    super(layout, pageSize, onReceived)
     this.#mayTake = mayTake
   }
 
   take(): boolean {
     if (!this.#mayTake()) return false
-    this.turnIfDone()
+    this.nextLevelIfDone()
     return this.now.take()
   }
 
-  turnIfDone(): void {
-    if (this.now.size === 0) this.turn()
+  nextLevelIfDone(): void {
+    if (this.now.size === 0) this.nextLevel()
   }
 
   override get waiting(): ReadonlyArray<Page> {
@@ -99,11 +99,12 @@ export class ResumableSearch implements LivenessSearch {
     const traces = this.#traces = new PartitionedTraceStore(memory)
     const visited = this.#visited = new FingerprintSet(memory, true, options.expectedStates)
     const search = () => this.#checkpointed
-    const checkpoints = this.#checkpoints = new CheckpointDriver(folder.place, 0, { model, options, sizes, search })
+    const checkpoints = this.#checkpoints = new CheckpointDriver(folder.runFolder, 0, { model, options, sizes, search })
     // Wait a full interval before the first periodic checkpoint. A short search then writes only the checkpoint that
     // precedes its cycle check.
     checkpoints.interval = sizes.rest
-    const see: StateVisitor = (words, base, state) => this.#search.exploration.checks.see(words, base, state)
+    const onReceived: StateVisitor = (words, base, state) =>
+      this.#search.exploration.checks.learnReads(words, base, state)
     // Withhold the depth limit and the state limit from the exploration, which would enforce them by dropping states or
     // stopping within a page. Instead, `#mayTake` suspends the search between two pages.
     const { maxDepth: _, maxStates: __, ...others } = options
@@ -114,7 +115,8 @@ export class ResumableSearch implements LivenessSearch {
       stores: {
         ...inMemory,
         traces: () => traces,
-        frontier: (layout) => this.#frontier = new GuardedFrontier(layout, sizes.page, see, () => this.#mayTake()),
+        frontier: (layout) =>
+          this.#frontier = new GuardedFrontier(layout, sizes.page, onReceived, () => this.#mayTake()),
         visited: () => checkpoints.journalled(visited),
       },
     })
@@ -178,7 +180,7 @@ export class ResumableSearch implements LivenessSearch {
       this.#folder.upgrade()
     }
     this.#replayFound()
-    frontier.turnIfDone()
+    frontier.nextLevelIfDone()
     if (frontier.size === 0) return true
     const limit = this.#checkpoints.poll(counts.distinct)
     // Ignore the depth limit after a violation, because the search then ends at this level anyway.
@@ -244,7 +246,7 @@ export class ResumableSearch implements LivenessSearch {
     }
     if (!this.#hasStarted) { for (const part of this.#folder.parts ?? []) part.close() }
     this.#checkpoints.writer.close()
-    release(this.#folder.place.folder)
+    release(this.#folder.runFolder.folder)
   }
 
   /** As {@link Search.progress}. */

@@ -86,10 +86,10 @@ export const restoreLabels = (exploration: Exploration, part: Part, audited: Aud
   const checker = liveness as LivenessChecker
   const stored = part.header.liveness
   if (stored?.meaning !== meaningOf(checker)) {
-    throw differentSearch(part.place.folder, "the liveness properties, their order or their arguments have changed")
+    throw differentSearch(part.runFolder.folder, "the liveness properties, their order or their arguments have changed")
   }
   checker.restore(counts.distinct, stored.levels, part.attachments(), (state) => paths.vector(state))
   if (cycles !== undefined) cycles.next = stored.nextCheck
   const difference = differenceInSample(checker, audited) ?? differenceInClasses(checker, exploration)
-  if (difference !== undefined) throw behavesDifferently(part.place.folder, difference)
+  if (difference !== undefined) throw behavesDifferently(part.runFolder.folder, difference)
 }

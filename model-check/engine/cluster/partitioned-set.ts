@@ -12,7 +12,7 @@ import { type Batch, FingerprintSet, FULL, KNOWN, type VisitedSet } from "../sta
 import { BATCH } from "../thresholds.ts"
 
 /** The fingerprints sent to one owner: all their low halves, followed by all their high halves. */
-export type Lanes = Int32Array
+export type Fingerprints = Int32Array
 
 /** One bit per fingerprint, set if it is new; `undefined` if the owner's table is full. */
 export type Fresh = Uint8Array | undefined
@@ -58,7 +58,7 @@ export class PartitionedSet implements VisitedSet {
   }
 
   /**
-   * The runner that owns a fingerprint. It depends on the low half, because the high half selects the slot in the
+   * The runner that owns a fingerprint. It depends on the low half, because the high half selects the bucket in the
    * owner's table.
    */
   #ownerOf(lo: number): number {
@@ -66,26 +66,26 @@ export class PartitionedSet implements VisitedSet {
   }
 
   /** Splits the fingerprints of a batch into one array for each runner, which holds the fingerprints that it owns. */
-  split({ count, hi, lo }: Batch): ReadonlyArray<Lanes> {
+  split({ count, hi, lo }: Batch): ReadonlyArray<Fingerprints> {
     const [counts, filled] = [new Int32Array(this.#runners), new Int32Array(this.#runners)]
     for (let index = 0; index < count; index++) counts[this.#ownerOf(lo[index])]++
     const all = Array.from(counts, (count) => new Int32Array(2 * count))
     for (let index = 0; index < count; index++) {
       const owner = this.#ownerOf(lo[index])
-      const [lanes, at] = [all[owner] as Lanes, filled[owner]++]
-      lanes[at] = lo[index]
-      lanes[at + counts[owner]] = hi[index]
+      const [halves, at] = [all[owner] as Fingerprints, filled[owner]++]
+      halves[at] = lo[index]
+      halves[at + counts[owner]] = hi[index]
     }
     return all
   }
 
   /** Looks up fingerprints that this runner owns. */
-  lookUp(lanes: Lanes): Fresh {
-    const all = lanes.length / 2
+  lookUp(halves: Fingerprints): Fresh {
+    const all = halves.length / 2
     const [fresh, found] = [new Uint8Array(Math.ceil(all / 8)), this.#found]
     for (let from = 0; from < all; from += BATCH) {
       const count = Math.min(BATCH, all - from)
-      this.#own.insert({ count, lo: lanes.subarray(from), hi: lanes.subarray(all + from), found })
+      this.#own.insert({ count, lo: halves.subarray(from), hi: halves.subarray(all + from), found })
       for (let index = 0; index < count; index++) {
         if (found[index] === FULL) return undefined
         if (found[index] === FRESH) fresh[(from + index) >> 3] |= 1 << ((from + index) & 7)

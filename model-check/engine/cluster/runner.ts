@@ -67,8 +67,8 @@ class RunnerFrontier extends LevelFrontier {
     throw new Paused()
   }
 
-  override turn(): void {
-    super.turn()
+  override nextLevel(): void {
+    super.nextLevel()
     this.isIdle = false
   }
 
@@ -112,7 +112,7 @@ export class Runner implements CheckpointedSearch {
         traces: () => traces,
         visited: () => set,
         frontier: (layout) =>
-          this.#frontier = new RunnerFrontier(layout, page, (...state) => this.exploration.checks.see(...state)),
+          this.#frontier = new RunnerFrontier(layout, page, (...state) => this.exploration.checks.learnReads(...state)),
       },
     })
   }

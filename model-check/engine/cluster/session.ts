@@ -36,7 +36,7 @@ interface RunnerStatus extends Progress {
   readonly suspension: Suspension | undefined
   readonly isViolated: boolean
   /** Whether the runner has a batch to look up. A runner without one has finished the level. */
-  readonly asks: boolean
+  readonly hasBatch: boolean
   /** Whether the runner's next periodic checkpoint is due. */
   readonly isDue: boolean
   /**
@@ -231,7 +231,7 @@ export class Session {
       if (this.statuses.every(({ queue }) => queue === 0)) return undefined
       if (this.statuses.some(({ isViolated }) => isViolated)) return "violation"
       await this.#balance()
-      frontier.turn()
+      frontier.nextLevel()
       if (this.statuses.every(({ isDue }) => isDue)) this.#writeCheckpoint(name)
     }
   }
@@ -252,22 +252,24 @@ export class Session {
       stopped: search.stopped,
       suspension: frontier.suspension,
       isViolated: checks.stopDepth < Infinity,
-      asks: batch !== undefined,
+      hasBatch: batch !== undefined,
       isDue: this.checkpoints?.isDue === true,
       areSets: names?.areSets,
     }
-    const requests = await this.#runners.exchange(set.split(batch ?? NO_BATCH).map((lanes) => ({ lanes, told: own })))
-    this.statuses = requests.map(({ told }) => told)
+    const requests = await this.#runners.exchange(
+      set.split(batch ?? NO_BATCH).map((halves) => ({ halves, status: own })),
+    )
+    this.statuses = requests.map(({ status }) => status)
     if (this.#stopped !== undefined) return false
     this.locally(() => this.#learnSets())
-    if (!this.statuses.some(({ asks }) => asks)) return false
+    if (!this.statuses.some(({ hasBatch }) => hasBatch)) return false
     // If two runners find a state in the same round, the state is new only to the runner whose request is processed
     // first, which then has to expand it. Rotate the order of the requests to spread that load.
     const first = this.#rounds++ % requests.length
     const responses = requests.map((): Fresh => undefined)
     for (const turn of requests.keys()) {
       const runner = (first + turn) % requests.length
-      responses[runner] = this.locally(() => set.lookUp(requests[runner]?.lanes))
+      responses[runner] = this.locally(() => set.lookUp(requests[runner]?.halves))
     }
     set.join(batch ?? NO_BATCH, await this.#runners.exchange(responses))
     return true

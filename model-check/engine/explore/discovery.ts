@@ -188,7 +188,7 @@ export class Discovery {
   #revisit(index: number, known: number): void {
     const { observers, liveness, successors } = this.#components
     if (observers.observesSteps) observers.step(successors, index, this.#parent(index), known)
-    liveness?.leads(this.#parent(index), known)
+    liveness?.addEdge(this.#parent(index), known)
     this.#reopen(index, known)
   }
 

@@ -43,7 +43,7 @@ export class Expanders {
     const { accelerator, frontier } = this.#components
     const take = (): boolean => {
       const hasPage = frontier.take()
-      accelerator?.turn()
+      accelerator?.onNextPage()
       return hasPage
     }
     return this.#scope(states, true, this.#borrowing(frontier, take))
@@ -96,7 +96,7 @@ export class Expanders {
     if (!queue.take()) return false
     current.count = queue.current.count
     current.words.set(queue.current.words.subarray(0, current.count * queue.stride))
-    accelerator?.turn()
+    accelerator?.onNextPage()
     return true
   }
 

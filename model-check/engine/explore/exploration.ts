@@ -181,7 +181,7 @@ export class Exploration {
     if (counts.stopped !== undefined) return false
     if (frontier.take()) {
       this.levels.see(frontier.current, frontier.stride)
-      accelerator?.turn()
+      accelerator?.onNextPage()
       this.#record = 0
       return true
     }

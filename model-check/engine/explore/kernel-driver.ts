@@ -35,7 +35,7 @@ export class KernelDriver {
   expand(from: number, limit: number, maxDepth: number): number {
     if (this.#expanding.skips()) return from
     const { batch, checks, counts, frontier, liveness, successors, transitions: { calls } } = this.#components
-    const maxCount = Math.min(successors.steady, limit)
+    const maxCount = Math.min(successors.statesUntilRebuild, limit)
     if (maxCount <= 0) return from
     const to = Math.min(frontier.current.count, from + maxCount)
     const depthLimit = Math.min(checks.stopDepth, maxDepth)
@@ -59,7 +59,7 @@ export class KernelDriver {
   /** Lists the successors of expanded records again, starting at `from`; `undefined` if it lists none. */
   relist(from: number, notesStutters: boolean): Relisted | undefined {
     const { batch, successors } = this.#components
-    if (!this.isOn || successors.steady <= 0 || this.#expanding.skips()) return undefined
+    if (!this.isOn || successors.statesUntilRebuild <= 0 || this.#expanding.skips()) return undefined
     const listed = this.#accelerator.run((kernel) => kernel.relist(from, batch, notesStutters))
     const hasAdvanced = listed !== undefined && listed.end > from
     this.#expanding.attempted(hasAdvanced)
@@ -102,7 +102,7 @@ export class KernelDriver {
     const first = counts.distinct - count
     for (let index = from, built = 0; index < end; index++) {
       const parent = words[parents[index] * stride + NUMBER]
-      if (found[index] !== FRESH) liveness.leads(parent, found[index])
+      if (found[index] !== FRESH) liveness.addEdge(parent, found[index])
       else {
         liveness.found(first + built, parent)
         liveness.labelled(labelResults, built++)

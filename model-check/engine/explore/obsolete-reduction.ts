@@ -136,7 +136,7 @@ export class ObsoleteReduction implements Reduction {
   /** Whether a step is the delivery or the loss of an obsolete message. */
   #discards(index: number): boolean {
     const { frontier, successors, transitions } = this.#search
-    for (const field of transitions.instances[successors.instances[index]].members) {
+    for (const field of transitions.instances[successors.instances[index]].elementFields) {
       if (this.#messages.isObsolete(field, frontier.current.words, this.#base(index), this.#here)) return true
     }
     return false

@@ -57,7 +57,7 @@ export class Paths {
   /** The faults on the path to a state, extended by `instance` unless that is -1. */
   faults(state: number, instance: number): Faults {
     const { initial, instances } = this.#path(state, instance)
-    const faults = this.#transitions.wrong(this.#initial.vector(initial), instances)
+    const faults = this.#transitions.faultsOn(this.#initial.vector(initial), instances)
     return { count: faults.length, inSteps: faults.includes("in a step") }
   }
 }

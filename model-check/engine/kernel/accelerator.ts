@@ -34,9 +34,9 @@ export class Accelerator implements StepScanner {
   }
 
   /** Called when the search moves to another frontier page. Starts the kernel if it is due. */
-  turn(): void {
+  onNextPage(): void {
     const { layout: { memory }, calls: { states } } = this.#context.transitions
-    this.#kernel?.turn()
+    this.#kernel?.onNextPage()
     // Wait until enough states have been expanded, because starting a kernel costs more than a whole small search.
     if (this.#kernel !== undefined || states < this.#from) return
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
@@ -60,7 +60,7 @@ export class Accelerator implements StepScanner {
       // A full heap also holds outdated copies of tables, so a fresh heap of the same size usually suffices. Double the
       // size only if this heap filled quickly.
       if (HEAP_BYTES_PER_STATE * (states - this.#from) < this.#bytes) this.#bytes *= 2
-      // The caller continues in JavaScript, and the next `turn` starts a new kernel.
+      // The caller continues in JavaScript, and the next `onNextPage` starts a new kernel.
       return this.#kernel = undefined
     }
   }

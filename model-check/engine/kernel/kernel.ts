@@ -13,7 +13,7 @@ import { assertInvariant } from "../assert-invariant.ts"
 import type { Checks, StepScanner } from "../check/checks.ts"
 import type { Refinement } from "../check/refinement.ts"
 import type { StepTable } from "../check/step-table.ts"
-import { type Address, type Heap, NONE, type OutcomeImageSource } from "../heap.ts"
+import { type Address, type Heap, NONE, type OutcomeMarshaller } from "../heap.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { MessageRemoval } from "../reduce/dead-messages/message-removal.ts"
 import type { Frontier } from "../state/frontier.ts"
@@ -21,8 +21,8 @@ import type { Recent } from "../step/recent.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BUILT, RECENT } from "../thresholds.ts"
-import { Image, OutcomeImages } from "./images.ts"
 import type { Functions } from "./instance.ts"
+import { Marshalled, OutcomeAddresses } from "./marshalled.ts"
 
 /** The parts of a search whose tables the kernel reads. */
 export interface KernelContext {
@@ -110,13 +110,13 @@ export class Kernel implements StepScanner {
   readonly #functions: Functions
   readonly #heap: Heap
   readonly #context: KernelContext
-  readonly #search: Image
-  readonly #table: Image
-  readonly #ends: Image
-  readonly #fair: Image
+  readonly #search: Marshalled
+  readonly #table: Marshalled
+  readonly #ends: Marshalled
+  readonly #fair: Marshalled
   readonly #labels: ReadonlyArray<MemoizedCall>
-  readonly #byOutcome = new Map<OutcomeImageSource, OutcomeImages>()
-  readonly #images = new Map<StepTable | Refinement | MessageRemoval, Image>()
+  readonly #byOutcome = new Map<OutcomeMarshaller, OutcomeAddresses>()
+  readonly #tables = new Map<StepTable | Refinement | MessageRemoval, Marshalled>()
   /** A copy of the current frontier page in the heap. */
   #page = new Int32Array(0)
   /** The value of `layout.settled` when `#page` was copied, or -1 if `#page` holds an earlier page. */
@@ -135,11 +135,13 @@ export class Kernel implements StepScanner {
     this.#functions = functions
     this.#heap = heap
     this.#context = context
-    this.#table = new Image(() => successors.table.image(heap))
-    this.#ends = new Image(() => checks.predicates.endsImage(heap))
-    this.#fair = new Image(() => labeller ? heap.copy(instances.map(({ isFair }) => isFair ? FAIR_STEP : 0)) : NONE)
+    this.#table = new Marshalled(() => successors.table.marshal(heap))
+    this.#ends = new Marshalled(() => checks.predicates.marshalEnds(heap))
+    this.#fair = new Marshalled(() =>
+      labeller ? heap.copy(instances.map(({ isFair }) => isFair ? FAIR_STEP : 0)) : NONE
+    )
     this.#labels = labeller?.memoizedCalls ?? []
-    this.#search = new Image(() => {
+    this.#search = new Marshalled(() => {
       const room = frontier.current.words.length / frontier.stride
       this.#kinds = this.#atLeast(this.#kinds, room)
       this.#classes = this.#atLeast(this.#classes, room)
@@ -149,8 +151,8 @@ export class Kernel implements StepScanner {
       this.#records = this.#atLeast(this.#records, BUILT * frontier.stride)
       this.#steps = this.#atLeast(this.#steps, 2 * BUILT)
       return heap.struct("Search", {
-        layout: layout.image(heap),
-        trees: calls.trees.image(heap),
+        layout: layout.marshal(heap),
+        trees: calls.trees.marshal(heap),
         page: this.#page.byteOffset,
         stride: frontier.stride,
         kinds: this.#kinds.byteOffset,
@@ -161,7 +163,7 @@ export class Kernel implements StepScanner {
   }
 
   /** Called when the search moves to another frontier page. */
-  turn(): void {
+  onNextPage(): void {
     this.#copied = -1
   }
 
@@ -174,14 +176,14 @@ export class Kernel implements StepScanner {
   list(from: number, to: number, batchSize: number, depthLimit: number): Listed {
     const { checks, successors, transitions } = this.#context
     this.#assertCanList(batchSize)
-    const { joint, loose, version } = successors.table
+    const { joint, unclustered, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
-    // The table's image (its representation in the heap) holds the addresses of arrays. So the image also becomes stale
-    // when an array is freed, which `released` counts.
+    // The table's copy in the heap holds the addresses of arrays. So that copy also becomes stale when an array is
+    // freed, which `released` counts.
     const table = this.#table.at(version + transitions.layout.memory.released)
-    const tables = [table, joint.root(loose), this.#ends.at(checks.predicates.version)]
-    const outcomes = this.#imagesOf(transitions)
+    const tables = [table, joint.root(unclustered), this.#ends.at(checks.predicates.version)]
+    const outcomes = this.#addressesOf(transitions)
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
@@ -191,8 +193,8 @@ export class Kernel implements StepScanner {
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
-    } while (end === from && this.#addMissingImage(outcomes))
-    const of = (place: number) => results[place]
+    } while (end === from && this.#addMissingOutcome(outcomes))
+    const of = (index: number) => results[index]
     successors.count = of(RESULTS.count)
     return {
       end,
@@ -207,11 +209,11 @@ export class Kernel implements StepScanner {
   relist(from: number, batchSize: number, recordsStutters: boolean): Relisted {
     const { frontier, successors, transitions } = this.#context
     this.#assertCanList(batchSize)
-    const { joint, loose, version } = successors.table
+    const { joint, unclustered, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
-    const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(loose)]
-    const outcomes = this.#imagesOf(transitions)
+    const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(unclustered)]
+    const outcomes = this.#addressesOf(transitions)
     if (recordsStutters) {
       // The kernel checks whether this buffer is full only between records. So leave room for the steps of one more
       // record.
@@ -222,7 +224,7 @@ export class Kernel implements StepScanner {
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.relist(search, ...tables, outcomes.address, idle, from, frontier.current.count, batchSize)
-    } while (end === from && this.#addMissingImage(outcomes))
+    } while (end === from && this.#addMissingOutcome(outcomes))
     successors.count = results[RESULTS.count]
     return { end, stutters: this.#stutters.subarray(0, results[RESULTS.stutters]) }
   }
@@ -239,12 +241,12 @@ export class Kernel implements StepScanner {
   removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, remaining }: Reduced): Reduced {
     const { successors: { count }, transitions: { layout } } = this.#context
     const results = this.#heap.words
-    const lanes = recent.address(this.#heap)
-    const tables = this.#imageOf(removal).at(layout.settled + layout.memory.released)
+    const fingerprints = recent.address(this.#heap)
+    const tables = this.#marshalled(removal).at(layout.settled + layout.memory.released)
     const search = this.#current()
     results[RESULTS.count] = remaining
     return {
-      end: this.#functions.removeDead(search, tables, lanes, RECENT, sample, assumed, end, count),
+      end: this.#functions.removeDead(search, tables, fingerprints, RECENT, sample, assumed, end, count),
       remaining: results[RESULTS.count],
       kinds: results[RESULTS.kinds],
     }
@@ -274,7 +276,7 @@ export class Kernel implements StepScanner {
     const { checks, successors, transitions } = this.#context
     const results = this.#heap.words.fill(0, 0, RESULT_WORDS)
     const search = this.#current()
-    const [outcomes, affected] = [this.#imagesOf(transitions), this.#imagesOf(checks.predicates)]
+    const [outcomes, affected] = [this.#addressesOf(transitions), this.#addressesOf(checks.predicates)]
     const [records, steps, roots, labelResults] = [this.#records, this.#steps, this.#roots, this.#labelResults]
     roots[0] = this.#labels.length
     // A direct call has no decision tree, so it gets root 0. That root misses in every state, so the kernel leaves the
@@ -297,7 +299,7 @@ export class Kernel implements StepScanner {
         successors.count,
       )
       // The kernel reports the outcome that it missed, but not which of the two tables lacks it. So add it to both.
-    } while (this.#addMissingImage(outcomes) && this.#addMissingImage(affected))
+    } while (this.#addMissingOutcome(outcomes) && this.#addMissingOutcome(affected))
     return { end, count: results[RESULTS.count], records, steps, labelResults }
   }
 
@@ -314,36 +316,36 @@ export class Kernel implements StepScanner {
   #firstUnknown(run: Functions["firstUnknownStep"], source: StepTable | Refinement, from: number): number {
     const { successors, transitions: { layout } } = this.#context
     const search = this.#current()
-    const address = this.#imageOf(source).at(source.version + layout.memory.released)
-    const images = this.#imagesOf(source)
+    const address = this.#marshalled(source).at(source.version + layout.memory.released)
+    const addresses = this.#addressesOf(source)
     let index = from
     do {
       this.#heap.words[RESULTS.wanted] = 0
-      index = run(search, address, images.address, index, successors.count)
-    } while (this.#addMissingImage(images))
+      index = run(search, address, addresses.address, index, successors.count)
+    } while (this.#addMissingOutcome(addresses))
     return index
   }
 
   /**
-   * If the kernel stopped because `images` has no entry for an outcome (the writes of a step), adds that entry. Returns
-   * false if the kernel reported no missing outcome.
+   * If the kernel stopped because `addresses` has no entry for an outcome (the writes of a step), adds that entry.
+   * Returns false if the kernel reported no missing outcome.
    */
-  #addMissingImage(images: OutcomeImages): boolean {
+  #addMissingOutcome(addresses: OutcomeAddresses): boolean {
     const wanted = this.#heap.words[RESULTS.wanted]
-    if (wanted > 0) images.add(wanted)
+    if (wanted > 0) addresses.add(wanted)
     return wanted > 0
   }
 
-  #imageOf(source: StepTable | Refinement | MessageRemoval): Image {
-    let image = this.#images.get(source)
-    if (image === undefined) this.#images.set(source, image = new Image(() => source.image(this.#heap)))
-    return image
+  #marshalled(source: StepTable | Refinement | MessageRemoval): Marshalled {
+    let table = this.#tables.get(source)
+    if (table === undefined) this.#tables.set(source, table = new Marshalled(() => source.marshal(this.#heap)))
+    return table
   }
 
-  #imagesOf(source: OutcomeImageSource): OutcomeImages {
-    let images = this.#byOutcome.get(source)
-    if (images === undefined) this.#byOutcome.set(source, images = new OutcomeImages(this.#heap, source))
-    return images
+  #addressesOf(source: OutcomeMarshaller): OutcomeAddresses {
+    let addresses = this.#byOutcome.get(source)
+    if (addresses === undefined) this.#byOutcome.set(source, addresses = new OutcomeAddresses(this.#heap, source))
+    return addresses
   }
 
   /**
@@ -364,6 +366,6 @@ export class Kernel implements StepScanner {
     return length <= room.length
       ? room
       // Heap space is never reused, so buffers grow geometrically.
-      : new Int32Array(this.#heap.words.buffer, this.#heap.room(2 * length), 2 * length)
+      : new Int32Array(this.#heap.words.buffer, this.#heap.allocate(2 * length), 2 * length)
   }
 }

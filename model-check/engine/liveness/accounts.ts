@@ -28,13 +28,13 @@ const MET = 3n
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
 /**
- * A step within the component. `step` is its index in the graph. `effect` is a bit mask of the fairness obligations
- * that a path incurs or meets by taking the step and arriving at `to`.
+ * A step within the component. `step` is its index in the graph. `mask` is a bit mask of the fairness obligations that
+ * a path incurs or meets by taking the step and arriving at `to`.
  */
 export interface Move {
   readonly step: number
   readonly to: number
-  readonly effect: bigint
+  readonly mask: bigint
 }
 
 /**
@@ -112,7 +112,7 @@ export class Accounts {
     const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step] : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
-      const fulfilled = this.#mask(this.#obligations.fulfilledBy(graph.role(step)).keys())
+      const fulfilled = this.#mask(this.#obligations.fulfilledBy(graph.effect(step)).keys())
       taken.set(edgeOf(step), (taken.get(edgeOf(step)) ?? 0n) | fulfilled)
     }
     const moves: Array<Move> = []
@@ -122,7 +122,7 @@ export class Accounts {
       moves.push({
         step,
         to,
-        effect: MET * taken.get(edgeOf(step))! | this.#mask(this.#needs(step)) | this.#arrival(to),
+        mask: MET * taken.get(edgeOf(step))! | this.#mask(this.#needs(step)) | this.#arrival(to),
       })
     }
     if ((this.#cached += moves.length) <= LASSO_CACHE) this.#moves.set(state, moves)
@@ -138,13 +138,13 @@ export class Accounts {
     if (known !== undefined) return known
     const enabled = this.#mask(this.#components.enabledIn(state))
     const visited = this.#visits.reduce((mask, isVisited, at) => isVisited(state) ? mask | bitAt(at) : mask, 0n)
-    const effect = MET * (visited | (this.#weak & ~enabled)) | (enabled & ~this.#weak)
-    if (this.#arrivals.size < LASSO_CACHE) this.#arrivals.set(state, effect)
-    return effect
+    const mask = MET * (visited | (this.#weak & ~enabled)) | (enabled & ~this.#weak)
+    if (this.#arrivals.size < LASSO_CACHE) this.#arrivals.set(state, mask)
+    return mask
   }
 
   #needs(step: number): ReadonlyArray<number> {
-    return this.#obligations.roles[this.#graph.role(step)].needs
+    return this.#obligations.effects[this.#graph.effect(step)].needs
   }
 
   /** A mask that has the lower ("incurred") bit of each of these obligations. */

@@ -21,7 +21,7 @@ import type { Frontier } from "../state/frontier.ts"
 import type { Successors } from "../step/successors.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { BATCH } from "../thresholds.ts"
-import { NO_ROLE, type Obligations } from "./obligations.ts"
+import { NO_EFFECT, type Obligations } from "./obligations.ts"
 
 /** The parts of a search that an expander borrows. */
 export interface ExpanderContext {
@@ -49,11 +49,11 @@ export interface ExpanderContext {
 }
 
 /**
- * Receives a step and its role (the number of its effect on fairness), and returns whether to expand the successor too.
- * `to` is {@link UNKNOWN} if the search has not found the successor. It is {@link NOWHERE} for a pseudo-step, which
- * only lists the pending obligations of `from`.
+ * Receives a step and the number of its `FairnessEffect`, and returns whether to expand the successor too. `to` is
+ * {@link UNKNOWN} if the search has not found the successor. It is {@link NOWHERE} for a pseudo-step, which only lists
+ * the pending obligations of `from`.
  */
-export type Follow = (from: number, role: number, to: number) => boolean
+export type Follow = (from: number, effect: number, to: number) => boolean
 
 /**
  * The target of a pseudo-step. Such a step is not a step of the model: it only carries the obligations that are pending
@@ -64,32 +64,32 @@ export const NOWHERE = -1
 export const UNKNOWN = -2
 
 /**
- * An entry of `#inner` describes a step that has no successor in the batch. This is the offset of the entry's batch
+ * An entry of `#unbatched` describes a step that has no successor in the batch. This is the offset of the entry's batch
  * index: the step is reported just before the successor at that index.
  */
-const INNER_INDEX = 0
-/** The offset of the step's source state in an entry of `#inner`. */
-const INNER_FROM = 1
-/** The offset of the step's role (its effect on fairness) in an entry of `#inner`. */
-const INNER_ROLE = 2
-/** The offset of the step's target state in an entry of `#inner`. */
-const INNER_TO = 3
-/** The length of an entry of `#inner`. */
-const INNER = 4
+const UNBATCHED_INDEX = 0
+/** The offset of the step's source state in an entry of `#unbatched`. */
+const UNBATCHED_FROM = 1
+/** The offset of the step's fairness effect in an entry of `#unbatched`. */
+const UNBATCHED_EFFECT = 2
+/** The offset of the step's target state in an entry of `#unbatched`. */
+const UNBATCHED_TO = 3
+/** The length of an entry of `#unbatched`. */
+const UNBATCHED = 4
 
 /** Expands states of a search again. */
 export class Expander {
   readonly #context: ExpanderContext
   readonly #obligations: Obligations
-  /** For each successor in the batch, the role (the effect on fairness) of the step that leads to it. */
-  readonly #roles: Array<number> = []
+  /** For each successor in the batch, the fairness effect of the step that leads to it. */
+  readonly #effects: Array<number> = []
   /**
    * For each successor in the batch, the outcome (the interned writes) of the step that leads to it, before the view is
    * applied.
    */
   readonly #outcomes: Array<number> = []
   /** The steps that have no successor in the batch: stuttering steps, and pseudo-steps for pending obligations. */
-  readonly #inner: Array<number> = []
+  readonly #unbatched: Array<number> = []
 
   constructor(context: ExpanderContext, obligations: Obligations) {
     this.#context = context
@@ -118,11 +118,11 @@ export class Expander {
     const { countsStutters } = this.#obligations
     while (take()) {
       for (let record = 0; record < frontier.current.count;) {
-        if (successors.count >= BATCH || this.#inner.length >= INNER * BATCH) this.#flush(follow)
+        if (successors.count >= BATCH || this.#unbatched.length >= UNBATCHED * BATCH) this.#flush(follow)
         layout.settle()
         const first = successors.count
         const { end, stutters } = relist(record, countsStutters) ?? this.#list(record)
-        this.#assignRoles(record, end, first, stutters)
+        this.#assignEffects(record, end, first, stutters)
         record = end
       }
       this.#flush(follow)
@@ -142,10 +142,10 @@ export class Expander {
   }
 
   /**
-   * Computes the role (the effect on fairness) of each step out of the records from `from` up to `end`. Also finds the
-   * obligations that are pending in each of these states. The records' successors start at batch index `first`.
+   * Computes the fairness effect of each step out of the records from `from` up to `end`. Also finds the obligations
+   * that are pending in each of these states. The records' successors start at batch index `first`.
    */
-  #assignRoles(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
+  #assignEffects(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
@@ -156,33 +156,33 @@ export class Expander {
       const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]
       for (; index < successors.count && successors.parents[index] === record; index++) {
         const outcome = this.#outcomes[index] = successors.outcomes[index]
-        this.#roles[index] = obligations.roleOf(successors.instances[index], outcome, true, words, base)
+        this.#effects[index] = obligations.effectOf(successors.instances[index], outcome, true, words, base)
       }
       if (obligations.countsStutters) {
         for (; at < stutters.length && stutters[at + RELISTED_RECORD] === record; at += RELISTED) {
           const instance = stutters[at + RELISTED_INSTANCE]
-          const role = obligations.roleOf(instance, stutters[at + RELISTED_OUTCOME], false, words, base)
-          if (role !== NO_ROLE) this.#inner.push(before, state, role, state)
+          const effect = obligations.effectOf(instance, stutters[at + RELISTED_OUTCOME], false, words, base)
+          if (effect !== NO_EFFECT) this.#unbatched.push(before, state, effect, state)
         }
         const pending = obligations.pendingIn(words, base)
-        if (pending !== NO_ROLE) this.#inner.push(before, state, pending, NOWHERE)
+        if (pending !== NO_EFFECT) this.#unbatched.push(before, state, pending, NOWHERE)
       }
       slice.done(instances.length)
     }
   }
 
   /**
-   * The role (the effect on fairness) of the step at a batch index. Under a view, the successor may have been replaced
-   * by the representative of its class. The role then also records which counters that replacement renumbered.
+   * The fairness effect of the step at a batch index. Under a view, the successor may have been replaced by the
+   * representative of its class. The effect then also records which counters that replacement renumbered.
    */
-  #roleOf(index: number): number {
+  #effectOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context
-    const [role, own, represented] = [this.#roles[index], this.#outcomes[index], successors.outcomes[index]]
-    if (own === represented) return role
+    const [effect, own, represented] = [this.#effects[index], this.#outcomes[index], successors.outcomes[index]]
+    if (own === represented) return effect
     const at = successors.parents[index] * stride
     const words = current.words.slice(at + HEADER, at + stride)
     transitions.apply(own, words, 0)
-    return this.#obligations.afterRenumbering(role, words)
+    return this.#obligations.afterRenumbering(effect, words)
   }
 
   /** Looks up the batch in the visited set, and reports its steps. */
@@ -192,17 +192,17 @@ export class Expander {
     transitions.layout.settle()
     lookUp(successors)
     const { current, stride } = frontier
-    const inner = this.#inner
+    const unbatched = this.#unbatched
     for (let index = 0, next = 0; index <= successors.count; index++) {
-      for (; next < inner.length && inner[next + INNER_INDEX] === index; next += INNER) {
-        follow(inner[next + INNER_FROM], inner[next + INNER_ROLE], inner[next + INNER_TO])
+      for (; next < unbatched.length && unbatched[next + UNBATCHED_INDEX] === index; next += UNBATCHED) {
+        follow(unbatched[next + UNBATCHED_FROM], unbatched[next + UNBATCHED_EFFECT], unbatched[next + UNBATCHED_TO])
       }
       if (index === successors.count) break
       const parentAt = successors.parents[index] * stride
       const from = current.words[parentAt + NUMBER]
       const outcome = successors.outcomes[index]
       const to = successors.found[index]
-      if (!follow(from, this.#roleOf(index), to < 0 || to >= states ? UNKNOWN : to)) continue
+      if (!follow(from, this.#effectOf(index), to < 0 || to >= states ? UNKNOWN : to)) continue
       const { count, words } = queue.push()
       const at = (count - 1) * stride
       words[at + LO] = successors.lo[index]
@@ -211,6 +211,6 @@ export class Expander {
       for (let word = DEPTH; word < stride; word++) words[at + word] = current.words[parentAt + word]
       transitions.apply(outcome, words, at + HEADER)
     }
-    successors.count = inner.length = 0
+    successors.count = unbatched.length = 0
   }
 }

@@ -22,7 +22,7 @@
  */
 import type { Memory } from "../memory.ts"
 import { COMPONENT_WORK } from "../thresholds.ts"
-import type { Obligations, Role } from "./obligations.ts"
+import type { FairnessEffect, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /**
@@ -210,12 +210,12 @@ export class FairComponents {
     return true
   }
 
-  #role(step: number): Role {
-    return this.#obligations.roles[this.#graph.role(step)]
+  #effect(step: number): FairnessEffect {
+    return this.#obligations.effects[this.#graph.effect(step)]
   }
 
   #enabledBy(step: number): ReadonlyArray<number> {
-    const { instance, enables } = this.#role(step)
+    const { instance, enables } = this.#effect(step)
     return instance >= 0 || this.#countsPending ? enables : []
   }
 
@@ -240,24 +240,24 @@ export class FairComponents {
   #pruneUnfair(component: Int32Array): Int32Array | undefined {
     /** Maps each obligation to the number of the component's states in which it is enabled. */
     const enabled = new Map<number, number>()
-    const roles = new Set<number>()
+    const effects = new Set<number>()
     const conditional: Array<number> = []
     for (const state of component) {
       for (const obligation of this.enabledIn(state)) enabled.set(obligation, (enabled.get(obligation) ?? 0) + 1)
       for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
         if (!this.isInternal(state, step)) continue
-        roles.add(this.#graph.role(step))
-        if (this.#role(step).needs.length > 0) conditional.push(step)
+        effects.add(this.#graph.effect(step))
+        if (this.#effect(step).needs.length > 0) conditional.push(step)
       }
     }
-    const fulfilled = new Set(roles.values().flatMap((role) => this.#obligations.fulfilledBy(role).keys()))
+    const fulfilled = new Set(effects.values().flatMap((effect) => this.#obligations.fulfilledBy(effect).keys()))
     const unfulfilled = new Set<number>()
     for (const [obligation, states] of enabled) {
       if (fulfilled.has(obligation)) continue
       if (this.#obligations.all[obligation]?.strength === "strong") unfulfilled.add(obligation)
       else if (states === component.length) return new Int32Array()
     }
-    const unmet = conditional.filter((step) => !this.#role(step).needs.every((needed) => fulfilled.has(needed)))
+    const unmet = conditional.filter((step) => !this.#effect(step).needs.every((needed) => fulfilled.has(needed)))
     for (const step of unmet) this.#removed[step >> 5] |= 1 << (step & 31)
     return unfulfilled.size === 0 && unmet.length === 0
       ? undefined

@@ -12,7 +12,7 @@ import { ENTRY_BATCH, MAX_SUBGRAPHS, STEM_WORK } from "../thresholds.ts"
 import { type Expander, type Follow, NOWHERE, UNKNOWN } from "./expander.ts"
 import { FairComponents } from "./fair-components.ts"
 import { Cycles } from "./lasso.ts"
-import type { Obligations, Role } from "./obligations.ts"
+import type { FairnessEffect, Obligations } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
 /**
@@ -188,8 +188,8 @@ export class FairCycleSearch {
     return this.#explored.isCutOff(state) || this.#explored.isPartial(state)
   }
 
-  #role(graph: StepGraph, step: number): Role {
-    return this.#obligations.roles[graph.role(step)]
+  #effect(graph: StepGraph, step: number): FairnessEffect {
+    return this.#obligations.effects[graph.effect(step)]
   }
 
   /**
@@ -201,7 +201,7 @@ export class FairCycleSearch {
     const graph = yield* this.#graph(pattern)
     const { avoids = () => false } = pattern
     graph.mayRecur = (from, step) =>
-      this.#role(graph, step).mayRecur &&
+      this.#effect(graph, step).mayRecur &&
       !avoids(graph.number(from), graph.number(graph.to[step]))
     const stems = yield* this.#stems(pattern, graph)
     const open = stems.states.filter((state) => this.#explored.isExpanded(graph.number(state)))
@@ -269,11 +269,11 @@ export class FairCycleSearch {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
     const expander = this.#explored.expander(this.#obligations)
     const isNew = (state: number) => graph.add(state) && this.#explored.isExpanded(state)
-    const follow: Follow = (from, role, to) => {
+    const follow: Follow = (from, effect, to) => {
       if (to === UNKNOWN) this.#isWhole = false
       const stays = to >= 0 && isWithin(to)
-      if (stays || this.#obligations.roles[role].enables.length > 0) {
-        graph.step(from, role, stays ? to : NOWHERE)
+      if (stays || this.#obligations.effects[effect].enables.length > 0) {
+        graph.step(from, effect, stays ? to : NOWHERE)
       }
       return stays && isNew(to)
     }
@@ -371,7 +371,7 @@ export class FairCycleSearch {
     const stem: Array<number> = []
     let entry = state
     for (; step[entry] !== ENTERED; entry = before[entry]) stem.push(step[entry] - 1)
-    const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#role(graph, step).instance)
+    const instances = (steps: ReadonlyArray<number>) => steps.map((step) => this.#effect(graph, step).instance)
     return {
       state: graph.number(entry),
       stem: instances(stem.toReversed()),

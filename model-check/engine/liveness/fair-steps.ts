@@ -6,17 +6,17 @@
  */
 import { DISABLED } from "../abi.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
-import { NO_ROLE, type Obligations } from "./obligations.ts"
+import { NO_EFFECT, type Obligations } from "./obligations.ts"
 
 /** The obligations and steps of one state. */
 export interface FairSteps {
   /** The obligations enabled in the state. */
   readonly enables: ReadonlySet<number>
   /**
-   * The steps that change the state or fulfil an obligation. `role` is an index into `Obligations.roles`, which gives
-   * the step's effect on fairness. `to` is the successor's fingerprint.
+   * The steps that change the state or fulfil an obligation. `effect` is an index into `Obligations.effects`. `to` is
+   * the successor's fingerprint.
    */
-  readonly steps: ReadonlyArray<{ readonly role: number; readonly to: string }>
+  readonly steps: ReadonlyArray<{ readonly effect: number; readonly to: string }>
 }
 
 /**
@@ -34,18 +34,18 @@ export const fairSteps = (compiled: CompiledModel, obligations: Obligations, sta
     const outcome = transitions.outcome(instance, words, 0)
     if (outcome === DISABLED) return []
     const successor = compiled.after(state, outcome)
-    const role = obligations.roleOf(instance, outcome, compiled.fingerprint(successor) !== here, words, 0)
-    return role === NO_ROLE ? [] : [{ role, successor }]
+    const effect = obligations.effectOf(instance, outcome, compiled.fingerprint(successor) !== here, words, 0)
+    return effect === NO_EFFECT ? [] : [{ effect, successor }]
   })
-  const steps = enabled.map(({ role, successor }) => {
+  const steps = enabled.map(({ effect, successor }) => {
     const change = transitions.represented(compiled.pack(successor))
-    if (change === DISABLED) return { role, to: compiled.fingerprint(successor) }
+    if (change === DISABLED) return { effect, to: compiled.fingerprint(successor) }
     const to = compiled.after(successor, change)
     return {
-      role: obligations.afterRenumbering(role, compiled.pack(successor)),
+      effect: obligations.afterRenumbering(effect, compiled.pack(successor)),
       to: compiled.fingerprint(to),
     }
   })
-  const roles = [...steps.map(({ role }) => role), ...pending === NO_ROLE ? [] : [pending]]
-  return { enables: new Set(roles.flatMap((role) => obligations.roles[role].enables)), steps }
+  const effects = [...steps.map(({ effect }) => effect), ...pending === NO_EFFECT ? [] : [pending]]
+  return { enables: new Set(effects.flatMap((effect) => obligations.effects[effect].enables)), steps }
 }

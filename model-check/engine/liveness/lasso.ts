@@ -39,8 +39,8 @@ const keyOf = ({ account, state }: SearchNode): string => `${state} ${account.to
 const nearest = (accounts: Accounts, start: SearchNode, isWanted: (node: SearchNode) => boolean): SearchNode => {
   const nodes = new Map([[start.state, start]])
   for (const before of nodes.values()) {
-    for (const { effect, step, to } of accounts.movesFrom(before.state)) {
-      const node: SearchNode = { state: to, account: before.account | effect, step, before }
+    for (const { mask, step, to } of accounts.movesFrom(before.state)) {
+      const node: SearchNode = { state: to, account: before.account | mask, step, before }
       if (isWanted(node)) return node
       if (!nodes.has(to)) nodes.set(to, node)
     }
@@ -111,9 +111,9 @@ export class Cycles {
     for (let level = [start], length = 1; level.length > 0 && length < limit; length++) {
       const next: Array<SearchNode> = []
       for (const before of level) {
-        for (const { effect, step, to } of accounts.movesFrom(before.state)) {
+        for (const { mask, step, to } of accounts.movesFrom(before.state)) {
           if (++this.#work % LASSO_WORK === 0) yield
-          const node: SearchNode = { state: to, account: before.account | effect, step, before }
+          const node: SearchNode = { state: to, account: before.account | mask, step, before }
           if (to === state && accounts.isSettled(node.account)) return stepsTo(node)
           const key = keyOf(node)
           if (seen.has(key)) continue
@@ -173,11 +173,11 @@ export class Cycles {
    * every action that connects the same two states.
    */
   #taken(from: number, step: number): ReadonlyMap<number, Fulfilment> {
-    if (!this.#obligations.areStepsShared) return this.#obligations.fulfilledBy(this.#graph.role(step))
+    if (!this.#obligations.areStepsShared) return this.#obligations.fulfilledBy(this.#graph.effect(step))
     const taken = new Map<number, Fulfilment>()
     for (let other = this.#graph.begin(from); other < this.#graph.end(from); other++) {
       if (this.#graph.to[other] !== this.#graph.to[step]) continue
-      for (const [obligation, how] of this.#obligations.fulfilledBy(this.#graph.role(other))) {
+      for (const [obligation, how] of this.#obligations.fulfilledBy(this.#graph.effect(other))) {
         taken.set(obligation, how)
       }
     }

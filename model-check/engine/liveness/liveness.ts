@@ -230,7 +230,7 @@ export class LivenessChecker implements Observer, Labeller {
    * Records a step to a known state. The caller may omit the step if it has already reported another step to the same
    * target, whose source has the same depth and the same {@link classOf}.
    */
-  leads(from: number, to: number): void {
+  addEdge(from: number, to: number): void {
     // After the state limit is reached, the visited set contains states that the search has dropped, and that have no
     // labels.
     if (to >= this.#labels.states) return
@@ -238,7 +238,7 @@ export class LivenessChecker implements Observer, Labeller {
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
   }
 
-  /** A number that two states share exactly if their labels are equal. See {@link leads} for its use. */
+  /** A number that two states share exactly if their labels are equal. See {@link addEdge} for its use. */
   classOf(state: number): number {
     return this.#labels.classOf(state)
   }
@@ -294,7 +294,7 @@ export class LivenessChecker implements Observer, Labeller {
       for (const guarantee of refined.all()) {
         yield* search(
           refined.property,
-          { promise: guarantee.words },
+          { promise: guarantee.description },
           this.#decideAbstract(guarantee, states, cycleSearch),
         )
       }
@@ -457,8 +457,8 @@ export class LivenessChecker implements Observer, Labeller {
         memoizePredicate(calls, callee, () => of(calls.recorder.views[0], calls.recorder.argumentsOf(args))),
       )
     }
-    bind(layout, `property ${name}`, parameters, (args, members) => {
-      if (members.length > 0) {
+    bind(layout, `property ${name}`, parameters, (args, elementFields) => {
+      if (elementFields.length > 0) {
         const reason =
           `a parameter of the property ${name} ranges over the members of a set, which change over time; use a fixed list of all values`
         throw new InvalidDefinition({ reason })

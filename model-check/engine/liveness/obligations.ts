@@ -1,6 +1,6 @@
 /**
- * Obligations: the requirements that fairness puts on a behaviour. The *role* of a step says which obligations the step
- * enables, fulfils and needs.
+ * Obligations: the requirements that fairness puts on a behaviour. The *fairness effect* of a step says which
+ * obligations the step enables, fulfils and needs.
  *
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
  * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers assigned here.
@@ -34,7 +34,7 @@ import { ViewedNumbers } from "./viewed-numbers.ts"
 export type Fulfilment = "taken" | "reset" | "renumbered"
 
 /** The effect of a step on fairness obligations, which are identified by number. */
-export interface Role {
+export interface FairnessEffect {
   /**
    * The action instance that takes the step. It is -1 for a pseudo-step, which only lists the obligations that are
    * pending in a state although their actions are disabled.
@@ -66,35 +66,35 @@ type Purpose = "action" | "family" | "supply"
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
 /**
- * Stands in for a {@link Role} number if a step is irrelevant to fairness: it changes nothing and fulfils no
+ * Stands in for a {@link FairnessEffect} number if a step is irrelevant to fairness: it changes nothing and fulfils no
  * obligation.
  */
-export const NO_ROLE = -1
+export const NO_EFFECT = -1
 
 const NO_RULE: StepFairness = {}
 
 /**
- * The fairness obligations of one model, and the *roles* of its steps. A role says which obligations a step enables,
- * fulfils and needs. Obligations and roles are numbered as they are discovered.
+ * The fairness obligations of one model, and the effects of its steps on them. Obligations and effects are numbered as
+ * they are discovered.
  */
 export class Obligations {
   readonly all: Array<Numbered> = []
-  readonly roles: Array<Role> = []
+  readonly effects: Array<FairnessEffect> = []
   readonly rules: FairnessRules | undefined
 
   readonly #model: AnyModel
   readonly #transitions: Transitions
   readonly #view: ViewedNumbers | undefined
   readonly #numbers = new Map<string, number>()
-  readonly #roleNumbers = new Map<string, number>()
+  readonly #effectNumbers = new Map<string, number>()
   /** The distinct results that the `step` function of the fairness rules has returned. */
   readonly #ruleResults: Array<StepFairness> = [NO_RULE]
   readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
   /** For each instance, the memoised call that applies the fairness rules to its steps. */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
   /**
-   * Caches the results of {@link roleOf}, with one map per action instance. The key combines the result of the fairness
-   * rules with three flags: whether the step is a fault, counts as taking its action, and changes the state.
+   * Caches the results of {@link effectOf}, with one map per action instance. The key combines the result of the
+   * fairness rules with three flags: whether the step is a fault, counts as taking its action, and changes the state.
    */
   readonly #known: Array<Map<number, number> | undefined> = []
   #pending: MemoizedCall | undefined
@@ -116,7 +116,7 @@ export class Obligations {
 
   /** Whether a stuttering step may fulfil an obligation. */
   get countsStutters(): boolean {
-    return this.rules !== undefined || this.#view?.hasCounters === true
+    return this.rules !== undefined || this.#view?.erases === true
   }
 
   /** Whether a step from one state to another is a step of every action that leads there, as in TLA+. */
@@ -125,26 +125,26 @@ export class Obligations {
   }
 
   /**
-   * The number of the {@link Role} (the effect on fairness) of an enabled step out of the state at `words[base]`.
-   * Returns {@link NO_ROLE} for a stuttering step that fulfils no obligation.
+   * The number of the {@link FairnessEffect} of an enabled step out of the state at `words[base]`. Returns
+   * {@link NO_EFFECT} for a stuttering step that fulfils no obligation.
    *
    * @param changes - whether the step changes the state, before the view is applied.
    * @throws a ModelError.
    */
-  roleOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
+  effectOf(instance: number, outcome: number, changes: boolean, words: Int32Array, base: number): number {
     const { faults, calls } = this.#transitions
     const isFault = faults[outcome]
-    const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesCounter(outcome))
+    const isTaken = !isFault && (changes || this.rules !== undefined || this.#writesErased(outcome))
     const result = this.rules?.step === undefined ? 0 : calls.evaluate(this.#ruleCall(instance), words, base)
     const key = 8 * result + 4 * Number(isFault) + 2 * Number(isTaken) + Number(changes)
     const known = this.#known[instance] ??= new Map()
-    let role = known.get(key)
-    if (role === undefined) {
+    let effect = known.get(key)
+    if (effect === undefined) {
       const { needs = [], outlastsFaults = false, resets = [], supplies = [], takes = [] } = this
         .#ruleResults[result]
       const taken = isTaken ? [...this.#declared(instance), ...takes].flatMap((one) => this.#withFamily(one)) : []
       const supplied = supplies.map((one) => this.#number(one, "supply"))
-      role = !changes && taken.length + supplied.length + resets.length === 0 ? NO_ROLE : this.#role({
+      effect = !changes && taken.length + supplied.length + resets.length === 0 ? NO_EFFECT : this.#effect({
         instance,
         enables: changes ? taken : [],
         takes: [...taken, ...supplied],
@@ -152,34 +152,34 @@ export class Obligations {
         needs: needs.map((one) => this.#number(one, "supply")),
         mayRecur: !isFault || outlastsFaults || this.#model.assumes === undefined,
       })
-      known.set(key, role)
+      known.set(key, effect)
     }
-    return role
+    return effect
   }
 
   /**
-   * Extends a step's {@link Role} by the counters that the view renumbers in the step's successor, and returns the
-   * number of the extended role. `successor` is the vector before the view is applied.
+   * Extends a step's {@link FairnessEffect} by the counters that the view renumbers in the step's successor, and
+   * returns the number of the extended effect. `successor` is the vector before the view is applied.
    */
-  afterRenumbering(role: number, successor: Int32Array): number {
-    if (this.#view?.renumbers !== true) return role
+  afterRenumbering(effect: number, successor: Int32Array): number {
+    if (this.#view?.renumbers !== true) return effect
     const renumbered = this.#transitions.renumbered(successor)
-    if (renumbered.length === 0) return role
-    const key = `${role} ${renumbered.join()}`
-    const known = this.#roleNumbers.get(key) ?? this.#role({ ...this.roles[role], renumbered })
-    this.#roleNumbers.set(key, known)
+    if (renumbered.length === 0) return effect
+    const key = `${effect} ${renumbered.join()}`
+    const known = this.#effectNumbers.get(key) ?? this.#effect({ ...this.effects[effect], renumbered })
+    this.#effectNumbers.set(key, known)
     return known
   }
 
   /**
    * Finds the obligations that are pending in the state at `words[base]` although their actions are disabled. Returns
-   * the number of a {@link Role} that enables them, or {@link NO_ROLE} if there are none.
+   * the number of a {@link FairnessEffect} that enables them, or {@link NO_EFFECT} if there are none.
    *
    * @throws a ModelError.
    */
   pendingIn(words: Int32Array, base: number): number {
     const pending = this.rules?.pending
-    if (pending === undefined) return NO_ROLE
+    if (pending === undefined) return NO_EFFECT
     const { calls } = this.#transitions
     const callee = { kind: "constraint", name: this.#model.name, parameters: {} } as const
     this.#pending ??= calls.add({
@@ -190,7 +190,7 @@ export class Obligations {
           .flatMap((one) => this.#withFamily(one))
         return enables.length === 0
           ? 0
-          : 1 + this.#role({ instance: -1, enables, takes: [], resets: [], needs: [], mayRecur: false })
+          : 1 + this.#effect({ instance: -1, enables, takes: [], resets: [], needs: [], mayRecur: false })
       },
       show: String,
     })
@@ -198,21 +198,21 @@ export class Obligations {
   }
 
   /**
-   * The fairness obligations that a step fulfils, and how it fulfils each. `role` is the number of the step's
-   * {@link Role}.
+   * The fairness obligations that a step fulfils, and how it fulfils each. `effect` is the number of the step's
+   * {@link FairnessEffect}.
    */
-  fulfilledBy(role: number): ReadonlyMap<number, Fulfilment> {
+  fulfilledBy(effect: number): ReadonlyMap<number, Fulfilment> {
     if (this.#cachedCount !== this.all.length && this.#view !== undefined) this.#fulfilled.clear()
     this.#cachedCount = this.all.length
-    const known = this.#fulfilled.get(role)
+    const known = this.#fulfilled.get(effect)
     if (known !== undefined) return known
-    const { resets, takes } = this.roles[role]
+    const { resets, takes } = this.effects[effect]
     const fulfilled = new Map<number, Fulfilment>([
-      ...this.#fulfilledUnderView(this.roles[role]).map((number) => [number, "renumbered"] as const),
+      ...this.#fulfilledUnderView(this.effects[effect]).map((number) => [number, "renumbered"] as const),
       ...resets.map((number) => [number, "reset"] as const),
       ...takes.map((number) => [number, "taken"] as const),
     ])
-    this.#fulfilled.set(role, fulfilled)
+    this.#fulfilled.set(effect, fulfilled)
     return fulfilled
   }
 
@@ -223,7 +223,7 @@ export class Obligations {
     return [...new Set([...numbers, ...this.all.keys()])].filter((number) => this.all[number]?.purpose === "action")
   }
 
-  #fulfilledUnderView({ renumbered = [], takes }: Role): ReadonlyArray<number> {
+  #fulfilledUnderView({ renumbered = [], takes }: FairnessEffect): ReadonlyArray<number> {
     const view = this.#view
     if (view?.renumbers !== true) return []
     const taken = takes.map((number) => this.all[number])
@@ -267,13 +267,11 @@ export class Obligations {
    * Whether a step's writes (`outcome`) include a counter that the view erases. The explored states always hold 0 in
    * such a counter. So a step that resets it looks like a stutter, although it changes the real states.
    */
-  #writesCounter(outcome: number): boolean {
+  #writesErased(outcome: number): boolean {
     const view = this.#view
-    if (view?.hasCounters !== true) return false
+    if (view?.erases !== true) return false
     const { layout, outcomes } = this.#transitions
-    return outcomes[outcome].some((field, at) =>
-      at % 2 === 0 && view.isCounter(layout.slots[layout.slotOf[field]].path)
-    )
+    return outcomes[outcome].some((field, at) => at % 2 === 0 && view.isErased(layout.slots[layout.slotOf[field]].path))
   }
 
   /** The memoised call that applies the fairness rules to the steps of an instance. */
@@ -304,9 +302,9 @@ export class Obligations {
     return this.#numbers.get(key) as number
   }
 
-  #role(role: Role): number {
-    const key = JSON.stringify(role)
-    if (!this.#roleNumbers.has(key)) this.#roleNumbers.set(key, this.roles.push(role) - 1)
-    return this.#roleNumbers.get(key) as number
+  #effect(effect: FairnessEffect): number {
+    const key = JSON.stringify(effect)
+    if (!this.#effectNumbers.has(key)) this.#effectNumbers.set(key, this.effects.push(effect) - 1)
+    return this.#effectNumbers.get(key) as number
   }
 }

@@ -22,13 +22,13 @@ import { Obligations } from "./obligations.ts"
 /** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
 export type AbstractGuarantee =
   | {
-    readonly words: string
+    readonly description: string
     readonly kind: Liveness["kind"]
     readonly holds: (state: number) => boolean
     readonly after: (state: number) => boolean
   }
   | {
-    readonly words: string
+    readonly description: string
     readonly kind: "weak" | "strong"
     readonly isEnabled: (state: number) => boolean
     readonly isTaken: (from: number, to: number) => boolean
@@ -93,12 +93,12 @@ export class RefinedLiveness {
     return [...new Set(states.flatMap(({ enables }) => [...enables]))].map((obligation) => {
       const { action, parameters, strength } = obligations.all[obligation]
       const fulfilling = states.map(({ steps }) =>
-        steps.filter(({ role }) => obligations.fulfilledBy(role).has(obligation)).map(({ to }) => to)
+        steps.filter(({ effect }) => obligations.fulfilledBy(effect).has(obligation)).map(({ to }) => to)
       )
       // If an abstract stutter fulfils the obligation, merely being in the state counts as fulfilling it.
       const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state]))
       return {
-        words: `${strength} fairness of ${formatCall(action, parameters)}`,
+        description: `${strength} fairness of ${formatCall(action, parameters)}`,
         kind: strength,
         isEnabled: (state) => states[state]?.enables.has(obligation) === true && isFulfilledIn[state] === false,
         isTaken: (from, to) => isFulfilledIn[from] === true || fulfilling[from]?.includes(fingerprints[to]) === true,
@@ -118,7 +118,7 @@ export class RefinedLiveness {
           return (state: number) => results[state] === true
         }
         guarantees.push({
-          words: formatCall(name, parameters),
+          description: formatCall(name, parameters),
           kind: property.kind,
           holds: isTrue(property.holds),
           after: property.after === undefined ? () => true : isTrue(property.after),

@@ -26,8 +26,8 @@ export class StepGraph {
    * only these states, in the order in which their steps were added.
    */
   #sources = 0
-  /** For each step, its index into `Obligations.roles`, which gives the step's effect on fairness. */
-  #roles: Int32Array<ArrayBuffer>
+  /** For each step, its effect on fairness, as an index into `Obligations.effects`. */
+  #effects: Int32Array<ArrayBuffer>
   /** One bit per state of the search, which is set if the state is in this graph. */
   readonly #members: Int32Array<ArrayBuffer>
   /** For each word of `#members`, the number of bits that are set in all earlier words. `#rank` uses these counts. */
@@ -43,7 +43,7 @@ export class StepGraph {
   constructor(memory: Memory, all: number) {
     this.#memory = memory
     this.to = memory.words(0)
-    this.#roles = memory.words(0)
+    this.#effects = memory.words(0)
     this.#members = memory.words(Math.ceil(all / 32) + 1)
     this.#prefixCounts = memory.words(this.#members.length)
     this.#numbers = memory.words(0)
@@ -64,14 +64,14 @@ export class StepGraph {
   }
 
   /** Adds a step out of a member state. The steps of one state must be added consecutively. */
-  step(from: number, role: number, to: number): void {
+  step(from: number, effect: number, to: number): void {
     const step = this.#steps++
     if (step >= this.to.length) {
       this.to = this.#memory.grown(this.to, step + 1)
-      this.#roles = this.#memory.grown(this.#roles, step + 1)
+      this.#effects = this.#memory.grown(this.#effects, step + 1)
     }
     this.to[step] = to
-    this.#roles[step] = role
+    this.#effects[step] = effect
     const last = this.#sources - 1
     if (last < 0 || this.#numbers[last] !== from) {
       this.#numbers = this.#memory.grown(this.#numbers, this.#sources + 1)
@@ -108,7 +108,7 @@ export class StepGraph {
   /** Releases the arrays. */
   free(): void {
     for (
-      const array of [this.to, this.#roles, this.#members, this.#prefixCounts, this.#numbers, this.#first, this.#end]
+      const array of [this.to, this.#effects, this.#members, this.#prefixCounts, this.#numbers, this.#first, this.#end]
     ) this.#memory.free(array)
   }
 
@@ -127,9 +127,9 @@ export class StepGraph {
     return this.#steps
   }
 
-  /** A step's index into `Obligations.roles`, which gives the step's effect on fairness. */
-  role(step: number): number {
-    return this.#roles[step]
+  /** A step's effect on fairness, as an index into `Obligations.effects`. */
+  effect(step: number): number {
+    return this.#effects[step]
   }
 
   /** The first step out of a state. */

@@ -15,7 +15,7 @@ export class ViewedNumbers {
   /** Whether the view renumbers some counters, which replaces their values with lower ones. */
   readonly renumbers: boolean
   /** Whether the view erases some counters entirely. These are the counters that it lists under `nothing`. */
-  readonly hasCounters: boolean
+  readonly erases: boolean
   /** Whether renumbering can turn one value into another. */
   readonly becomes: (before: unknown, after: unknown) => boolean
 
@@ -24,13 +24,13 @@ export class ViewedNumbers {
   constructor(model: AnyModel, numbers: CounterAbstraction) {
     const { difference = [], nothing = [], order = [] } = numbers
     this.renumbers = difference.length + order.length > 0
-    this.hasCounters = nothing.length > 0
+    this.erases = nothing.length > 0
     this.becomes = canRenumberTo(model)
     this.#root = new Scope(numbers)
   }
 
   /** Whether the view erases the variable at this path. */
-  isCounter(path: ReadonlyArray<string | number>): boolean {
+  isErased(path: ReadonlyArray<string | number>): boolean {
     return path.some((name) => this.#root.below(String(name)).kind === "nothing")
   }
 

@@ -46,7 +46,7 @@ export interface Reader {
   /** Returns the value number in a field. */
   readonly read: (field: number) => number
   /** Called at each mark, which is the node where a search of a set or bag has read all known matching elements. */
-  readonly mark: (search: number) => void
+  readonly endSearch: (search: number) => void
 }
 
 /**
@@ -66,7 +66,7 @@ export class DecisionTrees {
    * A version number for structures derived from the trees. It increases when a tree gets its first path, when it is
    * emptied, and when its {@link reads} or {@link readsOfZero} grow.
    */
-  shape = 0
+  readSetVersion = 0
 
   /**
    * A version number for structures that copy nodes or results from the trees (see `step/joint-trees.ts`). It increases
@@ -126,7 +126,7 @@ export class DecisionTrees {
    * `#overflow` may still point into these chunks, and would otherwise become part of another tree.
    */
   readonly #retired = new Set<number>()
-  readonly #onReshape: Array<(tree: number) => void> = []
+  readonly #onReadSetChange: Array<(tree: number) => void> = []
 
   constructor(layout: Layout, recorder: Recorder) {
     this.#layout = layout
@@ -158,9 +158,9 @@ export class DecisionTrees {
     return this.#roots.push(0) - 1
   }
 
-  /** Calls `listener` with the tree whenever {@link shape} changes. */
-  onReshape(listener: (tree: number) => void): void {
-    this.#onReshape.push(listener)
+  /** Calls `listener` with the tree whenever {@link readSetVersion} changes. */
+  onReadSetChange(listener: (tree: number) => void): void {
+    this.#onReadSetChange.push(listener)
   }
 
   /** The read set of a tree. A read is `2 · field + side`, where the side is 0 before a step and 1 after it. */
@@ -188,14 +188,14 @@ export class DecisionTrees {
     return this.#roots.length
   }
 
-  /** The root of a tree. It is valid until {@link shape} changes. */
+  /** The root of a tree. It is valid until {@link readSetVersion} changes. */
   root(tree: number): number {
     return this.#roots[tree]
   }
 
   /** Moves the trees to the kernel's heap, and returns the address of their struct. */
-  image(heap: Heap): Address {
-    this.#pool = heap.house(this.#pool)
+  marshal(heap: Heap): Address {
+    this.#pool = heap.adopt(this.#pool)
     return heap.struct("Trees", {
       pool: this.#pool.byteOffset,
       others: heap.struct("Children", this.#overflow.moveTo(heap)),
@@ -268,7 +268,7 @@ export class DecisionTrees {
     while (child > 0) {
       const field = this.#pool[child + FIELD]
       if (field < 0) {
-        reader.mark((-1 - field) >> 1)
+        reader.endSearch((-1 - field) >> 1)
         child = this.#pool[child + CHILDREN]
       } else child = this.#child(tree, child, reader.read(field))
     }
@@ -436,8 +436,8 @@ export class DecisionTrees {
   }
 
   #reshape(tree: number): void {
-    this.shape++
-    for (const listener of this.#onReshape) listener(tree)
+    this.readSetVersion++
+    for (const listener of this.#onReadSetChange) listener(tree)
   }
 
   /** The child of a node for a value; the child of node 0 is the root. */
@@ -478,7 +478,7 @@ export class DecisionTrees {
   #addNode(tree: number, read: number, steps: boolean): number {
     const field = read >> 1
     this.#recordRead(tree, read)
-    const values = this.#layout.room(field)
+    const values = this.#layout.capacity(field)
     // A dense field has a small, fixed range of values, so the node holds all children. A sparse field may have any
     // number of values, so the children beyond a limit go to `#overflow`.
     const node = this.#allocate(tree, this.#layout.sparse[field] === 0 ? values : Math.min(values, MAX_INLINE_CHILDREN))

@@ -428,13 +428,13 @@ export class Recorder {
       if ((read === undefined ? this.read(side, field) : read(field)) > 0) fields.push(field)
     }
     const found: Members = { state, fields, values: undefined }
-    this.mark(side, number)
+    this.endSearch(side, number)
     if (isCached) this.#known[side][number] = found
     return found
   }
 
   /** Records that a search has examined all known matching elements. */
-  mark(side: Side, number: number): void {
+  endSearch(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
     // While `shown` overrides the state, it tracks the searches itself, so nothing is logged here.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
@@ -570,7 +570,7 @@ export class Recorder {
         // If a match is present, elements that are discovered later cannot change the result. So only a failed search
         // logs a mark, which is where the decision tree inserts reads of such elements.
         if (fields.some((field) => read(field) > 0)) return true
-        this.mark(side, number)
+        this.endSearch(side, number)
         return false
       },
       get size() {

@@ -50,7 +50,7 @@ import { InstanceClosure } from "./instance-closure.ts"
 import { LazyPermutation } from "./lazy-permutation.ts"
 import { PermutedRun } from "./permuted-run.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
-import { ReadSet, searchOf, sideOf } from "./read-set.ts"
+import { decodeSearch, ReadSet, sideOf } from "./read-set.ts"
 import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 
 /** The size of a {@link Subject}, in bytes. */
@@ -369,9 +369,11 @@ class Equivariance implements Prover {
         if (!isFixed(side, read >> 1)) return false
         continue
       }
-      if (!reads.members(side, searchOf(read)).every((field) => isFixed(side, field))) return false
+      if (!reads.members(side, decodeSearch(read)).every((field) => isFixed(side, field))) return false
       // With the two names swapped, the search may find other elements. Add that search to the read set too.
-      if (isMoved(this.#run.namesIn(searchOf(read)))) reads.members(side, this.#run.searchUnder(searchOf(read), swap))
+      if (isMoved(this.#run.namesIn(decodeSearch(read)))) {
+        reads.members(side, this.#run.searchUnder(decodeSearch(read), swap))
+      }
     }
     return true
   }

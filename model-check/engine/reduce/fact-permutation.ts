@@ -134,7 +134,7 @@ export class FactPermutation {
     // Reuse the stored key if the permuted field and value are interned, as they usually are after the symmetry check.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
-    if (other !== undefined && image !== undefined && image < layout.room(other)) {
+    if (other !== undefined && image !== undefined && image < layout.capacity(other)) {
       const at = layout.keyBase[other] + image
       // A bag count that has never occurred has no key yet.
       if (layout.keyLo[at] !== 0) return [layout.keyLo[at], layout.keyHi[at]]

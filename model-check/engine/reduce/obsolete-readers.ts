@@ -74,8 +74,8 @@ export class ObsoleteReaders implements TableListener {
    */
   #watch(parameters: DependentParameters, reader: string): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    bind(this.#calls.layout, reader, parameters, (_, members) => {
-      for (const field of members) this.#read(field, () => reader)
+    bind(this.#calls.layout, reader, parameters, (_, elementFields) => {
+      for (const field of elementFields) this.#read(field, () => reader)
     })
   }
 

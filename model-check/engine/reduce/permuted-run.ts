@@ -11,7 +11,7 @@ import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { Images } from "./images.ts"
 import type { LazyPermutation } from "./lazy-permutation.ts"
-import { isCovered, markOf, type ReadSet, searchOf, sideOf } from "./read-set.ts"
+import { decodeSearch, encodeSearch, isCovered, type ReadSet, sideOf } from "./read-set.ts"
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
@@ -64,8 +64,8 @@ export class PermutedRun implements StateOverride {
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The searches that this run has made, each encoded by `markOf`. */
-  readonly #marks: Array<number> = []
+  /** The searches that this run has made, each encoded by `encodeSearch`. */
+  readonly #searched: Array<number> = []
   /**
    * The *trail*: the reads of this run, up to its first search. The run for the next permutation usually starts with
    * the same reads, and copies them from the trail instead of repeating them.
@@ -105,7 +105,7 @@ export class PermutedRun implements StateOverride {
       this.#run = 1
     }
     this.#permutation = permutation
-    if (this.#marks.length > 0) this.#marks.length = 0
+    if (this.#searched.length > 0) this.#searched.length = 0
     this.items = 0
     this.node = root
     this.#resume(permutation)
@@ -139,7 +139,7 @@ export class PermutedRun implements StateOverride {
     let number = 0
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
-    } else if (!isCovered(this.#recorder, this.#layout, this.#marks, read)) {
+    } else if (!isCovered(this.#recorder, this.#layout, this.#searched, read)) {
       // The read is skipped if an earlier pattern search has examined this field. That search put all present elements
       // into `#shown`, so this element is absent.
       try {
@@ -158,7 +158,7 @@ export class PermutedRun implements StateOverride {
   /** Runs a pattern search of a set or bag in the permuted state, and caches the count of each matching element. */
   search(side: Side, search: number): void {
     try {
-      if (!this.#marks.includes(markOf(side, search))) this.#search(markOf(side, search))
+      if (!this.#searched.includes(encodeSearch(side, search))) this.#search(encodeSearch(side, search))
       // The search has put all present elements into `#shown`. Record the other matching elements as absent.
       for (const field of this.#recorder.searches[search].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
@@ -232,7 +232,7 @@ export class PermutedRun implements StateOverride {
     this.node = this.#memo.next(this.node, number)
     // Record the read in `#trail`, for the next run to copy. Pattern searches cannot be copied, so recording stops at
     // the run's first search.
-    if (permutation !== undefined && this.#marks.length === 0) {
+    if (permutation !== undefined && this.#searched.length === 0) {
       const trail = this.#trail
       const at = this.#trailLength
       trail[at + READ] = read
@@ -245,9 +245,9 @@ export class PermutedRun implements StateOverride {
     return number
   }
 
-  #search(mark: number): void {
-    const [facts, memo, permutation, side] = [this.#facts, this.#memo, this.#permutation, sideOf(mark)]
-    let search = searchOf(mark)
+  #search(encoded: number): void {
+    const [facts, memo, permutation, side] = [this.#facts, this.#memo, this.#permutation, sideOf(encoded)]
+    let search = decodeSearch(encoded)
     if (permutation !== undefined) {
       permutation.choosePreimages(this.namesIn(search))
       search = this.searchUnder(search, permutation.preimages)
@@ -261,8 +261,8 @@ export class PermutedRun implements StateOverride {
       return image
     })
     if (this.items >= 0) this.items++
-    this.#marks.push(mark)
-    memo.set(this.node, READS, mark)
+    this.#searched.push(encoded)
+    memo.set(this.node, READS, encoded)
     let { node } = this
     // Sorted, so that equal sets of members lead to the same node, whatever their preimages are.
     for (const field of members.length > 1 ? members.toSorted(ascending) : members) {

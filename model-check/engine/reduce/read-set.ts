@@ -11,22 +11,27 @@
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Encodes a search as a *mark*: the negative number that stands for the search in `Recorder.log`. */
-export const markOf = (side: Side, search: number): number => -1 - (2 * search + side)
-/** Decodes a mark (a pattern search's negative entry in `Recorder.log`) into the number of that search. */
-export const searchOf = (mark: number): number => (-1 - mark) >> 1
+/** Encodes a pattern search of a set or bag as the negative number that stands for it in `Recorder.log`. */
+export const encodeSearch = (side: Side, search: number): number => -1 - (2 * search + side)
+/** The number of the pattern search for which a negative entry of `Recorder.log` stands. */
+export const decodeSearch = (encoded: number): number => (-1 - encoded) >> 1
 /** Which state a read or a pattern search refers to: 0 for the state before a step, and 1 for the state after it. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
 
 /**
- * Whether a pattern search has already examined the set or bag element that `read` refers to. `marks` lists the
- * searches, each encoded by {@link markOf}.
+ * Whether a pattern search has already examined the set or bag element that `read` refers to. `searched` lists the
+ * searches, each encoded by {@link encodeSearch}.
  */
-export const isCovered = (recorder: Recorder, layout: Layout, marks: ReadonlyArray<number>, read: number): boolean => {
+export const isCovered = (
+  recorder: Recorder,
+  layout: Layout,
+  searched: ReadonlyArray<number>,
+  read: number,
+): boolean => {
   const field = read >> 1
-  for (const mark of marks) {
-    const { fields, slot } = recorder.searches[searchOf(mark)]
-    if (slot === layout.slotOf[field] && sideOf(mark) === sideOf(read) && fields.includes(field)) return true
+  for (const encoded of searched) {
+    const { fields, slot } = recorder.searches[decodeSearch(encoded)]
+    if (slot === layout.slotOf[field] && sideOf(encoded) === sideOf(read) && fields.includes(field)) return true
   }
   return false
 }
@@ -44,7 +49,7 @@ export class ReadSet {
 
   readonly #recorder: Recorder
   readonly #layout: Layout
-  readonly #marks: Array<number> = []
+  readonly #searched: Array<number> = []
   /**
    * Detects repeated reads. For each possible read, it holds the number of the last proof that made the read. The
    * number is negated if the read was omitted from `items` because a pattern search had already examined its field.
@@ -57,7 +62,7 @@ export class ReadSet {
   #loggedIn: Int32Array<ArrayBuffer>
   /**
    * Caches the result of each pattern search in this proof: the fields of the members that it found. The keys come from
-   * {@link markOf}.
+   * {@link encodeSearch}.
    */
   readonly #members = new Map<number, ReadonlyArray<number>>()
   #proof = 0
@@ -77,7 +82,7 @@ export class ReadSet {
       this.#loggedIn.fill(0)
       this.#proof = 1
     }
-    this.items.length = this.#marks.length = 0
+    this.items.length = this.#searched.length = 0
     if (this.#members.size > 0) this.#members.clear()
   }
 
@@ -86,7 +91,7 @@ export class ReadSet {
     const read = 2 * field + side
     if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
     if (Math.abs(this.#listedIn[read]) !== this.#proof) {
-      const isNew = !isCovered(this.#recorder, this.#layout, this.#marks, read)
+      const isNew = !isCovered(this.#recorder, this.#layout, this.#searched, read)
       this.#listedIn[read] = isNew ? this.#proof : -this.#proof
       if (isNew) this.items.push(read)
     }
@@ -105,14 +110,14 @@ export class ReadSet {
    * Runs a pattern search of a set or bag, and adds it to the read set. Returns the fields of the members that match.
    */
   members(side: Side, search: number): ReadonlyArray<number> {
-    const mark = markOf(side, search)
-    const known = this.#members.get(mark)
+    const encoded = encodeSearch(side, search)
+    const known = this.#members.get(encoded)
     if (known !== undefined) return known
     const recorder = this.#recorder
     const members = recorder.searches[search].fields.filter((field) => recorder.loaded(side, field) !== 0)
-    this.#members.set(mark, members)
-    this.#marks.push(mark)
-    this.items.push(mark)
+    this.#members.set(encoded, members)
+    this.#searched.push(encoded)
+    this.items.push(encoded)
     return members
   }
 
@@ -132,7 +137,7 @@ export class ReadSet {
       else {
         // Log every element that matches the search, including the elements that were discovered during the proof.
         // Those new elements are absent from the loaded states.
-        for (const field of recorder.searches[searchOf(read)].fields) add(sideOf(read), field)
+        for (const field of recorder.searches[decodeSearch(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }
     }

@@ -43,13 +43,15 @@ export const inferSymmetry = (
   // Names inside class instances are not inferred.
   if (layout.holdsInstances) return []
   const paths = layout.slots.map(({ path }) => path)
-  const uses = transitions.instances.map(({ members, call }) => ({
+  const uses = transitions.instances.map(({ elementFields, call }) => ({
     // An action instance that takes a set element as an argument is not static: it exists only once that element has
     // been seen.
-    isStatic: members.length === 0,
-    roles: [call.callee.name, call.callee.parameters],
+    isStatic: elementFields.length === 0,
+    occurrences: [call.callee.name, call.callee.parameters],
   }))
-  const mentioned = new Set(uses.flatMap(({ roles }) => textsIn(roles)).flatMap((text) => [text, ...wordsOf(text)]))
+  const mentioned = new Set(
+    uses.flatMap(({ occurrences }) => textsIn(occurrences)).flatMap((text) => [text, ...wordsOf(text)]),
+  )
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
   // A candidate is a record key that also occurs in an action's name or arguments. A key that contains another key,
   // such as the name of a channel, is permuted through its parts.
@@ -58,13 +60,13 @@ export const inferSymmetry = (
   )
   if (candidates.length < 2) return []
   const names = new SymmetricNames([candidates])
-  const roles = candidates.map((): Array<string> => [])
-  for (const value of [...paths, ...uses.filter(({ isStatic }) => isStatic).map(({ roles }) => roles)]) {
-    for (const name of names.occurringIn(value)) roles[name]?.push(names.signature(name, value, ""))
+  const occurrences = candidates.map((): Array<string> => [])
+  for (const value of [...paths, ...uses.filter(({ isStatic }) => isStatic).map(({ occurrences }) => occurrences)]) {
+    for (const name of names.occurringIn(value)) occurrences[name]?.push(names.signature(name, value, ""))
   }
   // Names can be symmetric only if they occur in the same positions of slot paths, action names and arguments. Group
   // them by these positions first, because checking the steps (below) costs far more.
-  const similar = [...Map.groupBy(candidates.keys(), (name) => encode(roles[name]?.toSorted())).values()]
+  const similar = [...Map.groupBy(candidates.keys(), (name) => encode(occurrences[name]?.toSorted())).values()]
     .map((group) => group.map((name) => candidates[name]))
     .filter(({ length }) => length > 1)
 

@@ -37,7 +37,7 @@ interface Predicate {
   readonly callee: ModelCall
   /** Identifies the predicate independently of the numbers in its arguments, which a view may change. */
   readonly label: string
-  readonly members: ReadonlyArray<number>
+  readonly elementFields: ReadonlyArray<number>
   readonly isAboutSteps: boolean
   readonly holds: Holds
 }
@@ -78,8 +78,8 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
  * Labels an instance of an action or property, so that it can be matched between a state and its representative. The
  * view may renumber set elements. So if any argument is a set element, the label omits the numbers in the arguments.
  */
-const labelOf = ({ kind, name, parameters }: ModelCall, members: ReadonlyArray<number>): string =>
-  encode([kind, name, members.length === 0 ? parameters : withoutNumbers(parameters)])
+const labelOf = ({ kind, name, parameters }: ModelCall, elementFields: ReadonlyArray<number>): string =>
+  encode([kind, name, elementFields.length === 0 ? parameters : withoutNumbers(parameters)])
 
 /**
  * Makes pseudo-random choices with a linear congruential generator. Its seed is fixed, so the audit is deterministic.
@@ -113,11 +113,11 @@ class ViewAudit {
     for (const [name, property] of Object.entries(model.properties)) {
       if (property.about === "ends") this.#deadlock = { kind: "property", name, parameters: {} }
       const [parameters, functions] = functionsOf(property)
-      bind(this.#compiled.layout, `property ${name}`, parameters, (parameters, members) => {
+      bind(this.#compiled.layout, `property ${name}`, parameters, (parameters, elementFields) => {
         const callee: ModelCall = { kind: "property", name, parameters }
         functions.forEach((holds, index) => {
-          const label = `${labelOf(callee, members)} ${index}`
-          this.#predicates.push({ callee, label, members, isAboutSteps: property.about === "steps", holds })
+          const label = `${labelOf(callee, elementFields)} ${index}`
+          this.#predicates.push({ callee, label, elementFields, isAboutSteps: property.about === "steps", holds })
         })
       })
     }
@@ -209,8 +209,8 @@ class ViewAudit {
     const { transitions } = compiled
     const observations = new Map<string, ModelCall>()
     const observe = (states: ReadonlyArray<CompiledState>, context: string): void => {
-      for (const { callee, holds, isAboutSteps, label, members } of this.#predicates) {
-        if (isAboutSteps !== states.length > 1 || members.some((field) => (state[field] ?? 0) === 0)) continue
+      for (const { callee, holds, isAboutSteps, label, elementFields } of this.#predicates) {
+        if (isAboutSteps !== states.length > 1 || elementFields.some((field) => (state[field] ?? 0) === 0)) continue
         observations.set(`${label} ${context} ${String(this.#evaluate(callee, holds, states))}`, callee)
       }
     }
@@ -226,9 +226,9 @@ class ViewAudit {
       }]
     })
     this.#spent += (1 + enabled.length) * this.#cost
-    const steps = enabled.map(({ after, instance: { members, call: { callee } }, isFault }): CompiledStep => {
+    const steps = enabled.map(({ after, instance: { elementFields, call: { callee } }, isFault }): CompiledStep => {
       const target = this.#key(this.#represent(after))
-      observations.set(`${labelOf(callee, members)} ${isFault} ${target}`, callee)
+      observations.set(`${labelOf(callee, elementFields)} ${isFault} ${target}`, callee)
       observe([state, after], target)
       if (this.#deadlock !== undefined && this.#key(after) !== this.#key(state)) {
         observations.set(`changes ${isFault}`, this.#deadlock)

@@ -1,5 +1,5 @@
 /**
- * Fingerprints: 64 bits in two int32 lanes, the XOR of one key per (variable, value).
+ * Fingerprints: 64 bits, stored as two 32-bit halves. A fingerprint is the XOR of one key per (variable, value).
  *
  * The fingerprint of a successor is updated from its writes alone. Each key is the SHA-256 hash of the seed, the
  * variable's name and the value's canonical encoding. So keys are the same in every thread and on every machine, and
@@ -20,7 +20,7 @@ const utf8 = new TextEncoder()
 const [EMPTY, reused] = [sha256.create(), sha256.create()]
 const input = new Uint8Array(1 << 14)
 const digest = new Uint8Array(sha256.outputLen)
-const lanes = new DataView(digest.buffer)
+const digestView = new DataView(digest.buffer)
 
 /**
  * The bytes to hash for an encoding: UTF-8, or UTF-16 if it has lone surrogates, which UTF-8 would all replace with one
@@ -45,7 +45,7 @@ export const key = (seed: number, variable: ReadonlyArray<string | number>, valu
     hash.update(input.subarray(0, utf8.encodeInto(name + value, input).written))
   } else hash.update(bytes(name)).update(bytes(value))
   hash.digestInto(digest)
-  return [lanes.getInt32(0, true), lanes.getInt32(4, true)]
+  return [digestView.getInt32(0, true), digestView.getInt32(4, true)]
 }
 
 /** An upper bound on the probability of a fingerprint collision among `distinct` states: n(n−1)/2 · 2⁻⁶⁴. */

@@ -210,7 +210,7 @@ export class Layout {
   }
 
   /** The number of values that a field can hold once the layout has settled. */
-  room(field: number): number {
+  capacity(field: number): number {
     return 2 ** this.#bits[field]
   }
 
@@ -317,7 +317,7 @@ export class Layout {
    *
    * @throws {@link OutsideDomain}
    */
-  held(index: number, value: unknown): number {
+  numberOfPart(index: number, value: unknown): number {
     const slot = this.slots[index]
     const field = this.valueField[index]
     const { name, place } = slot
@@ -389,9 +389,9 @@ export class Layout {
   }
 
   /** Moves the layout's arrays to the kernel's heap, and returns the address of their struct. */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     const names = Object.keys(STRUCTS.Layout) as Array<keyof typeof STRUCTS.Layout>
-    return heap.copy(names.map((name) => (this[name] = heap.house(this[name])).byteOffset))
+    return heap.copy(names.map((name) => (this[name] = heap.adopt(this[name])).byteOffset))
   }
 
   /** Reads a field of a vector. */
@@ -566,11 +566,11 @@ export class Layout {
 
   /** Widens a field until it can hold a number. */
   #widen(field: number, number: number): void {
-    const before = this.room(field)
+    const before = this.capacity(field)
     if (number < before) return
     assertInvariant(this.sparse[field] !== 0, "a dense field never widens")
     const keys = this.keyBase[field]
-    while (number >= this.room(field)) this.#bits[field] += INTERNED_BITS
+    while (number >= this.capacity(field)) this.#bits[field] += INTERNED_BITS
     this.#makeKeys(field)
     this.keyLo.copyWithin(this.keyBase[field], keys, keys + before)
     this.keyHi.copyWithin(this.keyBase[field], keys, keys + before)
@@ -579,7 +579,7 @@ export class Layout {
 
   /** Allocates room in `keyLo` and `keyHi` for the fingerprint key of every value that a field can hold. */
   #makeKeys(field: number): void {
-    const keys = this.#usedKeys + this.room(field)
+    const keys = this.#usedKeys + this.capacity(field)
     this.keyLo = this.memory.grown(this.keyLo, keys)
     this.keyHi = this.memory.grown(this.keyHi, keys)
     this.keyBase[field] = this.#usedKeys

@@ -49,7 +49,7 @@ export interface VisitedSet {
   insert(batch: Batch, vector: (index: number) => Int32Array): void
 }
 
-/** The tables have at most 2³⁰ slots in total, because state numbers are 32-bit integers. */
+/** The tables have at most 2³⁰ buckets in total, because state numbers are 32-bit integers. */
 const MAX_LOG2 = 30
 /** The load factor at which the table of an exact set doubles. */
 const LOAD = 0.75
@@ -70,7 +70,7 @@ const SPREAD = 0.2
 interface Segment {
   table: Int32Array<ArrayBuffer>
   numbers: Int32Array<ArrayBuffer> | undefined
-  /** The log₂ of the number of slots. */
+  /** The log₂ of the number of buckets. */
   log2: number
   count: number
   /** The count at which the table doubles. */
@@ -78,7 +78,7 @@ interface Segment {
 }
 
 /**
- * Stores 64-bit fingerprints, at 8 bytes per slot.
+ * Stores 64-bit fingerprints, at 8 bytes per bucket.
  *
  * Doubling one large table would take many seconds and temporarily need 50% more memory. So the set is split into
  * segments that double independently.
@@ -91,7 +91,7 @@ export class FingerprintSet implements VisitedSet {
   #isFull = false
 
   /**
-   * @param numbered - whether to keep the numbers of states, for 4 more bytes per slot.
+   * @param numbered - whether to keep the numbers of states, for 4 more bytes per bucket.
    * @param expected - about how many states there will be.
    */
   constructor(memory: Memory, numbered: boolean, expected = 0) {
@@ -129,7 +129,7 @@ export class FingerprintSet implements VisitedSet {
     found[0] = touched
     for (let index = 0; index < count; index++) {
       const wantedLo = lo[index]
-      // The entry (0, 0) marks an empty slot. The fingerprint (0, 0) is therefore stored as (0, 1).
+      // The entry (0, 0) marks an empty bucket. The fingerprint (0, 0) is therefore stored as (0, 1).
       const wantedHi = wantedLo === 0 && hi[index] === 0 ? 1 : hi[index]
       const segmentIndex = wantedHi >>> (32 - SEGMENTS_LOG2)
       const segment = segments[segmentIndex]
@@ -222,7 +222,7 @@ export class ExactSet implements VisitedSet {
   readonly #memory: Memory
   #log2 = VISITED_LOG2
   /**
-   * The hash table. Each slot has two words: the state's number plus 1, and the low half of the state's fingerprint.
+   * The hash table. Each bucket has two words: the state's number plus 1, and the low half of the state's fingerprint.
    * Comparing that half first avoids most comparisons of vectors.
    */
   #table: Int32Array<ArrayBuffer>
@@ -260,22 +260,22 @@ export class ExactSet implements VisitedSet {
     for (let index = 0; index < batch.count; index++) {
       const words = vector(index)
       const lo = batch.lo[index]
-      let slot = lo & mask
+      let bucket = lo & mask
       for (;;) {
-        const number = this.#table[2 * slot] - 1
+        const number = this.#table[2 * bucket] - 1
         if (number < 0) {
           batch.found[index] = this.#append(words, capacity) ? FRESH : FULL
           if (batch.found[index] === FRESH) {
-            this.#table[2 * slot] = this.count
-            this.#table[2 * slot + 1] = lo
+            this.#table[2 * bucket] = this.count
+            this.#table[2 * bucket + 1] = lo
           }
           break
         }
-        if (this.#table[2 * slot + 1] === lo && this.#equals(number, words, stride)) {
+        if (this.#table[2 * bucket + 1] === lo && this.#equals(number, words, stride)) {
           batch.found[index] = number
           break
         }
-        slot = (slot + 1) & mask
+        bucket = (bucket + 1) & mask
       }
     }
   }
@@ -311,10 +311,10 @@ export class ExactSet implements VisitedSet {
     const mask = 2 ** this.#log2 - 1
     for (let from = 0; from < table.length; from += 2) {
       if (table[from] === 0) continue
-      let slot = table[from + 1] & mask
-      while (this.#table[2 * slot] !== 0) slot = (slot + 1) & mask
-      this.#table[2 * slot] = table[from]
-      this.#table[2 * slot + 1] = table[from + 1]
+      let bucket = table[from + 1] & mask
+      while (this.#table[2 * bucket] !== 0) bucket = (bucket + 1) & mask
+      this.#table[2 * bucket] = table[from]
+      this.#table[2 * bucket + 1] = table[from + 1]
     }
     this.#memory.free(table)
   }

@@ -233,7 +233,7 @@ export const bind = (
   layout: Layout,
   of: string,
   parameters: DependentParameters,
-  onBinding: (args: Bound, members: ReadonlyArray<number>) => void,
+  onBinding: (args: Bound, elementFields: ReadonlyArray<number>) => void,
   onSampled?: (parameter: string, admit: Admit) => void,
 ): boolean => {
   const names = Object.keys(parameters)

@@ -286,8 +286,8 @@ export class CompiledModel {
   #bind(): void {
     const { instances } = this.transitions
     for (; this.#bound < instances.length; this.#bound++) {
-      const { members, call: { callee } } = instances[this.#bound]
-      this.#gates.add(members[0], this.#bound)
+      const { elementFields, call: { callee } } = instances[this.#bound]
+      this.#gates.add(elementFields[0], this.#bound)
       this.#instances.set(encode([callee.name, callee.parameters]), this.#bound)
     }
   }

@@ -122,7 +122,7 @@ export class Gates {
    * Copies the gates to the kernel's heap, and returns the address of their struct. The copy is valid until a gate is
    * added or a field moves.
    */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     if (this.#isStale) this.#index()
     return heap.struct("Gates", {
       masks: heap.list(this.#masks),

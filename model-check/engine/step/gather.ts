@@ -27,10 +27,10 @@ export type Runs = Int32Array
 export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   const runs: Array<{ word: number; shift: number; bits: number; position: number }> = []
   let position = 0
-  const place = (field: number) => 32 * layout.word[field] + layout.shift[field]
+  const offsetOf = (field: number) => 32 * layout.word[field] + layout.shift[field]
   // Sort the fields by position, so that adjacent fields merge into one run of bits, which needs only one shift and
   // mask.
-  for (const field of [...fields].toSorted((one, other) => place(one) - place(other))) {
+  for (const field of [...fields].toSorted((one, other) => offsetOf(one) - offsetOf(other))) {
     const bits = layout.bits(field)
     const word = layout.word[field]
     const shift = layout.shift[field]
@@ -45,18 +45,18 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
 
 /** Gathers runs of bits from the state at `words[base]` into one number. */
 export const gathered = (runs: Runs, words: Int32Array, base: number): number => {
-  let place = 0
+  let cellIndex = 0
   for (let run = 0; run < runs.length; run += RUN) {
-    place |= ((words[base + runs[run + RUN_WORD]] >>> runs[run + RUN_SHIFT]) &
+    cellIndex |= ((words[base + runs[run + RUN_WORD]] >>> runs[run + RUN_SHIFT]) &
       runs[run + RUN_MASK]) << runs[run + RUN_POSITION]
   }
-  return place
+  return cellIndex
 }
 
-/** Gathers several numbers from the state at `words[base]`, into `places`. */
-export type Gather = (words: Int32Array, base: number, places: Int32Array) => void
+/** Gathers several numbers from the state at `words[base]`, into `cellIndices`. */
+export type Gather = (words: Int32Array, base: number, cellIndices: Int32Array) => void
 
 /** Creates a function that gathers one number for each list of runs. */
-export const gatherer = (all: ReadonlyArray<Runs>): Gather => (words, base, places) => {
-  for (let at = 0; at < all.length; at++) places[at] = gathered(all[at], words, base)
+export const gatherer = (all: ReadonlyArray<Runs>): Gather => (words, base, cellIndices) => {
+  for (let at = 0; at < all.length; at++) cellIndices[at] = gathered(all[at], words, base)
 }

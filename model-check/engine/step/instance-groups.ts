@@ -87,7 +87,7 @@ export class InstanceGroups {
     this.#transitions = transitions
     const { instances } = transitions
     if (!isOn) return
-    const ungated = instances.keys().filter((number) => instances[number].members.length === 0)
+    const ungated = instances.keys().filter((number) => instances[number].elementFields.length === 0)
     for (const [action, numbers] of Map.groupBy(ungated, (number) => instances[number].action)) {
       if (numbers.length < GROUPED_INSTANCES || numbers.some((one) => this.#needsOwnCall(one))) continue
       this.#roots.set(action, this.#add({ action, root: new Part(), room: MAX_SPLITS * numbers.length }, numbers))

@@ -260,12 +260,12 @@ export class JointTrees {
   }
 
   /** Moves the trees to the kernel's heap, and returns the address of their struct. */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     return heap.struct("JointTrees", {
-      pool: (this.#pool = heap.house(this.#pool)).byteOffset,
-      fields: (this.#fields = heap.house(this.#fields)).byteOffset,
+      pool: (this.#pool = heap.adopt(this.#pool)).byteOffset,
+      fields: (this.#fields = heap.adopt(this.#fields)).byteOffset,
       children: heap.struct("Children", this.#children.moveTo(heap)),
-      waiting: (this.#waiting = heap.house(this.#waiting)).byteOffset,
+      waiting: (this.#waiting = heap.adopt(this.#waiting)).byteOffset,
     })
   }
 

@@ -37,7 +37,7 @@ export class LookUpTable<Cells extends HeapArray = Int32Array<ArrayBuffer>> {
 
   /** Moves the table to the kernel's heap, and returns its addresses. */
   addresses(heap: Heap): { readonly runs: Address; readonly cells: Address } {
-    this.cells = heap.house(this.cells)
+    this.cells = heap.adopt(this.cells)
     return { runs: heap.once(this.runs, () => heap.list(this.runs)), cells: this.cells.byteOffset }
   }
 

@@ -93,7 +93,7 @@ export class OutcomeTables {
     this.#cells = memory.words(1)
     this.#rows = new ChildTable(memory)
     this.#alwaysOpen = memory.words(64).fill(-1)
-    transitions.calls.trees.onReshape((tree) => {
+    transitions.calls.trees.onReadSetChange((tree) => {
       const instance = this.#byTree.get(tree)
       if (instance !== undefined) this.#changed.add(instance)
     })
@@ -162,7 +162,7 @@ export class OutcomeTables {
         const column = layout.stride + index
         this.#tableOf[number] = table + 1
         this.#columnOf[number] = column
-        const { members: [gate], call } = instances[number]
+        const { elementFields: [gate], call } = instances[number]
         this.#byTree.set(call.tree, number)
         this.#changed.add(number)
         const gateColumns = columns.get(gate) ?? []
@@ -235,19 +235,19 @@ export class OutcomeTables {
    * Writes the tables to the WebAssembly kernel's heap, and returns their address. The result is valid until the tables
    * are revalidated.
    */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     const { instances, layout } = this.#transitions
     const perInstance = (numbers: ArrayLike<number>) => heap.copy(instances.map((_, at) => numbers[at] ?? 0))
     return heap.struct("OutcomeTables", {
       tables: heap.list(this.#tables.map(({ fields }) => heap.once(fields, () => heap.list(runsOf(layout, fields))))),
       rows: heap.struct("Children", this.#rows.moveTo(heap)),
-      cells: (this.#cells = heap.house(this.#cells)).byteOffset,
+      cells: (this.#cells = heap.adopt(this.#cells)).byteOffset,
       stride: this.#stride,
       alwaysOpen: heap.copy(this.#alwaysOpen),
       tableOf: perInstance(this.#tableOf),
       columnOf: perInstance(this.#columnOf),
       isWhole: perInstance(this.#isWhole),
-      entered: heap.room(this.#entered.length),
+      entered: heap.allocate(this.#entered.length),
     })
   }
 
@@ -260,7 +260,7 @@ export class OutcomeTables {
       if (this.#cells[row + column] !== DISABLED + 1) return
     }
     const { instances, layout: { shift, word } } = this.#transitions
-    const gate = instances[instance].members[0]
+    const gate = instances[instance].elementFields[0]
     const at = row + word[gate]
     // Clear only the mask bit for the lowest bit of the element's count. A bag with two or more copies has a higher bit
     // set, so the scan still finds the element there.
@@ -275,7 +275,7 @@ export class OutcomeTables {
     this.#alwaysOpen = memory.grown(this.#alwaysOpen, stride).fill(this.#tables.length === 0 ? -1 : 0, words)
     if (this.#tables.length === 0) return
     for (const number of this.#changed) {
-      const { members: [gate], call: { direct, tree } } = instances[number]
+      const { elementFields: [gate], call: { direct, tree } } = instances[number]
       assertInvariant(this.#tableOf[number] > 0, "only instances with a table are watched for changes")
       const { fields } = this.#tables[this.#tableOf[number] - 1]
       const covers = (reads: ReadonlySet<number>): boolean => {
@@ -306,7 +306,7 @@ export class OutcomeTables {
     const { layout, calls: { trees } } = this.#transitions
     const readers = new Map<number, number>()
     for (const number of instances) {
-      const { members: [gate], call: { tree } } = this.#transitions.instances[number]
+      const { elementFields: [gate], call: { tree } } = this.#transitions.instances[number]
       for (const field of fieldsIn(trees.reads(tree))) {
         if (field !== gate && !fields.has(field)) readers.set(field, (readers.get(field) ?? 0) + 1)
       }
@@ -324,7 +324,7 @@ export class OutcomeTables {
    * takes.
    */
   #guardFields(number: number): Set<number> {
-    const { members: [gate], call: { tree } } = this.#transitions.instances[number]
+    const { elementFields: [gate], call: { tree } } = this.#transitions.instances[number]
     const fields = fieldsIn(this.#transitions.calls.trees.readsOfZero(tree))
     if (gate !== undefined) fields.delete(gate)
     return fields
@@ -341,7 +341,7 @@ export class OutcomeTables {
 
   /** In the masks `open`, sets the bits of the set element that an instance takes, if it takes one. */
   #openGate(instance: number, open: Int32Array): void {
-    const { members: [gate] } = this.#transitions.instances[instance]
+    const { elementFields: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return
     const { mask, shift, word } = this.#transitions.layout
     const at = word[gate]

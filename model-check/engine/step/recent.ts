@@ -14,8 +14,8 @@ import type { Successors } from "./successors.ts"
 
 /** A direct-mapped cache of recently listed fingerprints. */
 export class Recent {
-  /** The cached fingerprints. The two 32-bit halves (*lanes*) of a fingerprint start at index `2 · (lo mod RECENT)`. */
-  #lanes: Int32Array<ArrayBuffer>
+  /** The cached fingerprints. The two 32-bit halves  of a fingerprint start at index `2 · (lo mod RECENT)`. */
+  #halves: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
@@ -25,32 +25,32 @@ export class Recent {
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")
-    this.#lanes = memory.words(2 * RECENT)
+    this.#halves = memory.words(2 * RECENT)
     this.#classOf = classOf
     this.clear()
   }
 
   /** Forgets all fingerprints. */
   clear(): void {
-    this.#lanes.fill(0)
-    // Make slot 0 match nothing. If it stayed zeroed, it would match the fingerprint (0, 0). That fingerprint does
+    this.#halves.fill(0)
+    // Make bucket 0 match nothing. If it stayed zeroed, it would match the fingerprint (0, 0). That fingerprint does
     // occur: it belongs to a state that consists only of empty sets and bags.
-    this.#lanes[0] = 1
+    this.#halves[0] = 1
   }
 
   /** Caches a fingerprint, and returns whether it was cached already. */
   add(lo: number, hi: number): boolean {
-    const lanes = this.#lanes
-    const slot = (lo & (RECENT - 1)) << 1
-    if (lanes[slot] === lo && lanes[slot + 1] === hi) return true
-    lanes[slot] = lo
-    lanes[slot + 1] = hi
+    const halves = this.#halves
+    const bucket = (lo & (RECENT - 1)) << 1
+    if (halves[bucket] === lo && halves[bucket + 1] === hi) return true
+    halves[bucket] = lo
+    halves[bucket + 1] = hi
     return false
   }
 
   /** Moves the cache to the kernel's heap, and returns its address. */
   address(heap: Heap): Address {
-    return (this.#lanes = heap.house(this.#lanes)).byteOffset
+    return (this.#halves = heap.adopt(this.#halves)).byteOffset
   }
 
   /**
@@ -58,7 +58,7 @@ export class Recent {
    */
   drop(batch: Successors, { current: { words }, stride }: Frontier): number {
     const { count, hi, instances, lo, outcomes, parents } = batch
-    const lanes = this.#lanes
+    const halves = this.#halves
     const classOf = this.#classOf
     let remaining = 0
     let record = -1
@@ -76,10 +76,10 @@ export class Recent {
       instances[remaining] = instances[index]
       outcomes[remaining] = outcomes[index]
       parents[remaining] = parent
-      const slot = (nextLo & (RECENT - 1)) << 1
-      const differs = (lanes[slot] ^ nextLo ^ saltLo) | (lanes[slot + 1] ^ nextHi ^ saltHi)
-      lanes[slot] = nextLo ^ saltLo
-      lanes[slot + 1] = nextHi ^ saltHi
+      const bucket = (nextLo & (RECENT - 1)) << 1
+      const differs = (halves[bucket] ^ nextLo ^ saltLo) | (halves[bucket + 1] ^ nextHi ^ saltHi)
+      halves[bucket] = nextLo ^ saltLo
+      halves[bucket + 1] = nextHi ^ saltHi
       // Adds 1 if `differs` is non-zero, without a branch, which would be unpredictable.
       remaining += (differs | (0 - differs)) >>> 31
     }

@@ -14,8 +14,8 @@ import type { Writes } from "./outcomes.ts"
 
 /** The estimated size of one {@link Counters} object, in bytes. */
 const COUNTERS = 300
-/** The estimated size of one entry of `Counters.images`, in bytes. */
-const IMAGE = 40
+/** The estimated size of one entry of `Counters.renumberings`, in bytes. */
+const RENUMBERING = 40
 
 /** The counters in one value or element. */
 interface Counters {
@@ -33,10 +33,10 @@ interface Counters {
    * Caches the results of renumbering this value. The key encodes the amounts that are subtracted from its counters.
    * The result is the interned number of the new value or, for a set or bag element, the field of the new element.
    */
-  readonly images: Map<number | string, number>
+  readonly renumberings: Map<number | string, number>
 }
 
-const NO_COUNTERS: Counters = { numbers: [], erases: false, images: new Map() }
+const NO_COUNTERS: Counters = { numbers: [], erases: false, renumberings: new Map() }
 
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
@@ -102,12 +102,12 @@ export class Representation {
     for (let at = 0; at < this.#count; at++) {
       const field = this.#held[at]
       const number = layout.get(words, 0, field)
-      const image = this.#imageOf(field, number, this.#heldCounters[at])
-      if (image === undefined) continue
-      if (this.#layout.isValue(field)) writes.set(field, image)
+      const result = this.#renumber(field, number, this.#heldCounters[at])
+      if (result === undefined) continue
+      if (this.#layout.isValue(field)) writes.set(field, result)
       else {
         writes.set(field, 0)
-        added.push(image, number)
+        added.push(result, number)
       }
     }
     // Add the renumbered elements only after all old ones are cleared: an element may take the field of one that has
@@ -182,7 +182,7 @@ export class Representation {
    * Renumbers the counters in the content of a field. Returns the interned number of the new value or, for a set or bag
    * element, the field of the new element. Returns `undefined` if nothing changes.
    */
-  #imageOf(field: number, number: number, { erases, images, numbers }: Counters): number | undefined {
+  #renumber(field: number, number: number, { erases, renumberings, numbers }: Counters): number | undefined {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {
       const less = numbers[at + 1] - this.#lowered(numbers[at], numbers[at + 1])
@@ -192,7 +192,7 @@ export class Representation {
     }
     // Key 0 means that nothing is subtracted.
     if (key === 0 && !erases) return undefined
-    const known = images.get(key)
+    const known = renumberings.get(key)
     if (known !== undefined) return known
     const layout = this.#layout
     const slot = layout.slotOf[field]
@@ -201,10 +201,10 @@ export class Representation {
       (number, scope) => scope.kind === "nothing" ? 0 : this.#lowered(scaleOf(scope), number),
       this.#scopes[slot],
     )
-    const image = this.#layout.isValue(field) ? layout.number(field, value) : layout.element(slot, value)
-    layout.memory.take(IMAGE)
-    images.set(key, image)
-    return image
+    const result = this.#layout.isValue(field) ? layout.number(field, value) : layout.element(slot, value)
+    layout.memory.take(RENUMBERING)
+    renumberings.set(key, result)
+    return result
   }
 
   #extract(field: number, number: number): Counters {
@@ -221,7 +221,9 @@ export class Representation {
     }, this.#scopes[this.#layout.slotOf[field]])
     const hasCounters = erases || numbers.length > 0
     if (hasCounters) this.#layout.memory.take(COUNTERS)
-    return (this.#counters[field] ??= [])[number] = hasCounters ? { numbers, erases, images: new Map() } : NO_COUNTERS
+    return (this.#counters[field] ??= [])[number] = hasCounters
+      ? { numbers, erases, renumberings: new Map() }
+      : NO_COUNTERS
   }
 
   #mayCount(field: number): boolean {

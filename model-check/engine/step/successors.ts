@@ -137,13 +137,13 @@ export class Successors implements Batch {
    * The number of states that the WebAssembly kernel may expand before the look-up tables are due to be rebuilt. It is
    * 0 if the tables are stale, or if a state is only partly expanded.
    */
-  get steady(): number {
+  get statesUntilRebuild(): number {
     return this.isPaused || this.table.stale ? 0 : this.#rebuildAt - this.#calls.states
   }
 
   /** Moves the batch to the kernel's heap, and returns its addresses. */
   addresses(heap: Heap): Record<typeof BATCHED[number], Address> {
-    const addresses = BATCHED.map((name) => [name, (this[name] = heap.house(this[name])).byteOffset])
+    const addresses = BATCHED.map((name) => [name, (this[name] = heap.adopt(this[name])).byteOffset])
     return Object.fromEntries(addresses) as Record<typeof BATCHED[number], Address>
   }
 
@@ -199,18 +199,18 @@ export class Successors implements Batch {
 
   /** Looks up each cluster's successor list for a record, and fills the cells that miss. */
   #findLists(record: number, words: Int32Array, at: number): void {
-    const { clusters, gather, places } = this.table
-    gather(words, at + HEADER, places)
+    const { clusters, gather, cellIndices } = this.table
+    gather(words, at + HEADER, cellIndices)
     for (let index = 0; index < clusters.length; index++) {
       const cluster = clusters[index]
-      const place = places[index]
-      places[index] = cluster.table.cells[place] || this.#fill(cluster, place, record)
+      const cellIndex = cellIndices[index]
+      cellIndices[index] = cluster.table.cells[cellIndex] || this.#fill(cluster, cellIndex, record)
     }
   }
 
   /** Copies the clusters' successor lists into the batch. It never calls the model. */
   #listClusters(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
-    const { clusters, places } = this.table
+    const { clusters, cellIndices } = this.table
     const { hi, instances, lo, outcomes, parents } = this
     const parentLo = words[at + LO]
     const parentHi = words[at + HI]
@@ -219,7 +219,7 @@ export class Successors implements Batch {
     let enabled = 0
     let kinds = 0
     for (let index = 0; index < clusters.length; index++) {
-      const list = places[index]
+      const list = cellIndices[index]
       if (list === EMPTY) continue
       const { lists } = clusters[index]
       lists[list + VISITS] += weight
@@ -246,8 +246,8 @@ export class Successors implements Batch {
 
   /** Lists the steps of the action instances that are in no cluster's table and take no set element as an argument. */
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
-    const { joint, loose } = this.table
-    if (this.#walked < 0) this.#walked = joint.walk(loose, words, at + HEADER)
+    const { joint, unclustered } = this.table
+    if (this.#walked < 0) this.#walked = joint.walk(unclustered, words, at + HEADER)
     if (joint.isUndecided) {
       this.#calls.about(words[at + NUMBER], -1)
       this.#walked = joint.decide(words, at + HEADER)
@@ -258,7 +258,7 @@ export class Successors implements Batch {
       const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome === DISABLED) continue
       const listed = this.#next
-      this.#listLoose(instance, outcome, record, words, at, weight)
+      this.#listUnclustered(instance, outcome, record, words, at, weight)
       // Consecutive instances often have the same writes, because they were evaluated as a group. Reuse the successor's
       // fingerprint for them.
       if (this.#next > listed && joint.outcomes[this.#ungated + 1] === outcome) this.#listRepeats(weight)
@@ -276,8 +276,8 @@ export class Successors implements Batch {
     let next = this.#next
     for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
       const instance = joint.instances[at]
-      // An instance with different fairness has a different kind of step. Leave it to `#listLoose`, which records the
-      // kind.
+      // An instance with different fairness has a different kind of step. Leave it to `#listUnclustered`, which records
+      // the kind.
       if (areFair[instance] !== isFair) break
       enabled[instance] += weight
       instances[next] = instance
@@ -312,7 +312,7 @@ export class Successors implements Batch {
         outcome = this.#evaluate(instance, record)
         outcomes.learn(instance, count, outcome)
       }
-      if (outcome !== DISABLED) this.#listLoose(instance, outcome, record, words, at, weight)
+      if (outcome !== DISABLED) this.#listUnclustered(instance, outcome, record, words, at, weight)
     }
   }
 
@@ -332,7 +332,7 @@ export class Successors implements Batch {
     this.#calls.states++
     if (instance >= 0) {
       this.#next = this.count
-      this.#listLoose(instance, this.#transitions.outcome(instance, words, at), record, words, at - HEADER, 1)
+      this.#listUnclustered(instance, this.#transitions.outcome(instance, words, at), record, words, at - HEADER, 1)
       this.count = this.#next
     }
     this.kinds = kinds
@@ -344,7 +344,7 @@ export class Successors implements Batch {
    * Handles a miss in a cluster's look-up table: evaluates the cluster's instances in the state `record`, and caches
    * their successors. Returns the offset of the new successor list.
    */
-  #fill(cluster: Cluster, place: number, record: number): number {
+  #fill(cluster: Cluster, cellIndex: number, record: number): number {
     const { joint } = this.table
     const { current, stride } = this.#frontier
     const found: Array<number> = []
@@ -355,14 +355,21 @@ export class Successors implements Batch {
       const outcome = known < 0 ? this.#evaluate(instance, record) : known
       if (outcome !== DISABLED) found.push(instance, outcome)
     }
-    return this.table.fill(cluster, place, found, current.words, record * stride + HEADER)
+    return this.table.fill(cluster, cellIndex, found, current.words, record * stride + HEADER)
   }
 
   /**
    * Lists the successor of an enabled instance that is in no cluster. A stuttering step is counted, but enters the
    * batch only if a `Choice` selected it.
    */
-  #listLoose(instance: number, outcome: number, record: number, words: Int32Array, at: number, weight: 0 | 1): void {
+  #listUnclustered(
+    instance: number,
+    outcome: number,
+    record: number,
+    words: Int32Array,
+    at: number,
+    weight: 0 | 1,
+  ): void {
     this.#enabled++
     this.table.enabled[instance] += weight
     const layout = this.#layout

@@ -5,9 +5,9 @@
  * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
  * filled lazily from the trees.
  *
- * Instances outside all clusters are *loose*, and use their trees. These are the instances that depend on too many
- * bits, and those that are evaluated in groups (`instance-groups.ts`). A loose instance that ranges over the members of
- * a set is *gated*: it is evaluated only if its element is present.
+ * Instances outside all clusters use their trees. These are the instances that depend on too many bits, and those that
+ * are evaluated in groups (`instance-groups.ts`). An unclustered instance that ranges over the members of a set is
+ * *gated*: it is evaluated only if its element is present.
  *
  * @module
  */
@@ -60,7 +60,7 @@ export class TransitionTable {
   /** Every instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
   /** For each cluster: the index of its table cell, as computed by the last call of {@link TransitionTable.gather}. */
-  places: Int32Array<ArrayBuffer>
+  cellIndices: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
   /** The instances that are in no cluster, indexed by the set element that they take as an argument (their *gate*). */
   readonly gates: Gates
@@ -70,7 +70,7 @@ export class TransitionTable {
   /** Merged decision trees, each of which evaluates many instances in one traversal. */
   readonly joint: JointTrees
   /** The merged tree, in {@link joint}, of the instances that are in no cluster and take no set element. */
-  loose: number
+  unclustered: number
   /** Caches the results of the instances that are in no cluster and take a set element, such as a message. */
   readonly outcomes: OutcomeTables
   /**
@@ -101,16 +101,16 @@ export class TransitionTable {
   /** @param listsAll - whether all steps of a state are listed, so that it pays to evaluate instances in groups. */
   constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
-    this.places = transitions.layout.memory.words(16)
+    this.cellIndices = transitions.layout.memory.words(16)
     this.#kernelCounts = transitions.layout.memory.words(0)
     this.gates = new Gates(transitions.layout)
     // Do not evaluate instances in groups under symmetry reduction: the symmetry check compares the results of
     // individual instances.
     this.groups = new InstanceGroups(transitions, listsAll && transitions.calls.prover === undefined)
     this.joint = new JointTrees(transitions, this.groups)
-    this.loose = this.#createLooseTree()
+    this.unclustered = this.#createUnclusteredTree()
     this.outcomes = new OutcomeTables(transitions)
-    transitions.calls.trees.onReshape((tree) => {
+    transitions.calls.trees.onReadSetChange((tree) => {
       if (this.#clustered.has(tree)) this.#changed.add(tree)
     })
   }
@@ -135,8 +135,8 @@ export class TransitionTable {
     this.#kernelCounts = layout.memory.grown(this.#kernelCounts, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0
-      if (instances[this.#instances].members.length === 0) this.ungated++
-      this.#loosen(this.#instances++)
+      if (instances[this.#instances].elementFields.length === 0) this.ungated++
+      this.#addUnclustered(this.#instances++)
     }
     const outdated = new Set<Cluster>()
     for (const tree of this.#changed) {
@@ -147,7 +147,7 @@ export class TransitionTable {
     if (outdated.size > 0) {
       for (const cluster of this.clusters.filter((cluster) => outdated.has(cluster))) {
         this.#dissolve(cluster)
-        for (const instance of cluster.instances) this.#loosen(instance)
+        for (const instance of cluster.instances) this.#addUnclustered(instance)
       }
       this.#use(this.clusters.filter((cluster) => !outdated.has(cluster)))
     }
@@ -170,13 +170,14 @@ export class TransitionTable {
     let changes = 0
     const groups: Array<Group> = []
     const { instances } = this.#transitions
-    const isFew = instances.reduce((count, { members }) => members.length > 0 ? count + 1 : count, 0) <= FEW_GATED
+    const isFew =
+      instances.reduce((count, { elementFields }) => elementFields.length > 0 ? count + 1 : count, 0) <= FEW_GATED
     const gated: Array<number> = []
     this.gates.clear()
     this.joint.clear()
-    this.loose = this.#createLooseTree()
+    this.unclustered = this.#createUnclusteredTree()
     instances.forEach((instance, number) => {
-      const { members: [gate], call: { direct, tree } } = instance
+      const { elementFields: [gate], call: { direct, tree } } = instance
       // Clustering needs an instance's read set, which comes from its decision tree. So the instance must have been
       // evaluated at least once, and its tree must not have been abandoned.
       const mayBeClustered = !direct && calls.trees.paths(tree) > 0 && (gate === undefined || isFew) &&
@@ -184,7 +185,7 @@ export class TransitionTable {
       const fields = mayBeClustered ? this.#fields(instance) : undefined
       if (fields === undefined || denseBits(layout, fields) > CLUSTER_BITS) {
         if (gate !== undefined) gated.push(number)
-        this.#loosen(number)
+        this.#addUnclustered(number)
         return
       }
       const name = keyOfSet(fields)
@@ -282,38 +283,38 @@ export class TransitionTable {
   }
 
   /** Writes the table to the WebAssembly kernel's heap, and returns its address. The table must not be stale. */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     assertInvariant(!this.stale, "the kernel never reads a stale transition table")
     const { instances, calls: { trees } } = this.#transitions
     const { gates, joint, outcomes } = this
     // The steps of one state need up to two words per instance. Allocate three, to leave room for new instances.
     if (this.#steps.length < 2 * instances.length) this.#steps = new Int32Array(3 * instances.length)
     const clusters = this.clusters.map((cluster) => {
-      cluster.lists = heap.house(cluster.lists)
+      cluster.lists = heap.adopt(cluster.lists)
       return heap.struct("Cluster", { ...cluster.table.addresses(heap), lists: cluster.lists.byteOffset, list: 0 })
     })
     return heap.struct("TransitionTable", {
       clusters: heap.list(clusters),
-      joint: gates.ungated > 0 ? joint.image(heap) : NONE,
-      gates: gates.hasGated ? gates.image(heap) : NONE,
-      outcomes: gates.hasGated ? outcomes.image(heap) : NONE,
+      joint: gates.ungated > 0 ? joint.marshal(heap) : NONE,
+      gates: gates.hasGated ? gates.marshal(heap) : NONE,
+      outcomes: gates.hasGated ? outcomes.marshal(heap) : NONE,
       roots: gates.hasGated ? heap.copy(instances.map(({ call }) => trees.root(call.tree))) : NONE,
-      enabled: (this.#kernelCounts = heap.house(this.#kernelCounts)).byteOffset,
-      steps: (this.#steps = heap.house(this.#steps)).byteOffset,
+      enabled: (this.#kernelCounts = heap.adopt(this.#kernelCounts)).byteOffset,
+      steps: (this.#steps = heap.adopt(this.#steps)).byteOffset,
     })
   }
 
-  #loosen(number: number): void {
-    const { members: [gate] } = this.#transitions.instances[number]
+  #addUnclustered(number: number): void {
+    const { elementFields: [gate] } = this.#transitions.instances[number]
     this.gates.add(gate, number)
-    if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.loose, number)
+    if (gate === undefined && this.#isGrouped[number] !== 1) this.joint.add(this.unclustered, number)
   }
 
   /**
    * Creates the merged decision tree for the instances that are in no cluster. At first it holds only the instances
-   * that are evaluated in groups; `#loosen` adds individual instances.
+   * that are evaluated in groups; `#addUnclustered` adds individual instances.
    */
-  #createLooseTree(): number {
+  #createUnclusteredTree(): number {
     const tree = this.joint.addTree()
     const useful = this.groups.useful()
     this.#isGrouped = new Uint8Array(useful.length > 0 ? this.#transitions.instances.length : 0)
@@ -365,7 +366,7 @@ export class TransitionTable {
 
   #use(clusters: ReadonlyArray<Cluster>): void {
     this.clusters = clusters
-    this.places = this.#transitions.layout.memory.grown(this.places, clusters.length)
+    this.cellIndices = this.#transitions.layout.memory.grown(this.cellIndices, clusters.length)
     this.gather = gatherer(clusters.map(({ table }) => table.runs))
   }
 

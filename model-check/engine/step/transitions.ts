@@ -19,7 +19,7 @@ import { requireSupportedRuntime } from "../../../src/model/validation/runtime-s
 import { show } from "../../../src/model/values/show.ts"
 import { type Slot, slots } from "../../../src/model/variables/slot.ts"
 import { DISABLED } from "../abi.ts"
-import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
+import type { Address, Heap, OutcomeMarshaller } from "../heap.ts"
 import { CallCache, type CallContext } from "../memo/call-cache.ts"
 import type { MemoizedCall, Prover, ResultDecoder } from "../memo/memoized-call.ts"
 import { Memory } from "../memory.ts"
@@ -41,7 +41,7 @@ export interface Instance {
    * The fields of the set or bag elements that this instance takes as arguments. The instance is disabled if any of
    * these elements is absent.
    */
-  readonly members: ReadonlyArray<number>
+  readonly elementFields: ReadonlyArray<number>
   /**
    * The fields that this instance has written so far, in any state. The set is no longer updated once the instance's
    * decision tree has been abandoned.
@@ -110,7 +110,7 @@ const ignoresStutters = (property: Property): boolean =>
   property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
 
 /** The instances and outcomes of one model. */
-export class Transitions implements OutcomeImageSource {
+export class Transitions implements OutcomeMarshaller {
   /** The version of the outcomes, for the kernel's copy of them. It is constant, because an outcome never changes. */
   readonly version = 0
   readonly calls: CallCache
@@ -176,11 +176,11 @@ export class Transitions implements OutcomeImageSource {
       const samples = new Map<string, Admit>()
       this.#samples.set(name, samples)
       const fair = isFair(model, name)
-      const onBinding = (args: Bound, members: ReadonlyArray<number>): void => {
+      const onBinding = (args: Bound, elementFields: ReadonlyArray<number>): void => {
         this.layout.memory.take(INSTANCE_BYTES)
         const callee: ModelCall = { kind: "action", name, parameters: args }
         const call = calls.add({ callee, steps: false, compute: () => this.#evaluate(instance), show, decoder })
-        const instance: BoundInstance = { action, isFair: fair, members, writes: NO_WRITES, call }
+        const instance: BoundInstance = { action, isFair: fair, elementFields, writes: NO_WRITES, call }
         this.instances.push(instance)
         this.areFair.push(fair)
       }
@@ -206,7 +206,7 @@ export class Transitions implements OutcomeImageSource {
   /** A version number for derived tables. It changes when an instance is added, a read set grows, or a field moves. */
   get epoch(): number {
     // All three terms only grow, so the sum changes whenever one of them does.
-    return this.instances.length + this.calls.trees.shape + this.layout.moves
+    return this.instances.length + this.calls.trees.readSetVersion + this.layout.moves
   }
 
   /** Whether the model has a view, under which one representative replaces all equivalent states. */
@@ -240,7 +240,7 @@ export class Transitions implements OutcomeImageSource {
   }
 
   /** Writes an outcome (the writes of a step) to the WebAssembly kernel's heap, and returns its address. */
-  imageOf(heap: Heap, outcome: number): Address {
+  marshalOutcome(heap: Heap, outcome: number): Address {
     const writes = this.outcomes[outcome]
     const address = heap.struct("Outcome", { isFault: Number(this.faults[outcome]), length: writes.length })
     heap.copy(writes)
@@ -300,7 +300,7 @@ export class Transitions implements OutcomeImageSource {
     return words
   }
 
-  /** Builds the trace that takes these instances from `start`. {@link wrong} lists the faults on the same path. */
+  /** Builds the trace that takes these instances from `start`. {@link faultsOn} lists the faults on the same path. */
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
@@ -311,7 +311,7 @@ export class Transitions implements OutcomeImageSource {
   }
 
   /** The kind of each fault on the path that takes these instances from `start`. */
-  wrong(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
+  faultsOn(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
     return Array.from(this.#replay(start.slice(), taken))
       .flatMap(({ action, outcome }) =>
         this.faults[outcome] === true ? [this.#definitions[action]?.fault ?? "alone"] : []
@@ -348,9 +348,9 @@ export class Transitions implements OutcomeImageSource {
 
   /** Runs an action instance while its reads are recorded, and returns the number of its outcome. */
   #evaluate(instance: BoundInstance): number {
-    const { action, members, call: { callee } } = instance
+    const { action, elementFields, call: { callee } } = instance
     // Read the elements through the recorder, so that the tree learns that the instance is disabled if one is absent.
-    for (const field of members) {
+    for (const field of elementFields) {
       if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
     // `run` also covers applying the update, because that can read the state and call the user's updater functions.

@@ -24,7 +24,7 @@ import type { Writes } from "./outcomes.ts"
  * slots, or a record of further nodes. All three kinds have the same properties, so that V8 gives them one hidden
  * class.
  */
-interface Shape {
+interface StateNode {
   readonly kind: "slot" | "list" | "record"
   /** The keys that lead to this part, as strings. */
   readonly path: ReadonlyArray<string>
@@ -32,28 +32,28 @@ interface Shape {
   readonly key: string | number
   /** For a slot: its index. For a list: the indices of its slots, starting with the slot that holds its length. */
   readonly slots: Array<number>
-  readonly parts: Map<string, Shape>
+  readonly parts: Map<string, StateNode>
 }
 
-const shapeOf = (slots: ReadonlyArray<Slot>): Shape => {
-  const root: Shape = { kind: "record", path: [], key: "", slots: [], parts: new Map() }
+const stateTreeOf = (slots: ReadonlyArray<Slot>): StateNode => {
+  const root: StateNode = { kind: "record", path: [], key: "", slots: [], parts: new Map() }
   slots.forEach((slot, index) => {
     const path = pathInState(slot)
-    let shape = root
+    let node = root
     path.forEach((key, depth) => {
       const kind = depth < path.length - 1 ? "record" : slot.place === undefined ? "slot" : "list"
-      const below = shape.parts.get(String(key)) ??
-        { kind, path: [...shape.path, String(key)], key, slots: [], parts: kind === "record" ? new Map() : NO_PARTS }
-      shape.parts.set(String(key), below)
-      shape = below
+      const below = node.parts.get(String(key)) ??
+        { kind, path: [...node.path, String(key)], key, slots: [], parts: kind === "record" ? new Map() : NO_PARTS }
+      node.parts.set(String(key), below)
+      node = below
     })
-    shape.slots.push(index)
+    node.slots.push(index)
   })
   return root
 }
 
-/** The empty `parts` of every `Shape` that is not a record. It is shared, and never modified. */
-const NO_PARTS = new Map<string, Shape>()
+/** The empty `parts` of every `StateNode` that is not a record. It is shared, and never modified. */
+const NO_PARTS = new Map<string, StateNode>()
 
 const isIterable = (value: unknown): value is Iterable<unknown> => isObject(value) && Symbol.iterator in value
 
@@ -65,12 +65,12 @@ const NO_ELEMENTS: ReadonlyArray<unknown> = []
 export class Updates {
   readonly #calls: CallCache
   readonly #layout: Layout
-  readonly #root: Shape
+  readonly #root: StateNode
 
   constructor(calls: CallCache) {
     this.#calls = calls
     this.#layout = calls.layout
-    this.#root = shapeOf(this.#layout.slots)
+    this.#root = stateTreeOf(this.#layout.slots)
   }
 
   /** Writes the changes of a step: one update, or a sequence of updates. */
@@ -95,13 +95,13 @@ export class Updates {
 
   #update(
     callee: ModelCall,
-    shape: Shape,
+    node: StateNode,
     update: unknown,
     writes: Writes,
     written?: Set<number>,
   ): void {
-    if (shape.kind === "slot") {
-      const slot = shape.slots[0]
+    if (node.kind === "slot") {
+      const slot = node.slots[0]
       if (typeof update === "function") {
         this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
@@ -119,25 +119,25 @@ export class Updates {
       written?.add(slot)
       return
     }
-    if (shape.kind === "list") {
-      const length = shape.slots[0]
+    if (node.kind === "list") {
+      const length = node.slots[0]
       const items = appended(update)
-      if (items !== undefined) this.#append(shape.slots, items, writes)
+      if (items !== undefined) this.#append(node.slots, items, writes)
       else if (typeof update === "function") {
-        this.#writeList(shape.slots, update(this.#calls.recorder.currentList(shape.slots, writes)), writes)
+        this.#writeList(node.slots, update(this.#calls.recorder.currentList(node.slots, writes)), writes)
       } else {
         if (written?.has(length)) {
           const variable = this.#layout.slots[length].name
           throw new LostUpdate({ asked: callee, variable, trace: this.#calls.trace() })
         }
-        this.#writeList(shape.slots, update, writes)
+        this.#writeList(node.slots, update, writes)
       }
       written?.add(length)
       return
     }
-    const parts = this.#object(callee, shape, update)
+    const parts = this.#object(callee, node, update)
     for (const key of Object.keys(parts)) {
-      const part = this.#part(callee, shape, key)
+      const part = this.#part(callee, node, key)
       this.#update(callee, part, parts[part.key], writes, written)
     }
   }
@@ -152,7 +152,7 @@ export class Updates {
    * unchanged.
    */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
-    for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.held(slot, items))
+    for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.numberOfPart(slot, items))
   }
 
   /** Appends to a list. It reads only the length, unless an overflow error must show the whole list. */
@@ -251,31 +251,31 @@ export class Updates {
 
   #initial(
     callee: ModelCall,
-    shape: Shape,
+    node: StateNode,
     initial: unknown,
     writes: Writes,
   ): void {
-    if (shape.kind === "slot") {
-      const slot = shape.slots[0]
+    if (node.kind === "slot") {
+      const slot = node.slots[0]
       const field = this.#layout.valueField[slot]
       if (field >= 0) writes.set(field, this.#layout.number(field, initial))
       else for (const [element, count] of this.copies(slot, initial)) writes.set(element, count)
       return
     }
-    if (shape.kind === "list") {
-      this.#writeList(shape.slots, initial, writes)
+    if (node.kind === "list") {
+      this.#writeList(node.slots, initial, writes)
       return
     }
     if (typeof initial === "function") {
-      const values = Array.from(shape.parts.values(), (part) => [part, initial(part.key) as unknown] as const)
+      const values = Array.from(node.parts.values(), (part) => [part, initial(part.key) as unknown] as const)
       for (const [part, value] of values) this.#initial(callee, part, value, writes)
       return
     }
-    const given = this.#object(callee, shape, initial)
+    const given = this.#object(callee, node, initial)
     const keys = Object.keys(given)
-    for (const key of keys) this.#part(callee, shape, key)
-    const isComplete = keys.length === shape.parts.size
-    for (const part of shape.parts.values()) {
+    for (const key of keys) this.#part(callee, node, key)
+    const isComplete = keys.length === node.parts.size
+    for (const part of node.parts.values()) {
       if (!isComplete && !Object.hasOwn(given, part.key)) {
         throw new MissingVariable({ asked: callee, variable: part.path.join(".") })
       }
@@ -289,7 +289,7 @@ export class Updates {
    */
   #object(
     callee: ModelCall,
-    { parts, path }: Shape,
+    { parts, path }: StateNode,
     value: unknown,
   ): { readonly [key: string]: unknown } {
     if (isPlain(value)) {
@@ -304,7 +304,7 @@ export class Updates {
     throw new OutsideDomain({ name: path.join("."), expected }, value)
   }
 
-  #part(callee: ModelCall, { parts, path }: Shape, key: string): Shape {
+  #part(callee: ModelCall, { parts, path }: StateNode, key: string): StateNode {
     const part = parts.get(key)
     if (part === undefined) throw this.#unknown(callee, [...path, key].join("."), [...parts.keys()])
     return part

@@ -139,13 +139,13 @@ export class Diagrams {
     const nodes = this.#nodes
     const unique = this.#unique
     const mask = unique.length - 1
-    let slot = mix(hash, level) & mask
-    for (; unique[slot] !== 0; slot = (slot + 1) & mask) {
-      if (nodes[NODE * unique[slot] + HASH] === hash && this.#has(unique[slot], level, base, length)) {
-        return unique[slot]
+    let bucket = mix(hash, level) & mask
+    for (; unique[bucket] !== 0; bucket = (bucket + 1) & mask) {
+      if (nodes[NODE * unique[bucket] + HASH] === hash && this.#has(unique[bucket], level, base, length)) {
+        return unique[bucket]
       }
     }
-    const node = unique[slot] = this.#allocate(level, hash, base, length)
+    const node = unique[bucket] = this.#allocate(level, hash, base, length)
     if (2 * this.size > mask) this.#rehash(2 * unique.length)
     return node
   }
@@ -312,10 +312,10 @@ export class Diagrams {
     return node
   }
 
-  #rehash(slots: number): void {
-    if (slots === this.#unique.length) this.#unique.fill(0)
+  #rehash(buckets: number): void {
+    if (buckets === this.#unique.length) this.#unique.fill(0)
     else {
-      const larger = this.#memory.words(slots)
+      const larger = this.#memory.words(buckets)
       this.#memory.free(this.#unique)
       this.#unique = larger
     }
@@ -324,9 +324,9 @@ export class Diagrams {
     for (let node = ZEROS + 1; node < this.#nodeEnd; node++) {
       const level = nodes[NODE * node + LEVEL]
       if (level === FREE) continue
-      let slot = mix(nodes[NODE * node + HASH], level) & (slots - 1)
-      while (unique[slot] !== 0) slot = (slot + 1) & (slots - 1)
-      unique[slot] = node
+      let bucket = mix(nodes[NODE * node + HASH], level) & (buckets - 1)
+      while (unique[bucket] !== 0) bucket = (bucket + 1) & (buckets - 1)
+      unique[bucket] = node
     }
   }
 

@@ -337,9 +337,9 @@ export class Examiner {
   }
 
   #stateCheck(predicate: Predicate): Check {
-    const { decisive, property, call } = predicate
+    const { decidingResult, property, call } = predicate
     return this.#persistent(call, property, () => {
-      if (this.#evaluate(call, property) !== decisive) return
+      if (this.#evaluate(call, property) !== decidingResult) return
       this.findings.set(property, { state: this.#cases.state(), instance: -1, predicate })
     })
   }
@@ -366,11 +366,11 @@ export class Examiner {
    * rejected one is not a violation.
    */
   #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
-    const { decisive, property, call } = predicate
+    const { decidingResult, property, call } = predicate
     const check = this.#check([call], property, () => {
       try {
         const result = this.#evaluateStep(predicate, STUTTER, () => !this.#satisfiesPremise(predicate))
-        if (result < 0 || result === decisive) rejecting.add(predicate)
+        if (result < 0 || result === decidingResult) rejecting.add(predicate)
       } catch (error) {
         if (!isRepeatable(error)) throw error
         rejecting.add(predicate)
@@ -407,7 +407,7 @@ export class Examiner {
       const outcome = this.#evaluate(call)
       if (outcome === DISABLED) return
       const changes = (): boolean => this.#cases.changes(outcomes[outcome])
-      if (this.#evaluateStep(predicate, outcomes[outcome], changes) !== predicate.decisive || !changes()) return
+      if (this.#evaluateStep(predicate, outcomes[outcome], changes) !== predicate.decidingResult || !changes()) return
       this.findings.set(predicate.property, { state: this.#cases.state(), instance, predicate })
     }, instance)
   }

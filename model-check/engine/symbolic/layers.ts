@@ -118,13 +118,13 @@ export class Layers {
       if (examiner.refutes(property, from, instance < 0 ? undefined : taken.at(-1))) return taken
       throw new Error(`internal error: the trace of ${property} does not violate it`)
     }
-    const { decisive, call } = predicate
+    const { decidingResult, call } = predicate
     calls.recorder.load(0, from, 0)
     calls.recorder.load(1, last, 0)
     calls.recorder.begin()
     const result = call.compute()
-    if (result === decisive) return taken
-    const [first, second] = [call.show(decisive), call.show(result)]
+    if (result === decidingResult) return taken
+    const [first, second] = [call.show(decidingResult), call.show(result)]
     throw new ImpureFunction({ asked: call.callee, first, second, trace: this.trace(behaviour) })
   }
 

@@ -67,7 +67,7 @@ export class WarmUp {
     // needs a position in the vector before `#gates` can index it.
     const words = this.#sets.settled(state)
     for (; this.#gated < instances.length; this.#gated++) {
-      this.#gates.add(instances[this.#gated].members[0], this.#gated)
+      this.#gates.add(instances[this.#gated].elementFields[0], this.#gated)
     }
     const open = this.#gates.scan(words, 0)
     for (let at = 0; at < open; at++) {

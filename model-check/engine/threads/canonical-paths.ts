@@ -32,7 +32,7 @@ type Task<A = void> = Generator<undefined, A>
 /** The position, in the scratch store, of the state whose predecessor is sought. */
 const TARGET = 0
 /** The position, in the scratch store, of a temporary vector, such as a successor of a candidate predecessor. */
-const TRIAL = 1
+const TEMPORARY = 1
 
 /** A state with its sort key. */
 interface Ranked extends StateId {
@@ -257,8 +257,8 @@ export class CanonicalPaths {
   *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
     let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {
-      this.#rebuild(id.thread, id.state, parentOf(this.#trees, id), this.#scratch, TRIAL)
-      const ranked = this.#ranked(id, 0, this.#scratch, TRIAL)
+      this.#rebuild(id.thread, id.state, parentOf(this.#trees, id), this.#scratch, TEMPORARY)
+      const ranked = this.#ranked(id, 0, this.#scratch, TEMPORARY)
       if (minimum === undefined || precedes(ranked, minimum)) minimum = ranked
       if (index % REBUILD_WORK === 0) yield
     }
@@ -309,9 +309,9 @@ export class CanonicalPaths {
       return false
     }
     for (let instance = 0; instance < transitions.instances.length; instance++) {
-      if (!this.#step(id, instance, scratch, TRIAL)) continue
+      if (!this.#step(id, instance, scratch, TEMPORARY)) continue
       const words = scratch.chunk(TARGET)
-      if (this.#metric.between(words, scratch.base(TRIAL), words, scratch.base(TARGET), 0) === 0) return true
+      if (this.#metric.between(words, scratch.base(TEMPORARY), words, scratch.base(TARGET), 0) === 0) return true
     }
     return false
   }

@@ -43,8 +43,8 @@ export class LevelBarrier {
   #isIdle = false
 
   /** @param thread - the thread's number; the main thread is 0. */
-  constructor({ place, sizes: { alone, transferSize, page }, words }: SharedMemory, thread: number) {
-    this.#hasCheckpoints = place !== undefined
+  constructor({ runFolder, sizes: { alone, transferSize, page }, words }: SharedMemory, thread: number) {
+    this.#hasCheckpoints = runFolder !== undefined
     this.#words = words
     this.#sequentialStates = alone
     this.#minWidth = transferSize * page
@@ -53,12 +53,12 @@ export class LevelBarrier {
 
   /** Why the search is over, for all threads; empty if it is not. */
   get ending(): Ending {
-    return ENDINGS[Atomics.load(this.#words, Word.over)]
+    return ENDINGS[Atomics.load(this.#words, Word.ending)]
   }
 
   /** Ends the search. The first reason wins. */
   end(why: Ending): void {
-    Atomics.compareExchange(this.#words, Word.over, 0, ENDINGS.indexOf(why))
+    Atomics.compareExchange(this.#words, Word.ending, 0, ENDINGS.indexOf(why))
     for (let at = Word.threads; at < this.#words.length; at++) Atomics.notify(this.#words, at)
   }
 
@@ -100,7 +100,7 @@ export class LevelBarrier {
 
   /** Whether a worker was admitted. */
   hasJoined(thread: number): boolean {
-    return (Atomics.load(this.#words, Word.helpers) & (1 << thread)) !== 0
+    return (Atomics.load(this.#words, Word.workers) & (1 << thread)) !== 0
   }
 
   /** The number of workers that are waiting for admission. */
@@ -113,7 +113,7 @@ export class LevelBarrier {
 
   /** Sleeps for a millisecond, so that other threads can run. */
   pause(): void {
-    Atomics.wait(this.#words, Word.over, Atomics.load(this.#words, Word.over), 1)
+    Atomics.wait(this.#words, Word.ending, Atomics.load(this.#words, Word.ending), 1)
   }
 
   /**
@@ -122,11 +122,11 @@ export class LevelBarrier {
    */
   claim(): number {
     const words = this.#words
-    if (Atomics.load(words, Word.resting) <= 0) return -1
+    if (Atomics.load(words, Word.idle) <= 0) return -1
     for (let at = Word.threads; at < words.length; at++) {
       if (Atomics.compareExchange(words, at, this.#level, CLAIMED) !== this.#level) continue
       // Decrement the idle count before waking the thread, which could otherwise go idle again and be counted twice.
-      Atomics.sub(words, Word.resting, 1)
+      Atomics.sub(words, Word.idle, 1)
       return at - Word.threads
     }
     return -1
@@ -152,7 +152,7 @@ export class LevelBarrier {
       if (isViolated) Atomics.store(words, Word.violated, 1)
       Atomics.store(words, this.#statusWord, this.#level)
       this.#isIdle = true
-      if (Atomics.add(words, Word.resting, 1) + 1 === Atomics.load(words, Word.members)) this.#endLevel()
+      if (Atomics.add(words, Word.idle, 1) + 1 === Atomics.load(words, Word.members)) this.#endLevel()
     }
     for (;;) {
       const status = Atomics.load(words, this.#statusWord)
@@ -172,7 +172,7 @@ export class LevelBarrier {
   #endLevel(): void {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
-    const width = distinct - Atomics.load(words, Word.before)
+    const width = distinct - Atomics.load(words, Word.distinctBefore)
     // Check for a suspension first. A suspended search has not finished its level, so a width of 0 does not mean that
     // the search is complete.
     if (this.suspension !== undefined) this.end("suspended")
@@ -183,15 +183,15 @@ export class LevelBarrier {
     }
     // Admit no worker once the search has ended, because the worker may already have stopped waiting.
     const admits = distinct >= this.#sequentialStates && width >= this.#minWidth && this.ending === ""
-    Atomics.store(words, Word.before, distinct)
-    Atomics.store(words, Word.resting, 0)
+    Atomics.store(words, Word.distinctBefore, distinct)
+    Atomics.store(words, Word.idle, 0)
     Atomics.add(words, Word.level, 1)
     for (let at = Word.threads; at < words.length; at++) {
       const status = Atomics.load(words, at)
       if (status === JOINING && !admits) continue
       if (status === JOINING) {
         Atomics.add(words, Word.members, 1)
-        Atomics.or(words, Word.helpers, 1 << (at - Word.threads))
+        Atomics.or(words, Word.workers, 1 << (at - Word.threads))
       }
       if (status !== JOINING && status !== this.#level) continue
       Atomics.store(words, at, BUSY)

@@ -100,7 +100,7 @@ export class ParallelSearch implements Search {
       parallel.sizes ?? THREAD_SIZES,
       maxStates,
       options.memory,
-      parallel.folder?.place,
+      parallel.folder?.runFolder,
     )
     validate(options)
     this.#main = new SearchThread(model, own, this.#shared, 0, parallel.folder)
@@ -123,7 +123,7 @@ export class ParallelSearch implements Search {
     const { threads } = this.#parallel
     if (this.#recruited === 0 && this.#isForecast) this.#sampleLevel()
     if (this.#recruited < threads.count && this.#isDue) this.#recruit()
-    this.#shared.room[0] = Memory.neighbours?.room() ?? Infinity
+    this.#shared.room[0] = Memory.pool?.room() ?? Infinity
     const startsTogether = this.#shared.sizes.alone === 0 && search.progress().distinct === 0
     if (startsTogether && barrier.waiting < threads.count) return this.#wait()
     if (!this.#runMain(milliseconds)) return false
@@ -178,7 +178,7 @@ export class ParallelSearch implements Search {
         result.partial && withArguments(this.#main.search.exploration, result.partial, revived),
       )
       if (result.reason !== undefined) {
-        this.#failed ??= new CheckpointFailed(this.#shared.place?.folder ?? "", result.reason)
+        this.#failed ??= new CheckpointFailed(this.#shared.runFolder?.folder ?? "", result.reason)
       }
     }
     return true
@@ -197,7 +197,7 @@ export class ParallelSearch implements Search {
     const level = words[Word.level]
     if (level === this.#levels.at(-1)?.level) return
     const { distinct, queue } = this.#main.search.progress()
-    this.#levels.push({ level, found: words[Word.before], expanded: distinct - queue, seconds: this.#seconds })
+    this.#levels.push({ level, found: words[Word.distinctBefore], expanded: distinct - queue, seconds: this.#seconds })
   }
 
   /**
@@ -236,7 +236,7 @@ export class ParallelSearch implements Search {
       }
       this.#task = { source, identity, options, shared: this.#shared, varying: varying?.paths }
     }
-    threads.help(this.#task, wanted)
+    threads.assign(this.#task, wanted)
     this.#recruited += wanted.length
   }
 
@@ -369,7 +369,7 @@ export class ParallelSearch implements Search {
     }
     this.#main.barrier.end("stopped")
     this.#main.close()
-    if (this.#parallel.folder !== undefined) release(this.#parallel.folder.place.folder)
+    if (this.#parallel.folder !== undefined) release(this.#parallel.folder.runFolder.folder)
     void this.#parallel.threads.end()
   }
 

@@ -71,7 +71,7 @@ export class SearchThread {
     const memory = new Memory()
     const traces = this.traces = new PartitionedTraceStore(memory)
     const set = this.#set = new SharedSet(shared, barrier, options.expectedStates)
-    const checkpoints = this.checkpoints = shared.place && new CheckpointDriver(shared.place, thread, {
+    const checkpoints = this.checkpoints = shared.runFolder && new CheckpointDriver(shared.runFolder, thread, {
       model,
       options: { ...options, maxStates: shared.maxStates },
       sizes: shared.sizes,
@@ -97,7 +97,7 @@ export class SearchThread {
             receive: () => receive(shared, thread),
             onReceived: (words, base, state) => {
               const { checks, calls } = this.search.exploration
-              calls.slice.whole(() => checks.see(words, base, state))
+              calls.slice.uninterrupted(() => checks.learnReads(words, base, state))
             },
           }, shared.sizes),
       },
@@ -139,10 +139,10 @@ export class SearchThread {
     // Start collecting all violating states, among which the canonical counterexample is chosen. Do so at the first
     // level at which workers could join, even if none joins. Joining depends on timing, which must not affect the
     // counterexample.
-    if (this.#isCanonical && Atomics.load(this.#shared.words, Word.before) >= this.#shared.sizes.alone) {
+    if (this.#isCanonical && Atomics.load(this.#shared.words, Word.distinctBefore) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }
-    const isAlone = this.#shared.words[Word.helpers] === 0
+    const isAlone = this.#shared.words[Word.workers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
     // If levels have few states, publishing the progress costs more than the search itself. So until a worker joins,
     // publish only if the memory usage has changed.
@@ -176,7 +176,7 @@ export class SearchThread {
     // An idle thread must not write its part of the checkpoint until it is woken. The checkpoint records which workers
     // take part, and the thread that ends the level may still be admitting some.
     if (number === checkpoints.number || this.barrier.isIdle) return
-    checkpoints.write({ number, helpers: Atomics.load(words, Word.helpers) })
+    checkpoints.write({ number, helpers: Atomics.load(words, Word.workers) })
     Atomics.store(words, Word.due, clock() + checkpoints.interval)
   }
 
@@ -187,7 +187,7 @@ export class SearchThread {
     // finds the violation again, and stops there too.
     if (this.barrier.ending !== "suspended" || Atomics.load(words, Word.violated) !== 0) return
     const number = Atomics.load(words, Word.checkpoint) + 1
-    this.checkpoints!.write({ number, helpers: Atomics.load(words, Word.helpers), isMidLevel: true })
+    this.checkpoints!.write({ number, helpers: Atomics.load(words, Word.workers), isMidLevel: true })
   }
 
   /** Closes the checkpoint writer. */

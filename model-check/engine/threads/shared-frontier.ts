@@ -68,7 +68,7 @@ export class SharedFrontier extends LevelFrontier {
           this.#receive()
           break
         case "next":
-          this.turn()
+          this.nextLevel()
       }
     }
   }

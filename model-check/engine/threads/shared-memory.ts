@@ -11,15 +11,15 @@ export const Word = {
   /** The number of the current level. */
   level: 0,
   /** The number of distinct states at the start of the current level. */
-  before: 1,
+  distinctBefore: 1,
   /** The number of threads that take part. */
   members: 2,
   /** The number of threads that are idle in the current level. */
-  resting: 3,
+  idle: 3,
   /** 1 if some thread has found a counterexample that ends the search, and otherwise 0. */
   violated: 4,
   /** Why the search is over, as an index into {@link ENDINGS}. */
-  over: 5,
+  ending: 5,
   /** The number of distinct states. */
   distinct: 6,
   /** The number of occupied or reserved cells in the fingerprint table. */
@@ -29,11 +29,11 @@ export const Word = {
   /**
    * The number of threads that are using the fingerprint table. Together with `growing`, it is a readers-writer lock.
    */
-  inside: 9,
+  readers: 9,
   /** 1 while a thread is resizing the fingerprint table or waiting to do so, and otherwise 0. */
   growing: 10,
   /** A bit mask of the admitted workers. */
-  helpers: 11,
+  workers: 11,
   /** The number of the latest checkpoint that has been requested. */
   checkpoint: 12,
   /** The earliest time for the next checkpoint, as a reading of {@link clock}. */
@@ -100,7 +100,7 @@ export interface SharedMemory {
   /** The memory limit in bytes, for all threads together. */
   readonly memory: number
   /** The folder for checkpoints, if they are enabled. */
-  readonly place: RunFolder | undefined
+  readonly runFolder: RunFolder | undefined
 }
 
 /** The time in seconds, truncated to 32 bits. Only differences are meaningful. */
@@ -171,7 +171,7 @@ export const createSharedMemory = (
   sizes: Sizes,
   maxStates = Infinity,
   memory = Infinity,
-  place: RunFolder | undefined = undefined,
+  runFolder: RunFolder | undefined = undefined,
 ): SharedMemory => {
   const { log2, maxLog2, transfer } = sizes
   const words = new Int32Array(new SharedArrayBuffer(4 * (Word.threads + threads)))
@@ -188,7 +188,7 @@ export const createSharedMemory = (
     sizes,
     maxStates,
     memory,
-    place,
+    runFolder,
   }
 }
 

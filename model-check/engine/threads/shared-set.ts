@@ -1,10 +1,9 @@
 /**
  * The visited set of a parallel search: one table of 64-bit fingerprints in shared memory.
  *
- * A fingerprint consists of two 32-bit halves, called *lanes*. A thread claims a cell by compare-and-swap on the first
- * lane, and then writes the second lane. Another thread that finds the same first lane waits for the second. So two
- * threads that insert the same fingerprint concurrently agree on which was first. No thread accesses the table while it
- * grows.
+ * A fingerprint consists of two 32-bit halves. A thread claims a cell by compare-and-swap on the first half, and then
+ * writes the second half. Another thread that finds the same first half waits for the second. So two threads that
+ * insert the same fingerprint concurrently agree on which was first. No thread accesses the table while it grows.
  *
  * @module
  */
@@ -47,7 +46,7 @@ export class SharedSet implements VisitedSet {
       found.fill(FULL, 0, count)
       return
     }
-    const { maxStates, place, words } = this.#shared
+    const { maxStates, runFolder, words } = this.#shared
     const table = this.#table
     const shift = 32 - words[Word.log2]
     const end = 2 * (2 ** words[Word.log2] + OVERFLOW_CELLS)
@@ -87,8 +86,8 @@ export class SharedSet implements VisitedSet {
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
     // `surplus` is the number of states beyond `maxStates`, which are dropped. Initial states (level 1) are never
-    // dropped. Nor are the states of a search with checkpoints (`place` is set): that search is suspended instead.
-    const surplus = place !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
+    // dropped. Nor are the states of a search with checkpoints (`runFolder` is set): that search is suspended instead.
+    const surplus = runFolder !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
       this.#barrier.end("max-states")
       for (let index = count - 1, left = surplus; index >= 0 && left > 0; index--) {
@@ -114,7 +113,7 @@ export class SharedSet implements VisitedSet {
   #enter(count: number): boolean {
     const { words } = this.#shared
     for (;;) {
-      Atomics.add(words, Word.inside, 1)
+      Atomics.add(words, Word.readers, 1)
       if (Atomics.load(words, Word.growing) === 0) {
         const taken = Atomics.add(words, Word.taken, count) + count
         const capacity = 2 ** words[Word.log2]
@@ -135,7 +134,7 @@ export class SharedSet implements VisitedSet {
   #leave(unused: number): void {
     const { words } = this.#shared
     Atomics.sub(words, Word.taken, unused)
-    if (Atomics.sub(words, Word.inside, 1) === 1) Atomics.notify(words, Word.inside)
+    if (Atomics.sub(words, Word.readers, 1) === 1) Atomics.notify(words, Word.readers)
   }
 
   /**
@@ -165,9 +164,9 @@ export class SharedSet implements VisitedSet {
   #grow(capacity: number): void {
     const { words } = this.#shared
     if (Atomics.compareExchange(words, Word.growing, 0, 1) !== 0) return
-    for (let inside = 1; inside > 0;) {
-      inside = Atomics.load(words, Word.inside)
-      if (inside > 0) Atomics.wait(words, Word.inside, inside, POLL_INTERVAL)
+    for (let readers = 1; readers > 0;) {
+      readers = Atomics.load(words, Word.readers)
+      if (readers > 0) Atomics.wait(words, Word.readers, readers, POLL_INTERVAL)
     }
     const log2 = words[Word.log2]
     if (2 ** log2 === capacity) {

@@ -96,7 +96,7 @@ export class Threads {
   }
 
   /** Sends a task to some workers. More can be added later, with the same task. */
-  help(task: Task, numbers = this.numbers): void {
+  assign(task: Task, numbers = this.numbers): void {
     if (task !== this.#task) this.#search++
     this.#task = task
     this.start(numbers)

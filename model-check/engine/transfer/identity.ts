@@ -51,7 +51,7 @@ export const difference = (then: SearchIdentity, now: SearchIdentity, words = SI
 
 /** A 64-bit hash of a text, in hexadecimal. */
 export const digest = (text: string): string =>
-  DIGEST + key(0, [], text).map((lane) => (lane >>> 0).toString(16).padStart(8, "0")).join("")
+  DIGEST + key(0, [], text).map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("")
 
 /**
  * The fields of actions and properties that go into their digests. Checkpoints store these digests, so the list is

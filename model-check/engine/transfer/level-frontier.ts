@@ -16,12 +16,12 @@ export abstract class LevelFrontier implements Frontier {
   protected next: PagedFrontier
   readonly #onReceived: StateVisitor
 
-  /** @param room - the number of states per page. */
-  constructor(layout: Layout, room: number, see: StateVisitor) {
+  /** @param pageSize - the number of states per page. */
+  constructor(layout: Layout, pageSize: number, onReceived: StateVisitor) {
     this.layout = layout
-    this.#onReceived = see
-    this.now = new PagedFrontier(layout, "bfs", room)
-    this.next = new PagedFrontier(layout, "bfs", room, this.now)
+    this.#onReceived = onReceived
+    this.now = new PagedFrontier(layout, "bfs", pageSize)
+    this.next = new PagedFrontier(layout, "bfs", pageSize, this.now)
   }
 
   get size(): number {
@@ -47,7 +47,7 @@ export abstract class LevelFrontier implements Frontier {
   abstract take(): boolean
 
   /** Starts the next level. */
-  turn(): void {
+  nextLevel(): void {
     this.now.current.count = 0
     ;[this.now, this.next] = [this.next, this.now]
   }

@@ -10,7 +10,7 @@
  * @module
  */
 import { type Burst, Bursts } from "./burst.ts"
-import { changes, newPairs, type Outline, Outlines } from "./counting-abstraction.ts"
+import { type AbstractState, changes, CountingAbstraction, newPairs } from "./counting-abstraction.ts"
 import { NoveltyArchive } from "./novelty-search.ts"
 import { draw } from "./random.ts"
 import type { Segments } from "./rendezvous.ts"
@@ -51,7 +51,7 @@ interface End {
 /** A boundary between bursts: the start of a burst that this walk adds, or the end of the last one. */
 interface Boundary {
   readonly steps: number
-  readonly outline: Outline
+  readonly state: AbstractState
   readonly burst: Burst | undefined
 }
 
@@ -59,7 +59,7 @@ interface Boundary {
 export class BurstWalker {
   readonly #walkers: RenewingWalker
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
-  readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
+  readonly #abstractionOf = perWalker(({ transitions }) => new CountingAbstraction(transitions.layout))
   /**
    * The two kinds of coverage features have separate archives: pairs of facts about a state, and changes caused by a
    * fault. Each kind thus gets half of the walks, although there are thousands of pairs and only dozens of changes.
@@ -96,7 +96,7 @@ export class BurstWalker {
       if (following >= 0) return following
       const isOver = stops.length === BURSTS
       const burst = isOver ? undefined : this.#burstsOf(walker).start(point, choice, last, former)
-      stops.push({ steps: path.length, outline: this.#outlinesOf(walker).of(words, base), burst })
+      stops.push({ steps: path.length, state: this.#abstractionOf(walker).of(words, base), burst })
       return isOver ? afterwards?.(point) : burst?.first ?? -1
     }
     const walk = walker.steered(start, (point) => {
@@ -109,9 +109,9 @@ export class BurstWalker {
     let end = from
     for (const [index, stop] of stops.slice(1).entries()) {
       end = { start, path, steps: stop.steps, bursts: bursts + index + 1, former: end }
-      const { burst, outline } = stops[index]
-      this.#pairs.remember(end, newPairs(outline, stop.outline))
-      if (burst?.isWholeFault) this.#changes.remember(end, changes(outline, stop.outline))
+      const { burst, state } = stops[index]
+      this.#pairs.remember(end, newPairs(state, stop.state))
+      if (burst?.isWholeFault) this.#changes.remember(end, changes(state, stop.state))
     }
     const { lastPath } = walker
     // A replay detects a deadlock only if it attempts one more step.

@@ -167,7 +167,7 @@ export class Bursts {
      * such as a delivery to a process that is down.
      */
     const pending = ({ isEnabled, open }: ChoicePoint): ReadonlyArray<number> =>
-      [...open].filter((one) => mayFollow(one) && (this.#instance(one).members.length > 0 || isEnabled(one)))
+      [...open].filter((one) => mayFollow(one) && (this.#instance(one).elementFields.length > 0 || isEnabled(one)))
 
     const held = new Set(waiting === "nothing" ? [] : pending(start).filter((one) => one !== first))
     let holdsHalf = waiting === "directly"

@@ -21,7 +21,7 @@ type Elements = ReadonlyArray<unknown>
  * The structure of a part of the state. A leaf is the index of a slot. A record maps each of its keys to the structure
  * of the part under that key.
  */
-type Shape = number | ReadonlyMap<string, Shape>
+type StateNode = number | ReadonlyMap<string, StateNode>
 
 /**
  * Whether an element matches a pattern. If the pattern is a plain object or an array, the element must agree with it on
@@ -106,7 +106,7 @@ export class DirectState {
   /** The state before the last update, until `commit` is called. */
   readonly before: object
   readonly #slots: ReadonlyArray<Slot>
-  readonly #shape: Shape
+  readonly #root: StateNode
   /**
    * The current state. It stores a set or bag as a list of its elements, in the order in which they were last added.
    */
@@ -120,9 +120,9 @@ export class DirectState {
     this.#slots = slots
     this.#current = { values: [], readers: slots.map(() => []) }
     this.#previous = { values: [], readers: slots.map(() => []) }
-    this.#shape = this.#shapeOf([...slots.keys()], 0)
-    this.view = this.#viewOf(this.#shape, [], this.#current)() as object
-    this.before = this.#viewOf(this.#shape, [], this.#previous)() as object
+    this.#root = this.#nodeOf([...slots.keys()], 0)
+    this.view = this.#viewOf(this.#root, [], this.#current)() as object
+    this.before = this.#viewOf(this.#root, [], this.#previous)() as object
   }
 
   /** Converts a plain state into one value per slot, which `load` accepts. */
@@ -169,7 +169,7 @@ export class DirectState {
    */
   writesOf(update: unknown): Writes {
     const writes: Array<Write> = []
-    this.#collect(this.#shape, update, writes)
+    this.#collect(this.#root, update, writes)
     return writes
   }
 
@@ -214,11 +214,11 @@ export class DirectState {
       : isPermutation(before as Elements, after as Elements)
   }
 
-  #collect(shape: Shape | undefined, update: any, writes: Array<Write>): void {
-    if (typeof shape === "number") return void writes.push(this.#writeOf(shape, update))
-    if (shape === undefined || !isPlain(update)) throw new TypeError("the update does not match the variables")
-    if (isSequence(update)) { for (const part of update[SEQUENCE]) this.#collect(shape, part, writes) }
-    else for (const key in update) this.#collect(shape.get(key), update[key], writes)
+  #collect(node: StateNode | undefined, update: any, writes: Array<Write>): void {
+    if (typeof node === "number") return void writes.push(this.#writeOf(node, update))
+    if (node === undefined || !isPlain(update)) throw new TypeError("the update does not match the variables")
+    if (isSequence(update)) { for (const part of update[SEQUENCE]) this.#collect(node, part, writes) }
+    else for (const key in update) this.#collect(node.get(key), update[key], writes)
   }
 
   #writeOf(slot: number, update: any): Write {
@@ -266,29 +266,29 @@ export class DirectState {
     return copy
   }
 
-  #shapeOf(slots: ReadonlyArray<number>, depth: number): Shape {
+  #nodeOf(slots: ReadonlyArray<number>, depth: number): StateNode {
     if (this.#slots[slots[0]].path.length === depth) return slots[0]
     const parts = Map.groupBy(slots, (slot) => String(this.#slots[slot].path[depth]))
-    return new Map(Array.from(parts, ([key, part]) => [key, this.#shapeOf(part, depth + 1)]))
+    return new Map(Array.from(parts, ([key, part]) => [key, this.#nodeOf(part, depth + 1)]))
   }
 
   /** The getter of a part of the state. */
-  #viewOf(shape: Shape, path: Path, version: Version): () => unknown {
-    if (typeof shape === "number") {
-      const readers = version.readers[shape]
+  #viewOf(node: StateNode, path: Path, version: Version): () => unknown {
+    if (typeof node === "number") {
+      const readers = version.readers[node]
       const read = (): unknown => {
         const reader = this.#reader
         if (reader !== undefined && reader !== readers.at(-1)) readers.push(reader)
-        return version.values[shape]
+        return version.values[node]
       }
-      if (this.#slots[shape].kind === "value") return read
+      if (this.#slots[node].kind === "value") return read
       const collection = collectionView(read as () => Elements)
       return () => collection
     }
     // A proxy handles reads of undeclared keys. It is the record's prototype, so that it does not slow down reads of
     // declared keys.
     const record: object = Object.create(new Proxy({}, { get: (target, key) => declared(target, path, key) }))
-    for (const [key, part] of shape) {
+    for (const [key, part] of node) {
       Object.defineProperty(record, key, { enumerable: true, get: this.#viewOf(part, [...path, key], version) })
     }
     Object.freeze(record)

@@ -9,7 +9,7 @@
  */
 import type { AnyModel } from "../../../src/model/model.ts"
 import { BurstWalker } from "./burst-walk.ts"
-import { Outlines } from "./counting-abstraction.ts"
+import { CountingAbstraction } from "./counting-abstraction.ts"
 import { fairSuffix } from "./fair-suffix.ts"
 import { numbersOf } from "./guided-walk.ts"
 import { NoveltyArchive } from "./novelty-search.ts"
@@ -48,7 +48,7 @@ interface Prefix {
 export class Fuzzer {
   readonly #walkers: RenewingWalker
   readonly #traitsOf: (walker: Walker) => StepTraits
-  readonly #outlinesOf = perWalker(({ transitions }) => new Outlines(transitions.layout))
+  readonly #abstractionOf = perWalker(({ transitions }) => new CountingAbstraction(transitions.layout))
   readonly #bursts: BurstWalker
   readonly #prefixes = new NoveltyArchive<Prefix>()
   /** The share of walks that end in a fair suffix. */
@@ -95,7 +95,7 @@ export class Fuzzer {
 
   #swarm(random: Random, depth: number, prefix: Prefix | undefined, learns: boolean): Walk {
     const walker = this.#walkers.next()
-    const [traits, outlines] = [this.#traitsOf(walker), this.#outlinesOf(walker)]
+    const [traits, abstraction] = [this.#traitsOf(walker), this.#abstractionOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsFairly = random.chance(this.#fairSuffixShare)
     // `own` is the number of steps that the swarm scheduler chooses after the replayed prefix. It is usually small:
@@ -113,7 +113,7 @@ export class Fuzzer {
       if (steps >= depth) return NO_STEP
       if (learns && steps > replayed && steps <= replayed + own) {
         const bursts = Math.ceil(steps / STEPS_PER_BURST)
-        this.#prefixes.remember({ start, path, steps, bursts }, [outlines.summary(words, base)])
+        this.#prefixes.remember({ start, path, steps, bursts }, [abstraction.summary(words, base)])
       }
       const instance = steps < replayed
         ? open.find((one) => hashOf(one) === earlier[steps] && isEnabled(one))

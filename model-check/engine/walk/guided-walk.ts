@@ -6,8 +6,8 @@
  * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and Clune,
  * *First return, then explore*, Nature 590, 2021).
  *
- * Novelty is measured in *places*. A place is a state without the elements of its sets and bags, such as the messages
- * of an unordered network. If those counted, almost every state would be new.
+ * As in the latter paper, novelty is measured in *cells*. Here a cell is a state without the elements of its sets and
+ * bags, such as the messages of an unordered network. If those counted, almost every state would be new.
  *
  * @module
  */
@@ -33,10 +33,10 @@ export interface GuidedWalk extends Walk {
 }
 
 /**
- * A saved point from which later walks can continue: the hash of a state (see `placeOf`), and a walk that reaches it.
+ * A saved point from which later walks can continue: the hash of a state (see `cellOf`), and a walk that reaches it.
  */
 interface CorpusEntry {
-  readonly place: number
+  readonly cell: number
   readonly segments: Segments
   /** The number of steps of `segments` that lead to the saved state. */
   readonly steps: number
@@ -45,10 +45,10 @@ interface CorpusEntry {
 }
 
 /**
- * The place of a state: a 53-bit hash of all variables except the elements of sets and bags. It is the same for all
+ * The cell of a state: a 53-bit hash of all variables except the elements of sets and bags. It is the same for all
  * walkers of a model.
  */
-const placeOf = (layout: Layout, words: Int32Array, base: number): number => {
+const cellOf = (layout: Layout, words: Int32Array, base: number): number => {
   const { keyBase, keyHi, keyLo, mask, shift, valueField, word } = layout
   let lo = 0
   let hi = 0
@@ -105,10 +105,10 @@ export class GuidedWalker {
   readonly #model: AnyModel
   readonly #slows: boolean
   readonly walkers: RenewingWalker
-  /** For each step of the last walk: the hash of the resulting state (see `placeOf`). */
-  readonly #places: Array<number> = []
+  /** For each step of the last walk: the hash of the resulting state (see `cellOf`). */
+  readonly #cells: Array<number> = []
   readonly #corpus: Array<CorpusEntry> = []
-  /** The index of each place in `#corpus`. */
+  /** Maps the hash of each saved state (see `cellOf`) to its index in `#corpus`. */
   readonly #positions = new Map<number, number>()
 
   /**
@@ -130,7 +130,7 @@ export class GuidedWalker {
     this.#slows = slows
     const observe = ({ layout }: Transitions): Observer => ({
       found: (state, _from, _instance, words, base) => {
-        if (state > 0) this.#places[state - 1] = placeOf(layout, words, base)
+        if (state > 0) this.#cells[state - 1] = cellOf(layout, words, base)
       },
     })
     this.walkers = new RenewingWalker(model, { memoryLimit: limit, observe, onCall, stutters, varying })
@@ -157,10 +157,10 @@ export class GuidedWalker {
     const walk = this.walkers.next().walk(segments)
     const { length, violation } = walk
     const isOver = violation !== undefined && this.#model.properties[violation.property]?.about !== "ends"
-    // A place at the length limit or at a violation is not saved, because no walk can continue from it.
+    // A state at the length limit or at a violation is not saved, because no walk can continue from it.
     const savable = Math.min(rest.length - 1, isOver ? length - 1 : length)
     for (let index = 0; index < savable; index++) {
-      this.#remember({ place: this.#places[index], segments, steps: index + 1, picked: 0 })
+      this.#remember({ cell: this.#cells[index], segments, steps: index + 1, picked: 0 })
     }
     return Object.assign(walk, { segments })
   }
@@ -177,7 +177,7 @@ export class GuidedWalker {
 
   #remember(found: CorpusEntry): void {
     const corpus = this.#corpus
-    const position = this.#positions.get(found.place)
+    const position = this.#positions.get(found.cell)
     if (position !== undefined) {
       const { picked, steps } = corpus[position]
       if (found.steps < steps) corpus[position] = { ...found, picked }
@@ -185,11 +185,11 @@ export class GuidedWalker {
     }
     let free = corpus.length
     if (free === MAX_CORPUS) {
-      free = this.#pick(found.place, (one, other) => one.picked > other.picked)
-      this.#positions.delete(corpus[free].place)
+      free = this.#pick(found.cell, (one, other) => one.picked > other.picked)
+      this.#positions.delete(corpus[free].cell)
     }
     corpus[free] = found
-    this.#positions.set(found.place, free)
+    this.#positions.set(found.cell, free)
   }
 }
 

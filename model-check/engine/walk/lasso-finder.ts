@@ -19,7 +19,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
 import { DISABLED } from "../abi.ts"
 import { memoizePredicate } from "../check/predicates.ts"
-import { type Fulfilment, NO_ROLE, Obligations } from "../liveness/obligations.ts"
+import { type Fulfilment, NO_EFFECT, Obligations } from "../liveness/obligations.ts"
 import type { FairnessWitness } from "../report.ts"
 import { bind } from "../step/bindings.ts"
 import type { Goal, GoalCoverage, Predicate } from "./goal-coverage.ts"
@@ -203,7 +203,7 @@ export class LassoFinder {
     const records: Array<FairnessRecord> = []
     this.#walker.follow({ start, taken: taken.slice(0, isNeeded.length - 1) }, ({ base, changes, open, words }, at) => {
       if (isNeeded[at] === 0) return
-      const enabled = new Set(obligations.roles[obligations.pendingIn(words, base)]?.enables)
+      const enabled = new Set(obligations.effects[obligations.pendingIn(words, base)]?.enables)
       const fulfilled = new Map<number, Fulfilment>()
       let mayRecur = true
       for (const instance of open) {
@@ -211,12 +211,12 @@ export class LassoFinder {
         if (!isTaken && !transitions.instances[instance].isFair) continue
         const outcome = transitions.outcome(instance, words, base)
         if (outcome === DISABLED) continue
-        const number = obligations.roleOf(instance, outcome, changes(instance), words, base)
-        if (number === NO_ROLE) continue
-        const role = obligations.roles[number]
-        for (const obligation of role.enables) enabled.add(obligation)
-        if (isTaken) mayRecur = role.mayRecur
-        if (!role.mayRecur || (!isTaken && changes(instance))) continue
+        const number = obligations.effectOf(instance, outcome, changes(instance), words, base)
+        if (number === NO_EFFECT) continue
+        const effect = obligations.effects[number]
+        for (const obligation of effect.enables) enabled.add(obligation)
+        if (isTaken) mayRecur = effect.mayRecur
+        if (!effect.mayRecur || (!isTaken && changes(instance))) continue
         for (const [obligation, how] of obligations.fulfilledBy(number)) fulfilled.set(obligation, how)
       }
       records[at] = { enabled, fulfilled, mayRecur }

@@ -43,12 +43,12 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
  */
 const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>): string | undefined => {
   const obligations = new Obligations(compiled.model, compiled.transitions)
-  const roleOf = ({ role }: { readonly role: number }) => obligations.roles[role]
+  const effectOf = ({ effect }: { readonly effect: number }) => obligations.effects[effect]
   const states = cycle.map((state, index) => {
     const [here, next] = [state, cycle[(index + 1) % cycle.length]].map((one) => compiled.fingerprint(one))
     const { enables, steps } = fairSteps(compiled, obligations, state)
     return {
-      owes: enables,
+      enables,
       onward: here === next ? [] : steps.filter(({ to }) => to === next),
       usable: steps.filter(({ to }) => to === next || to === here),
     }
@@ -56,15 +56,15 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
   // Some steps can recur forever only if certain fairness obligations (their `needs`) are fulfilled infinitely often.
   // Compute the steps that can recur as a greatest fixed point: repeatedly drop each step whose needs the remaining
   // steps do not fulfil.
-  let recurring = states.flatMap(({ usable }) => usable).filter((step) => roleOf(step).mayRecur)
+  let recurring = states.flatMap(({ usable }) => usable).filter((step) => effectOf(step).mayRecur)
   let fulfilled = new Set<number>()
   for (let before = -1; before !== recurring.length;) {
     before = recurring.length
-    const among = fulfilled = new Set(recurring.flatMap(({ role }) => [...obligations.fulfilledBy(role).keys()]))
-    recurring = recurring.filter((step) => roleOf(step).needs.every((needed) => among.has(needed)))
+    const among = fulfilled = new Set(recurring.flatMap(({ effect }) => [...obligations.fulfilledBy(effect).keys()]))
+    recurring = recurring.filter((step) => effectOf(step).needs.every((needed) => among.has(needed)))
   }
   const unfulfilled = obligations.all.find(({ strength }, number) => {
-    const enabledIn = states.filter(({ owes }) => owes.has(number)).length
+    const enabledIn = states.filter(({ enables }) => enables.has(number)).length
     return !fulfilled.has(number) && enabledIn >= (strength === "strong" ? 1 : cycle.length)
   })
   if (unfulfilled?.actions !== undefined) {
@@ -74,8 +74,8 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
   const [blocked] = states.find(({ onward }) => !onward.some((step) => recurring.includes(step)) && onward.length > 0)
     ?.onward ?? []
   if (blocked === undefined) return undefined
-  const action = compiled.transitions.instances[roleOf(blocked).instance]?.call.callee.name
-  return roleOf(blocked).mayRecur
+  const action = compiled.transitions.instances[effectOf(blocked).instance]?.call.callee.name
+  return effectOf(blocked).mayRecur
     ? `${action} cannot be repeated forever there`
     : `${action} is a fault, and faults end`
 }

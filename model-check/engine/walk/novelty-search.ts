@@ -1,8 +1,8 @@
 /**
- * Novelty search. A *feature* is a hash of some abstract fact about a state or a burst, and a *place* is a position in
- * a walk. For each feature that walks have produced, the archive keeps the place nearest to the start that has it.
- * Walks continue only from these places (Lipovetzky and Geffner, *Width and serialization of classical planning
- * problems*, ECAI 2012).
+ * Novelty search. A *feature* is a hash of some abstract fact about a state or a burst. For each feature that walks
+ * have produced, the archive keeps the position in a walk that is nearest to the start and has that feature. Walks
+ * continue only from these positions (Lipovetzky and Geffner, *Width and serialization of classical planning problems*,
+ * ECAI 2012).
  *
  * @module
  */
@@ -27,7 +27,7 @@ const MAX_FEATURES = 2 ** 20
  */
 const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
-/** The distance of a place from the start, in bursts (at least one). Steps break ties. */
+/** The distance of a position from the start, in bursts (at least one). Steps break ties. */
 interface Distance {
   readonly bursts: number
   readonly steps: number
@@ -61,17 +61,17 @@ export class NoveltyArchive<P extends Distance> {
    * Records that a position in a walk has these features. Each feature keeps the position that is nearest to the
    * initial state. On a tie the newer position wins, because the older one may be a dead end.
    */
-  remember(place: P, features: ReadonlyArray<number>): void {
+  remember(position: P, features: ReadonlyArray<number>): void {
     for (const feature of features) {
       let known = this.#known.get(feature)
-      const farther = place.bursts - (known?.nearest.bursts ?? Infinity)
+      const farther = position.bursts - (known?.nearest.bursts ?? Infinity)
       if (known === undefined) {
         if (this.#known.size === MAX_FEATURES) continue
-        this.#known.set(feature, known = { nearest: place, found: 0, picked: 0 })
+        this.#known.set(feature, known = { nearest: position, found: 0, picked: 0 })
       }
       known.found++
-      if ((farther || place.steps - known.nearest.steps) <= 0) known.nearest = place
-      if (farther < 0) (this.#layers[place.bursts - 1] ??= []).push(known)
+      if ((farther || position.steps - known.nearest.steps) <= 0) known.nearest = position
+      if (farther < 0) (this.#layers[position.bursts - 1] ??= []).push(known)
     }
   }
 

@@ -80,14 +80,14 @@ export class StepTraits {
   }
 
   #read(instance: number): Traits {
-    const { action, isFair, members, call: { callee: { name, parameters } } } = this.#transitions
+    const { action, isFair, elementFields, call: { callee: { name, parameters } } } = this.#transitions
       .instances[instance]
     const owner = name.includes(".")
       ? name.split(".")[0]
       : Object.values(parameters).find((one) => typeof one === "string")
     const actor = hashOf("actor", fieldOf(parameters, "to", "process") ?? owner ?? name)
     const from = fieldOf(parameters, "from")
-    const isAlternative = members.length === 0 && from === undefined
+    const isAlternative = elementFields.length === 0 && from === undefined
     const choice = `${action} ${actor}`
     const alternatives = (isAlternative ? this.#alternatives.get(choice) : undefined) ?? { count: 0 }
     if (isAlternative) this.#alternatives.set(choice, alternatives)
@@ -100,7 +100,7 @@ export class StepTraits {
       isTimeout: /^tick$|timeout/i.test(name),
       isFault: this.#model.actions[name]?.fault !== undefined,
       isFair,
-      isGated: members.length === 1,
+      isGated: elementFields.length === 1,
       alternatives,
     }
   }

@@ -256,7 +256,7 @@ export class LogInterleaving {
     const { instances } = this.#compiled.transitions
     for (; this.#bound < instances.length; this.#bound++) {
       const instance = instances[this.#bound]
-      for (const member of instance.members) {
+      for (const member of instance.elementFields) {
         const about = this.#instancesByMember.get(member) ?? []
         this.#instancesByMember.set(member, about)
         about.push(instance)
@@ -303,13 +303,13 @@ export class LogInterleaving {
     const { layout, transitions } = this.#compiled
     const { instances, words } = this.#compiled.look(state)
     for (const number of instances) {
-      const { members, call: { callee, tree } } = transitions.instances[number]
+      const { elementFields, call: { callee, tree } } = transitions.instances[number]
       const concerned = events.filter(({ expected }) => expected.isAction(callee.name, callee.parameters))
       if (concerned.length === 0) continue
       const { reads, takes, until, writes } = footprint()
       const outcome = transitions.outcome(number, words, 0)
       const read = (field: number): number => {
-        if (!members.includes(field)) reads.add(field)
+        if (!elementFields.includes(field)) reads.add(field)
         return layout.get(words, 0, field)
       }
       const mark = (): void => void reads.add(ALL)
@@ -318,7 +318,7 @@ export class LogInterleaving {
       const written = transitions.outcomes[outcome]
       for (let at = 0; at < written.length; at += 2) {
         const field = written[at]
-        if (members.includes(field) && written[at + 1] === 0) takes.add(field)
+        if (elementFields.includes(field) && written[at + 1] === 0) takes.add(field)
         else writes.add(field)
       }
       for (const { log } of concerned) add(own[log], { reads, takes, until, writes })

@@ -52,13 +52,13 @@ const reasonsOf = (compiled: CompiledModel, state: CompiledState, expected: Expe
   const candidates = transitions.instances.filter(({ call: { callee } }) =>
     expected.isAction(callee.name, callee.parameters)
   )
-  const isPresent = ({ members }: Instance) => members.every((field) => (state[field] ?? 0) > 0)
+  const isPresent = ({ elementFields }: Instance) => elementFields.every((field) => (state[field] ?? 0) > 0)
   const present = candidates.filter(isPresent)
   const { action, parameters: logged = {} } = expected.event
   const since = (present.length > 0 ? present : candidates).slice(0, MAX_REASONS).map(
     (candidate): readonly [step: string, read: string] => {
       const { name, parameters } = candidate.call.callee
-      const absent = candidate.members.find((field) => (state[field] ?? 0) === 0)
+      const absent = candidate.elementFields.find((field) => (state[field] ?? 0) === 0)
       const read = absent === undefined
         ? readOf(model, name, plain, (view) => model.actions[name].run(view, parameters))
         : `${compiled.layout.slots[compiled.layout.slotOf[absent]]?.name} has no ${

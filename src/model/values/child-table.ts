@@ -32,9 +32,9 @@ export class ChildTable {
 
   /** Moves the entries into the memory that `place` provides, and returns their offset and the slot mask. */
   moveTo(
-    place: { readonly house: (entries: Int32Array<ArrayBuffer>) => Int32Array<ArrayBuffer> },
+    place: { readonly adopt: (entries: Int32Array<ArrayBuffer>) => Int32Array<ArrayBuffer> },
   ): { readonly entries: number; readonly mask: number } {
-    this.#entries = place.house(this.#entries)
+    this.#entries = place.adopt(this.#entries)
     return { entries: this.#entries.byteOffset, mask: this.#mask }
   }
 

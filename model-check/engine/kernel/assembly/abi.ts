@@ -178,7 +178,7 @@ export class PredicateGroup {
 @unmanaged
 export class StepTable {
   groups: List<List<i32>>
-  places: Words
+  cellIndices: Words
 }
 
 @unmanaged

@@ -50,7 +50,7 @@ export class List<Item> {
  * length.
  */
 @unmanaged
-export class ByOutcome<Image> {
+export class ByOutcome<Data> {
   length: i32
 
   @inline
@@ -59,7 +59,7 @@ export class ByOutcome<Image> {
   }
 
   @inline
-  get(outcome: i32): Image {
-    return changetype<Image>(changetype<Words>(this)[outcome])
+  get(outcome: i32): Data {
+    return changetype<Data>(changetype<Words>(this)[outcome])
   }
 }

@@ -27,7 +27,7 @@ import {
   STUTTER,
 } from "./abi"
 import { Words } from "./arrays"
-import { childOf, recordOf, results, valueOf } from "./images"
+import { childOf, recordOf, results, valueOf } from "./look-ups"
 
 /** For the current successor: the number of fields from which dead messages have been removed so far. */
 let removed: i32 = 0
@@ -119,7 +119,7 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
  * The remaining successors are compacted to index `results.count` and after. The loop stops at a table miss, and before
  * the last step of a state that may be terminal.
  *
- * @param recent - the cache of recent fingerprints, which has `slots` slots.
+ * @param recent - the cache of recent fingerprints, which has `buckets` buckets.
  * @param sample - only one in this many successors is kept; 1 keeps them all. Sampling is a cheap way to discover more
  * local steps of the processes. JavaScript also keeps every successor that adds a table entry, but the kernel never
  * adds one.
@@ -130,7 +130,7 @@ export function removeDead(
   search: Search,
   removal: Removal,
   recent: Words,
-  slots: i32,
+  buckets: i32,
   sample: i32,
   assumed: i32,
   from: i32,
@@ -163,8 +163,8 @@ export function removeDead(
 
     const lo = search.lo[index]
     const hi = search.hi[index]
-    const slot = recent.from((lo & (slots - 1)) << 1)
-    const isDuplicate = slot[0] == lo && slot[1] == hi
+    const bucket = recent.from((lo & (buckets - 1)) << 1)
+    const isDuplicate = bucket[0] == lo && bucket[1] == hi
     let kinds = results.kinds
     // Skip a duplicate only once its parent is known to have a step that changes the state. Until then, the duplicate
     // is needed to decide whether the parent is a deadlock.
@@ -187,8 +187,8 @@ export function removeDead(
     kinds |= (isStutter ? STUTTER : CHANGE) << (FAULTY * footprints.pool[footprint + FOOTPRINT_FAULT])
     // No step of this state changes anything, so it may be terminal. JavaScript decides that.
     if ((kinds & CHANGE) == 0 && (index + 1 == count || parents[index + 1] != record)) return index
-    const nextSlot = recent.from((nextLo & (slots - 1)) << 1)
-    const isRecent = nextSlot != slot && nextSlot[0] == nextLo && nextSlot[1] == nextHi
+    const nextBucket = recent.from((nextLo & (buckets - 1)) << 1)
+    const isRecent = nextBucket != bucket && nextBucket[0] == nextLo && nextBucket[1] == nextHi
     const remains = !isDuplicate && !isStutter && !isRecent && (sample == 1 || nextHi % sample == 0)
     for (let at = 0, end = remains ? removed : 0; at < end; at++) {
       outcome = childOf(removal.extended, outcome, removal.removals[at])
@@ -198,11 +198,11 @@ export function removeDead(
     // No shared data is changed before this point, so that JavaScript can redo the step after an early return.
     results.kinds = kinds
     if (isDuplicate) continue
-    slot[0] = lo
-    slot[1] = hi
+    bucket[0] = lo
+    bucket[1] = hi
     if (isStutter) continue
-    nextSlot[0] = nextLo
-    nextSlot[1] = nextHi
+    nextBucket[0] = nextLo
+    nextBucket[1] = nextHi
     if (!remains) continue
     const to = results.count++
     search.instances[to] = search.instances[index]

@@ -6,7 +6,7 @@
  */
 import { DEPTH, FRESH, HEADER, HI, LO, NUMBER, Outcome, PredicateGroup, Search } from "./abi"
 import { ByOutcome, List, NONE, Words } from "./arrays"
-import { gathered, recordOf, results, walk, writesOf } from "./images"
+import { gathered, recordOf, results, walk, writesOf } from "./look-ups"
 
 /**
  * Whether the decision trees show that this state is neither a counterexample nor a witness for any predicate in

@@ -5,7 +5,7 @@
  */
 import { AbstractStep, ALLOWED, DEPTH, HEADER, INVISIBLE_STEP, Search, StepTable, Trees } from "./abi"
 import { ByOutcome, Words } from "./arrays"
-import { gathered, recordOf, results, walk } from "./images"
+import { gathered, recordOf, results, walk } from "./look-ups"
 
 /**
  * The index of the first step, at or after `from`, that is not known to satisfy the step predicates. For each outcome
@@ -20,7 +20,7 @@ export function firstUnknownStep(
   count: i32,
 ): i32 {
   const groups = table.groups
-  const places = table.places
+  const cellIndices = table.cellIndices
   let record = -1
   for (let index = from; index < count; index++) {
     const outcome = search.outcomes[index]
@@ -32,10 +32,10 @@ export function firstUnknownStep(
       // The successors of one state are contiguous, so its table indices are gathered only once.
       record = search.parents[index]
       const vector = recordOf(search, record).from(HEADER)
-      for (let group = 0; group < groups.length; group++) places[group] = gathered(groups[group], vector)
+      for (let group = 0; group < groups.length; group++) cellIndices[group] = gathered(groups[group], vector)
     }
     for (let group = 0; group < groups.length; group++) {
-      if (load<u8>(tables.get(outcome)[group] + places[group]) == 0) return index
+      if (load<u8>(tables.get(outcome)[group] + cellIndices[group]) == 0) return index
     }
   }
   return count
@@ -87,7 +87,7 @@ export function firstUnknownRefined(
  * @param isSalted - true if the search checks liveness. A successor is then dropped only if its parent has the same
  * liveness labels and depth as the parent of the earlier occurrence.
  */
-export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32, isSalted: bool): i32 {
+export function dropRecent(search: Search, halves: Words, buckets: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances
   const outcomes = search.outcomes
   const parents = search.parents
@@ -97,16 +97,16 @@ export function dropRecent(search: Search, lanes: Words, slots: i32, count: i32,
   for (let index = 0; index < count; index++) {
     const nextLo = lo[index]
     const nextHi = hi[index]
-    const slot = lanes.from((nextLo & (slots - 1)) << 1)
+    const bucket = halves.from((nextLo & (buckets - 1)) << 1)
     let saltedLo = nextLo
     let saltedHi = nextHi
     if (isSalted) {
       saltedLo ^= search.classes[parents[index]]
       saltedHi ^= recordOf(search, parents[index])[DEPTH]
     }
-    const differs = (slot[0] ^ saltedLo) | (slot[1] ^ saltedHi)
-    slot[0] = saltedLo
-    slot[1] = saltedHi
+    const differs = (bucket[0] ^ saltedLo) | (bucket[1] ^ saltedHi)
+    bucket[0] = saltedLo
+    bucket[1] = saltedHi
     // Copy unconditionally, and advance only past a new successor. A branch here would be unpredictable.
     lo[remaining] = nextLo
     hi[remaining] = nextHi

@@ -43,7 +43,7 @@ import {
   VISITS,
 } from "./abi"
 import { ByOutcome, List, NONE, Words } from "./arrays"
-import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from "./images"
+import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from "./look-ups"
 
 /** Returned instead of a count on a cache miss. */
 const UNKNOWN = -1

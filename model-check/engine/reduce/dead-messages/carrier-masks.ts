@@ -62,12 +62,12 @@ export class CarrierMasks {
    * Writes a struct that describes the masks into the kernel's heap, and returns its address. The struct is valid until
    * the next `Layout.settle`.
    */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     this.update()
     return heap.struct("CarrierMasks", {
-      masks: (this.masks = heap.house(this.masks)).byteOffset,
-      fields: (this.fields = heap.house(this.fields)).byteOffset,
-      ends: (this.ends = heap.house(this.ends)).byteOffset,
+      masks: (this.masks = heap.adopt(this.masks)).byteOffset,
+      fields: (this.fields = heap.adopt(this.fields)).byteOffset,
+      ends: (this.ends = heap.adopt(this.ends)).byteOffset,
     })
   }
 }

@@ -40,10 +40,10 @@ export class Footprints {
   }
 
   /** Describes the footprints to the kernel in a struct, and returns its address. */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     return heap.struct("Footprints", {
-      pool: (this.pool = heap.house(this.pool)).byteOffset,
-      offsets: (this.#offsets = heap.house(this.#offsets)).byteOffset,
+      pool: (this.pool = heap.adopt(this.pool)).byteOffset,
+      offsets: (this.#offsets = heap.adopt(this.#offsets)).byteOffset,
       count: this.#offsets.length,
     })
   }

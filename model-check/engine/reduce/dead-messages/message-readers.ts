@@ -98,8 +98,8 @@ export class MessageReaders implements Watcher {
         )
       if (kind !== "value" && mayRange) this.#depend(reader, slot)
     }
-    bind(this.#calls.layout, `${reader.kind} ${reader.name}`, parameters, (_, members) => {
-      for (const field of members) this.#read(field, reader)
+    bind(this.#calls.layout, `${reader.kind} ${reader.name}`, parameters, (_, elementFields) => {
+      for (const field of elementFields) this.#read(field, reader)
     })
   }
 

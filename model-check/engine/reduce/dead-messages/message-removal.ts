@@ -177,16 +177,16 @@ export class MessageRemoval {
    * Writes a struct that describes the tables into the kernel's heap, and returns its address. The struct is valid
    * until the next `Layout.settle`, or until one of the arrays is reallocated.
    */
-  image(heap: Heap): Address {
+  marshal(heap: Heap): Address {
     const { fields } = this.#graphs
     const { fieldCount, memory } = this.#layout
     this.#scratch = memory.grown(this.#scratch, fields.length + fieldCount)
-    const scratch = (this.#scratch = heap.house(this.#scratch)).byteOffset
+    const scratch = (this.#scratch = heap.adopt(this.#scratch)).byteOffset
     const children = (table: ChildTable) => heap.struct("Children", table.moveTo(heap))
     return heap.struct("Removal", {
       processes: heap.once(fields, () => heap.list(fields.map((own) => heap.list(own)))),
-      footprints: this.#footprints.image(heap),
-      carriers: this.#carriers.image(heap),
+      footprints: this.#footprints.marshal(heap),
+      carriers: this.#carriers.marshal(heap),
       ids: children(this.#ids),
       edges: children(this.#edges),
       received: children(this.#received),

@@ -7,7 +7,7 @@ import { LimitReached, Memory } from "../../../../model-check/engine/memory.ts"
 import { TCommit } from "../../../../spec/tla/index.ts"
 
 afterEach(() => {
-  Memory.neighbours = undefined
+  Memory.pool = undefined
 })
 
 const GIB = 2 ** 30

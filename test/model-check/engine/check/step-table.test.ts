@@ -30,7 +30,9 @@ it("caches steps, and only those that satisfy all predicates", () => {
           const isKnown = table.knows(steps, outcome, words, 0, state)
           const after = words.slice()
           transitions.apply(outcome, after, 0)
-          const holds = steps.every(({ decisive, call }) => calls.evaluateStep(call, words, 0, after, 0) !== decisive)
+          const holds = steps.every(({ decidingResult, call }) =>
+            calls.evaluateStep(call, words, 0, after, 0) !== decidingResult
+          )
           expect(isKnown && !holds).toBe(false)
           if (isKnown) known++
           else if (holds) table.learn(steps, outcome, words, 0, state)

@@ -217,8 +217,8 @@ it("falls back to the previous checkpoint if a thread's part of the last one is 
   until(() => search.run(0) || search.progress().distinct >= 50)
   search.stop("interrupted")
   runToEnd(search)
-  const place = { folder, run: "run-1" }
-  const numbers = () => latestCheckpoint(place)!.map((part) => (part.close(), part.header.number))
+  const runFolder = { folder, run: "run-1" }
+  const numbers = () => latestCheckpoint(runFolder)!.map((part) => (part.close(), part.header.number))
   const [last] = numbers() as [number]
   expect(numbers()).toEqual([last, last])
   fs.rmSync(join(folder, "run-1", `1.${last % 2}`))

@@ -103,10 +103,10 @@ it("makes progress within a level, even if a resumed search has a lower depth bo
 
 it("finishes a suspended level before it starts the next, so that threads keep paths shortest", () => {
   search({ maxStates: 100 })
-  const { turn } = LevelFrontier.prototype
+  const { nextLevel } = LevelFrontier.prototype
   const levels: Array<ReadonlyArray<number>> = []
-  vi.spyOn(LevelFrontier.prototype, "turn").mockImplementation(function(this: LevelFrontier) {
-    turn.call(this)
+  vi.spyOn(LevelFrontier.prototype, "nextLevel").mockImplementation(function(this: LevelFrontier) {
+    nextLevel.call(this)
     levels.push([...new Set(this.waiting.map(({ words }) => words[DEPTH]))])
   })
   search({})

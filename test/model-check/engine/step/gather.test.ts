@@ -26,7 +26,7 @@ it("gathers different values of some fields into different numbers", () => {
         })
         const runs = groups.map((group) => runsOf(layout, group))
         const gather = gatherer(runs)
-        const places = new Int32Array(groups.length)
+        const cellIndices = new Int32Array(groups.length)
         const known = groups.map(() => new Map<number, string>())
         for (let round = 0; round < 200; round++) {
           const words = new Int32Array(layout.stride + 2)
@@ -35,13 +35,13 @@ it("gathers different values of some fields into different numbers", () => {
             layout.set(words, 2, field, number)
             return number
           })
-          gather(words, 2, places)
-          expect([...places]).toEqual(runs.map((runs) => gathered(runs, words, 2)))
+          gather(words, 2, cellIndices)
+          expect([...cellIndices]).toEqual(runs.map((runs) => gathered(runs, words, 2)))
           groups.forEach((group, at) => {
             const values = Array.from(group, (field) => numbers[field]).join()
-            const place = places[at]
-            expect(known[at]?.get(place) ?? values).toBe(values)
-            known[at]?.set(place, values)
+            const cellIndex = cellIndices[at]
+            expect(known[at]?.get(cellIndex) ?? values).toBe(values)
+            known[at]?.set(cellIndex, values)
           })
         }
       },

@@ -10,7 +10,7 @@ import { randomSystem, systemDescription } from "../../../support/random-system.
 import { reaching } from "../../../support/reaching.ts"
 import { lower } from "../../../support/thresholds.ts"
 
-// Steps come from tables and from loose instances, in small batches, while vectors move.
+// Steps come from tables and from unclustered instances, in small batches, while vectors move.
 beforeEach(() =>
   lower({ WORD_BITS: 1, INTERNED_BITS: 1, COUNT_BITS: 1, STABLE_MIN: 2, STABLE_MAX: 4, BATCH: 3, FRONTIER_PAGE: 2 })
 )

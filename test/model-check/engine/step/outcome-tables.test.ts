@@ -32,12 +32,12 @@ it.each([
         const { instances, layout } = transitions
         const tables = new OutcomeTables(transitions)
         walkVectors(model, transitions, choices, (words, state) => {
-          const behindGates = [...instances.keys()].filter((number) => instances[number].members.length > 0)
+          const behindGates = [...instances.keys()].filter((number) => instances[number].elementFields.length > 0)
           if (state % period === 0) tables.build(behindGates)
           else tables.revalidate()
           tables.enter(words, 0)
           for (const instance of behindGates) {
-            const copies = layout.get(words, 0, instances[instance].members[0])
+            const copies = layout.get(words, 0, instances[instance].elementFields[0])
             if (copies === 0) continue
             const cached = tables.outcome(instance, copies)
             const outcome = transitions.outcome(instance, words, 0)

@@ -14,7 +14,7 @@ const sizes = { alone: 1, again: Infinity, page: 1, transferSize: 1, log2: 4, ma
 /** Searches with a worker that loads a fixture, after waiting for it to arrive or decline. */
 const searchWithWorker = async (fixture: string, given?: unknown) => {
   const module = new URL(`../../fixtures/${fixture}.ts`, import.meta.url).href
-  const help = vi.spyOn(threads, "help")
+  const help = vi.spyOn(threads, "assign")
   const search = new ParallelSearch(load(), {}, { threads, source: { module, model: "count", given }, sizes })
   while (help.mock.calls.length === 0) search.run(0)
   const { words } = help.mock.calls[0][0].shared

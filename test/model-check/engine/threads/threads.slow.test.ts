@@ -27,7 +27,7 @@ it("a worker declines if it loads a different model of the same name", async () 
     options: {},
     shared: createSharedMemory(2, sizes),
   }
-  threads.help(task)
+  threads.assign(task)
   const { reason } = await vi.waitUntil(() => threads.result(1), { timeout: 60_000 })
   expect(reason).toMatch(/^when the model is loaded again, the variable \S+ has changed$/)
 })
@@ -45,7 +45,7 @@ it.each([
   let now = 0
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now += 0.001)
   onTestFinished(() => clock.mockRestore())
-  const help = vi.spyOn(idle, "help").mockReturnValue()
+  const help = vi.spyOn(idle, "assign").mockReturnValue()
   const options = expectedStates === undefined ? {} : { expectedStates }
   const small = { ...sizes, alone: 10, maxLog2: 16 }
   const root = isResumed && scratchFolder({})
@@ -79,7 +79,12 @@ it("times out if a worker does not respond to a path request", async () => {
   const impatient = new Threads(1, 20)
   // The worker loads a different model, so it has no search and never responds.
   const other = { ...source, given: 4 }
-  impatient.help({ source: other, identity: identityOf(model, {}), options: {}, shared: createSharedMemory(2, sizes) })
+  impatient.assign({
+    source: other,
+    identity: identityOf(model, {}),
+    options: {},
+    shared: createSharedMemory(2, sizes),
+  })
   expect([impatient.path(1, 0), impatient.isLost(1)]).toEqual([undefined, true])
   await impatient.end()
 })

@@ -1,17 +1,13 @@
 /**
- * Caches of *images*: the descriptions of the engine's tables that the kernel reads from its heap. Each image is kept
- * until its table changes.
+ * The copies of the engine's tables in the kernel's heap. Each copy is kept until its table changes.
  *
  * @module
  */
 import { assertInvariant } from "../assert-invariant.ts"
-import type { Address, Heap, OutcomeImageSource } from "../heap.ts"
+import type { Address, Heap, OutcomeMarshaller } from "../heap.ts"
 
-/**
- * Caches the *image* of a table, which is the table's representation in the kernel's heap. The image is rebuilt
- * whenever the table's version changes.
- */
-export class Image {
+/** A table's copy in the kernel's heap. It is written again whenever the table's version changes. */
+export class Marshalled {
   readonly #make: () => Address
   #version = -1
   #address = 0
@@ -21,14 +17,14 @@ export class Image {
   }
 
   /**
-   * Returns the image's address, and rebuilds the image first if the version has changed.
+   * Returns the address of the copy, and writes a new copy first if the version has changed.
    *
    * @param version - increases whenever the underlying data changes.
    */
   at(version: number): Address {
     if (version === this.#version) return this.#address
     // Callers pass sums of counters. If a counter could decrease, two versions of the data could have the same sum.
-    assertInvariant(version > this.#version, "the version of an image never decreases")
+    assertInvariant(version > this.#version, "the version of a table never decreases")
     this.#address = this.#make()
     this.#version = version
     return this.#address
@@ -36,17 +32,17 @@ export class Image {
 }
 
 /**
- * A table in the kernel's heap that maps each outcome (the interned writes of a step) to the address of its *image*,
- * the data that the kernel needs for it. Images are created on demand. The kernel reads the table as a `ByOutcome`.
+ * A table in the kernel's heap that maps each outcome (the interned writes of a step) to the address of the data that
+ * the kernel needs for it. That data is written on demand. The kernel reads the table as a `ByOutcome`.
  */
-export class OutcomeImages {
+export class OutcomeAddresses {
   readonly #heap: Heap
-  readonly #source: OutcomeImageSource
+  readonly #source: OutcomeMarshaller
   #version = -1
-  /** The table's length, followed by the image addresses. */
+  /** The table's length, followed by one address per outcome. */
   #table = new Int32Array(0)
 
-  constructor(heap: Heap, source: OutcomeImageSource) {
+  constructor(heap: Heap, source: OutcomeMarshaller) {
     this.#heap = heap
     this.#source = source
   }
@@ -67,14 +63,14 @@ export class OutcomeImages {
    * there.
    */
   add(outcome: number): void {
-    assertInvariant(outcome > 0, "only enabled outcomes have images, since entry 0 holds the table's length")
+    assertInvariant(outcome > 0, "only enabled outcomes have entries, since entry 0 holds the table's length")
     if (outcome >= this.#table.length) this.#grow(outcome)
-    this.#table[outcome] ||= this.#source.imageOf(this.#heap, outcome)
+    this.#table[outcome] ||= this.#source.marshalOutcome(this.#heap, outcome)
   }
 
   #grow(outcome: number): void {
     const length = 2 * outcome + 1
-    const table = new Int32Array(this.#heap.words.buffer, this.#heap.room(length), length)
+    const table = new Int32Array(this.#heap.words.buffer, this.#heap.allocate(length), length)
     table.set(this.#table)
     table[0] = length
     this.#table = table

@@ -1,6 +1,5 @@
 /**
- * Reads *images*: the representations of the engine's tables that JavaScript writes to the kernel's heap. `abi.ts`
- * defines their fields.
+ * Look-ups in the tables that JavaScript has copied to the kernel's heap. `abi.ts` defines their fields.
  *
  * @module
  */
@@ -27,12 +26,12 @@ export const results = changetype<Results>(0)
 
 /** Computes a table index by concatenating *runs* (ranges of adjacent bits) of a state vector, as `gather.ts` does. */
 export function gathered(runs: List<i32>, vector: Words): i32 {
-  let place = 0
+  let cellIndex = 0
   for (let run = 0, end = runs.length; run < end; run += RUN) {
     const bits = (vector[runs[run + RUN_WORD]] >>> runs[run + RUN_SHIFT]) & runs[run + RUN_MASK]
-    place |= bits << runs[run + RUN_POSITION]
+    cellIndex |= bits << runs[run + RUN_POSITION]
   }
-  return place
+  return cellIndex
 }
 
 /** The value of a field in a vector. */
@@ -44,11 +43,11 @@ export function valueOf(layout: Layout, vector: Words, field: i32): i32 {
 export function childOf(children: Children, node: i32, value: i32): i32 {
   // The hash function must match the one in `child-table.ts`. An entry has three words: node, value and child.
   const mixed = (node ^ (value * 0x9e3779b1)) * 0x85ebca6b
-  let slot = (mixed ^ (mixed >>> 15)) & children.mask
-  let entry = children.entries.from(3 * slot)
+  let bucket = (mixed ^ (mixed >>> 15)) & children.mask
+  let entry = children.entries.from(3 * bucket)
   while (entry[0] != 0 && (entry[0] != node || entry[1] != value)) {
-    slot = (slot + 1) & children.mask
-    entry = children.entries.from(3 * slot)
+    bucket = (bucket + 1) & children.mask
+    entry = children.entries.from(3 * bucket)
   }
   return entry[2]
 }
