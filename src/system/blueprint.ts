@@ -8,7 +8,7 @@ import type { Parameters } from "../model/actions/action.ts"
 import { DuplicateProcess, type ImpureFunction, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
 import type { Obligation } from "../model/model.ts"
 import { userLocationOf } from "../model/user-code.ts"
-import { withKnownKeys } from "../model/validation/definition.ts"
+import { firstDuplicate, withKnownKeys } from "../model/validation/definition.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show } from "../model/values/show.ts"
 import { enumerate } from "../model/variables/domain.ts"
@@ -17,8 +17,7 @@ import { mayBreak, validateLinkEnds } from "./environment/breakable.ts"
 import { type Clock, clock as clockOf, type PlannedClock } from "./environment/clock.ts"
 import { type Detector, detector as detectorOf, type DetectorKind } from "./environment/detector.ts"
 import type { AnyNetwork } from "./environment/network.ts"
-import type { Budget } from "./faults/budget.ts"
-import { groupBudgets } from "./faults/fault-group.ts"
+import { affectedBy, CRASHES } from "./faults/affected.ts"
 import { type Faults, plan as planned, type PlannedFault } from "./faults/fault.ts"
 import { type Ghosts, ghostsOf, type ProcessGhost } from "./process/ghost.ts"
 import { handlerKey, impurityOf } from "./process/impurity.ts"
@@ -127,12 +126,10 @@ export interface Blueprint {
   readonly clock: PlannedClock | undefined
   /** Whether local clocks may differ from the global one. */
   readonly drifts: boolean
-  /** The initial values of the budgets that are finite and not zero. */
-  readonly budgets: ReadonlyMap<string, number>
   /** Whether states track undelivered messages separately from those that may be duplicated. */
-  readonly remembersArrivals: boolean
+  readonly tracksDeliveries: boolean
   /** Whether those include messages that their receiver would ignore, so that timers wait for them too. */
-  readonly remembersIgnored: boolean
+  readonly tracksIgnored: boolean
   /** Whether it is a fault for a timer to fire while a message can still arrive. */
   readonly isPatient: boolean
   /** The warnings about discarded commands, which accumulate as handlers run. */
@@ -161,7 +158,7 @@ const reactionOf = (
   state: unknown,
   event: Event,
   context: MessageContext,
-): Reaction<any> => {
+): Reaction<unknown> => {
   try {
     return react(name, process, state, event, context)
   } catch (cause) {
@@ -181,8 +178,6 @@ const firstEvents = (
   name: string,
   process: AnyProcess,
 ): ReadonlyArray<Event> => {
-  const mayFail = (name: string, kinds: ReadonlyArray<string>) =>
-    faults.some(({ kind, of }) => kinds.includes(kind) && of.includes(name))
   const inputs = Object.entries(process.inputs).flatMap(([input, { parameters }]) =>
     bindings(parameters, `${name}.${input}`).map((args): Event => ({ _tag: "Input", input, args }))
   )
@@ -190,18 +185,16 @@ const firstEvents = (
   const timers = clock !== undefined || detector !== undefined
     ? []
     : [...effectsOf(processes, name, process.start.commands).timers].filter(([, after]) => after !== null)
-  const closablePeers = process.closed === undefined || network.order !== "connections" ?
-    [] :
-    names.filter((other) =>
-      other !== name &&
-      ((network.disconnects !== 0 && mayBreak(network, "disconnects", name, other)) ||
-        mayFail(other, ["crashStop", "crashRecovery", "replacement"]))
-    )
+  const crashing = affectedBy(faults, ...CRASHES)
+  const mayClose = (other: string) =>
+    other !== name &&
+    (crashing.has(other) || (network.disconnects !== 0 && mayBreak(network, "disconnects", name, other)))
+  const closablePeers = process.closed !== undefined && network.order === "connections" ? names.filter(mayClose) : []
   return [
     ...inputs,
     ...timers.map(([timer]): Event => ({ _tag: "Timer", timer })),
     ...closablePeers.map((from): Event => ({ _tag: "Closed", from })),
-    ...(mayFail(name, ["crashRecovery"]) ? [{ _tag: "Restart" } as const] : []),
+    ...(affectedBy(faults, "crashRecovery").has(name) ? [{ _tag: "Restart" } as const] : []),
   ]
 }
 
@@ -267,7 +260,7 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     })
   }
   const names = definition.processes.map(({ name }) => name)
-  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
+  const duplicate = firstDuplicate(names)
   if (duplicate !== undefined) throw new DuplicateProcess({ process: duplicate })
   validateLinkEnds(definition.network, names)
   const faults = planned(definition.faults ?? {}, names)
@@ -275,23 +268,11 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
   const processes = new Map(definition.processes.map(({ name, process }) => [name, process]))
   const detector = definition.detector &&
     detectorOf(definition.detector, processes, definition.network, faults, clock !== undefined)
-  const { delay, disconnects, duplication, links, loss, partitions } = definition.network
-  if (delay !== undefined && clock === undefined) {
+  if (definition.network.delay !== undefined && clock === undefined) {
     throw new InvalidDefinition({
       reason: "the network has a delay, but the system has no clock to measure it; add one, such as clock: {}",
     })
   }
-  const budgets: ReadonlyArray<readonly [string, Budget]> = [
-    ["loss", loss],
-    ["duplication", duplication],
-    ["partitions", partitions],
-    ["links", links],
-    ["disconnects", disconnects],
-    ["jumps", clock?.jumps.total ?? 0],
-    ["wrongSuspicions", detector?.wrongSuspicions ?? 0],
-    ...faults.map(({ kind, total }) => [kind, total] as const),
-    ...groupBudgets(faults),
-  ]
   const plan = { definition, names, processes, faults, detector, clock }
   const impurities = new Map<string, ImpureFunction>()
   for (const [name, process] of processes) probe(plan, name, process, impurities)
@@ -301,11 +282,8 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     ghosts: ghostsOf(definition.ghosts ?? {}, processes),
     drifts: clock !== undefined &&
       (clock.skew > 0 || clock.jumps.total !== 0 || clock.rate.min !== 1 || clock.rate.max !== 1),
-    budgets: new Map(
-      budgets.flatMap(([name, value]) => value === "unbounded" || value === 0 ? [] : [[name, value] as const]),
-    ),
-    remembersArrivals: false,
-    remembersIgnored: false,
+    tracksDeliveries: false,
+    tracksIgnored: false,
     isPatient: false,
     warnings: new Set(),
   }

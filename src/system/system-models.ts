@@ -13,6 +13,7 @@ import { milestonesOf, remarksOf, shippedGoalsOf, subjectsOf } from "./compile/c
 import { handlersOf } from "./compile/handlers.ts"
 import { logged, withLoggedClocks } from "./compile/logged-clocks.ts"
 import { nameEncodingOf, symmetricSetsOf } from "./compile/symmetric-processes.ts"
+import type { SystemLanguage } from "./compile/system-language.ts"
 import { dependsOnProgress, retainsDelivered } from "./environment/delivery-tracking.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import { withoutAliases } from "./process/input-alias.ts"
@@ -34,7 +35,7 @@ const sharedParts = (plan: Blueprint) => ({
 /** Builds the models of a system. Those that need the same variables share their actions. */
 export class SystemModels {
   readonly language: Language<any>
-  readonly #definition: SystemDefinition<Processes, any, any, any, any>
+  readonly #definition: SystemDefinition<Processes>
   /** Present if the model lacks input aliases that a deployment has. */
   readonly #omission: ReturnType<typeof withoutAliases>
   /** Present if the model lacks rules that a deployment has, because of its network: the processes without them. */
@@ -48,7 +49,7 @@ export class SystemModels {
   #clocked: AnyModel | undefined
 
   /** @param isDeployed - whether the models have all input aliases and all rules, as trace validation needs. */
-  constructor(definition: SystemDefinition<Processes, any, any, any, any>, isDeployed = false) {
+  constructor(definition: SystemDefinition<Processes>, isDeployed = false) {
     const validated = blueprint(definition)
     this.#definition = definition
     this.#omission = isDeployed ? undefined : withoutAliases(definition.processes)
@@ -108,6 +109,7 @@ export class SystemModels {
         ...(settingsIn(definition.processes).length > 0 && { shipped }),
         ...(definition.options !== undefined && { options: definition.options }),
       },
+      // A model that is built again would lose replaced actions, so these return nothing for a variant.
       legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       withProperties: (properties) => this.model(properties, constraint, isPatient),
       ...(plan.clock !== undefined && {
@@ -119,10 +121,11 @@ export class SystemModels {
   }
 
   #compiledFor(properties: Properties, isPatient: boolean): Compiled {
-    const remembersArrivals = retainsDelivered(this.#definition.network) && dependsOnProgress(properties)
-    if (!isPatient && !remembersArrivals) return this.#plain
-    const remembersIgnored = remembersArrivals && isPatient && Object.values(properties).some(isLiveness)
-    const needed = { isPatient, remembersArrivals, remembersIgnored }
+    const tracksDeliveries = retainsDelivered(this.#definition.network) && dependsOnProgress(properties)
+    if (!isPatient && !tracksDeliveries) return this.#plain
+    // Under eventual synchrony, timers wait for every message that can be delivered, even an ignored one.
+    const tracksIgnored = tracksDeliveries && isPatient && Object.values(properties).some(isLiveness)
+    const needed = { isPatient, tracksDeliveries, tracksIgnored }
     const key = JSON.stringify(needed)
     const compiled = this.#variants.get(key) ?? compile({ ...this.#plan, ...needed })
     this.#variants.set(key, compiled)
@@ -156,7 +159,7 @@ export class SystemModels {
     const { milestones, processes, remarks } = this.#shared
     const loggedPlan = withLoggedClocks(this.#plan)
     const compiled = compile(loggedPlan)
-    const { clocks, ...parts } = logged(this.#plan, loggedPlan, compiled.language, compiled)
+    const { clocks, ...parts } = logged(this.#plan, loggedPlan, compiled.language as SystemLanguage, compiled)
     return {
       ...compiled.language.model({ name: this.#definition.name, ...parts, milestones, remarks }),
       processes,

@@ -13,6 +13,7 @@ import {
   type Parameters,
 } from "../../model/actions/action.ts"
 import { merged, type Update } from "../../model/actions/update.ts"
+import type { AnyModel } from "../../model/model.ts"
 import { fair } from "../../model/properties/fairness.ts"
 import { equivariantGiven, premiseOf } from "../../model/reduction/equivariant.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
@@ -24,8 +25,11 @@ import { disconnected } from "../environment/connection.ts"
 import { retainsDelivered } from "../environment/delivery-tracking.ts"
 import { ageOf, type InFlight, unqueued } from "../environment/in-flight.ts"
 import { type Channel, channelName } from "../environment/network.ts"
+import { affectedBy, CRASHES } from "../faults/affected.ts"
 import type { Fault } from "../faults/fault.ts"
-import { type AnyProcess, ignore } from "../process/process.ts"
+import { ignore } from "../process/process.ts"
+import type { Unforced } from "../process/unforced.ts"
+import type { SystemGuards } from "./guards.ts"
 import type { CrashInStep, SystemSteps } from "./step.ts"
 import type { SystemLanguage } from "./system-language.ts"
 import { TimeActions } from "./time.ts"
@@ -81,10 +85,17 @@ const interceptable = (name: string, action: Action<any>): Action<any> => {
   return { ...action, run: premise === undefined ? run : equivariantGiven(premise, run) }
 }
 
+/** The argument of an action on a message: an envelope in an unordered network, and otherwise a channel. */
+interface MessageArgument {
+  readonly envelope?: InFlight
+  readonly channel?: Channel
+}
+
 /** Builds the actions of one system. */
 export class SystemActions {
   readonly #blueprint: Blueprint
   readonly #steps: SystemSteps
+  readonly #guards: SystemGuards
   readonly #time: TimeActions
   /** The processes that may stop because they exhaust a budget. */
   readonly #exhaustible: ReadonlyArray<string>
@@ -92,34 +103,34 @@ export class SystemActions {
   constructor(blueprint: Blueprint, steps: SystemSteps) {
     this.#blueprint = blueprint
     this.#steps = steps
-    this.#time = new TimeActions(blueprint, this.#steps)
+    this.#guards = steps.guards
+    this.#time = new TimeActions(blueprint, steps.guards)
     this.#exhaustible = blueprint.names.filter((name) => blueprint.processes.get(name)?.exhausted !== undefined)
   }
 
-  /** Whether only the horizon of the clock ends a behaviour in a state. */
-  continuesPastHorizon(s: AnyState): boolean {
-    return this.#time.continuesPastHorizon(s)
+  /** The fields of the model that tell where only a bound ends a behaviour. */
+  get bounds(): Pick<AnyModel, "goesOn" | "boundOf"> {
+    const { clock } = this.#blueprint
+    return {
+      ...(clock?.horizon !== undefined && { goesOn: (s) => this.#time.continuesPastHorizon(s) }),
+      ...((clock !== undefined || this.#exhaustible.length > 0) && { boundOf: (s) => this.#boundOf(s) }),
+    }
   }
 
   /** The bound of the model that is the only reason for a behaviour to end in this state, if any. */
-  boundOf(s: AnyState): string | undefined {
+  #boundOf(s: AnyState): string | undefined {
     if (this.#time.continuesPastHorizon(s)) return "the horizon of the clock"
     const spent = this.#exhaustible.find((name) => {
-      const { exhausted } = this.#blueprint.processes.get(name) as AnyProcess
-      return this.#steps.isUp(s, name) && exhausted?.(s.state[name]) === true
+      const { exhausted } = this.#blueprint.processes.get(name)!
+      return this.#guards.isUp(s, name) && exhausted?.(s.state[name]) === true
     })
     if (spent !== undefined) return `the budget of ${spent}`
     // A cycle in which some timer is always overdue takes no time: it is an artefact of timers of 0 ticks.
-    const isZeno = this.#blueprint.clock !== undefined &&
-      Array.from<Timer>(s.timers).some((timer) => this.#steps.isOverdue(s, timer))
+    const isZeno = this.#blueprint.clock !== undefined && this.#time.isAnyTimerOverdue(s)
     return isZeno ? "time that stands still, because some timer is always overdue," : undefined
   }
 
-  /** Whether a bound can end a behaviour in any state. */
-  get isBounded(): boolean {
-    return this.#blueprint.clock !== undefined || this.#exhaustible.length > 0
-  }
-
+  /** All actions. Their names and their order are part of stored checkpoints and replay numbers. */
   all(language: SystemLanguage): Actions<any> {
     const actions = [
       ...this.#inputActions(language),
@@ -157,11 +168,9 @@ export class SystemActions {
      * history.
      */
     const mayCrash = (crash: CrashInStep) =>
-      faults.some(({ kind, of }) =>
-        kind === crash && processes.some((process) =>
-          of.includes(process) &&
-          (crash === "crashRecovery" || recording !== undefined || known.get(process)?.replies !== undefined)
-        )
+      [...affectedBy(faults, crash)].some((process) =>
+        processes.includes(process) &&
+        (crash === "crashRecovery" || recording !== undefined || known.get(process)?.replies !== undefined)
       )
     const crashing = (crash: CrashInStep) => fault(action(parameters, (s, args) => react(s, args, crash)), "in a step")
     return {
@@ -174,22 +183,16 @@ export class SystemActions {
   #inputActions(language: SystemLanguage): ReadonlyArray<Actions<any>> {
     return this.#blueprint.definition.processes.flatMap(({ name, process }) =>
       Object.entries(process.inputs).map(([input, { isDue = false, parameters }]) => {
-        const chosen = this.#reactions(language, `${name}.${input}`, parameters, (s, args, crash) => {
-          if (!this.#steps.isUp(s, name)) return false
-          const event = { _tag: "Input", input, args } as const
-          const reaction = this.#steps.react(s, name, event)
-          if (reaction._tag !== "Next") return false
-          return this.#steps.step(
-            s,
-            name,
-            event,
-            reaction,
-            [{ _tag: "Chosen", process: name, input, args }],
-            {},
-            crash,
-          )
-        }, [name])
         const action = `${name}.${input}`
+        const chosen = this.#reactions(language, action, parameters, (s, args, crash) => {
+          if (!this.#guards.isUp(s, name)) return false
+          const event = { _tag: "Input", input, args } as const
+          const reaction = this.#guards.react(s, name, event)
+          // Unlike a message or a timer, an ignored input leaves nothing to consume, so it is disabled.
+          return reaction._tag === "Next" &&
+            this.#steps.step(s, name, event, reaction, [{ _tag: "Chosen", process: name, input, args }], {}, crash)
+        }, [name])
+        // A due input is fair as a whole: the environment need not try every argument.
         return isDue ? { ...chosen, [action]: fair(chosen[action], "weak", []) } : chosen
       })
     )
@@ -198,60 +201,60 @@ export class SystemActions {
   #networkActions(language: SystemLanguage): Actions<any> {
     const { network } = this.#blueprint.definition
     const { action, each } = language
-    const unordered = network.order === "unordered"
-    const parameters: Parameters = unordered
+    const parameters: Parameters = network.order === "unordered"
       ? { envelope: each("network") }
       : { channel: channelsOf(this.#blueprint.names) }
     /** The message that an action affects. In an ordered network, it is the head of the channel. */
-    const envelopeAt = (s: AnyState, { channel, envelope }: any): InFlight | undefined => {
-      if (unordered) return envelope as InFlight
-      const [first] = s.channels[channelName(channel)]
-      return first && unqueued(network, channel, first)
+    const envelopeAt = (s: AnyState, { channel, envelope }: MessageArgument): InFlight | undefined => {
+      if (network.order === "unordered") return envelope
+      const [first] = s.channels[channelName(channel!)]
+      return first && unqueued(network, channel!, first)
     }
-    const deliver = (stays: boolean) => (s: AnyState, args: any, crash?: CrashInStep): Update | false => {
+    const deliver = (stays: boolean) => (s: AnyState, args: MessageArgument, crash?: CrashInStep): Update | false => {
       const envelope = envelopeAt(s, args)
       if (envelope === undefined || ageOf(envelope) < (network.delay?.min ?? 0)) return false
-      const reaction = this.#steps.arrival(s, envelope)
+      const reaction = this.#guards.reception(s, envelope)
       if (reaction === undefined) return false
       const { from, message, to } = envelope
       const event = { _tag: "Message", message } as const
-      const taken = stays ? (this.#steps.arrivals?.arrived(s, envelope) ?? {}) : this.#steps.without(s, envelope)
+      const taken = stays
+        ? (this.#steps.deliveries?.delivered(s, envelope) ?? {})
+        : this.#steps.withoutMessage(s, envelope)
+      // An ignored message is only consumed. If it stays in flight too, there is no step; nor can a crash tear one.
       if (reaction._tag === "Ignored") return crash === undefined && Object.keys(taken).length > 0 && taken
       return this.#steps.step(s, to, event, reaction, [{ _tag: "Delivered", from, to, message }], taken, crash)
     }
-    const redeliver = (s: AnyState, args: any, crash?: CrashInStep): Update | false => {
-      const spent = this.#steps.spend(s, "duplication")
+    const redeliver = (s: AnyState, args: MessageArgument, crash?: CrashInStep): Update | false => {
+      const spent = this.#guards.budgets.spend(s, "duplication")
       const update = spent && deliver(true)(s, args, crash)
       return update && merged(update, spent)
     }
-    const keeps = retainsDelivered(network)
+    // With unbounded duplication every delivery leaves its message in flight, so `deliver` covers `redeliver`.
+    const isRetained = retainsDelivered(network)
     return {
-      ...this.#reactions(language, "deliver", parameters, deliver(keeps)),
-      ...(network.duplication !== 0 && !keeps && this.#reactions(language, "redeliver", parameters, redeliver)),
+      ...this.#reactions(language, "deliver", parameters, deliver(isRetained)),
+      ...(network.duplication !== 0 && !isRetained && this.#reactions(language, "redeliver", parameters, redeliver)),
       ...(network.loss !== 0 && {
-        lose: action(parameters, (s: AnyState, args: any) => {
+        lose: action(parameters, (s, args) => {
           const envelope = envelopeAt(s, args)
-          const spent = envelope !== undefined && this.#steps.spend(s, "loss")
-          return spent && merged(spent, this.#steps.without(s, envelope))
+          const spent = envelope !== undefined && this.#guards.budgets.spend(s, "loss")
+          return spent && merged(spent, this.#steps.withoutMessage(s, envelope))
         }),
       }),
     }
   }
 
   #timerActions(language: SystemLanguage): Actions<any> {
-    if (
-      this.#blueprint.definition.processes.every(({ process }) => Object.keys(process.timers).length === 0)
-    ) {
-      return {}
-    }
-    return this.#reactions(language, "timeout", { timer: language.each("timers") }, (s, args, crash) => {
-      const { timer } = args as { readonly timer: Timer }
+    const { processes } = this.#blueprint.definition
+    if (processes.every(({ process }) => Object.keys(process.timers).length === 0)) return {}
+    return this.#reactions(language, "timeout", { timer: language.each<Timer>("timers") }, (s, { timer }, crash) => {
       const { at, process } = timer
-      if (!this.#steps.isUp(s, process) || (at !== null && this.#steps.now(s, process) < at)) return false
-      const fired = this.#steps.fires(s, timer)
+      // Without a clock, `at` is null and the timer may fire at any time.
+      if (!this.#guards.isUp(s, process) || (at !== null && this.#guards.now(s, process) < at)) return false
+      const fired = this.#guards.firing(s, timer)
       if (fired === false) return false
       const event = { _tag: "Timer", timer: timer.timer } as const
-      const reaction = this.#steps.react(s, process, event)
+      const reaction = this.#guards.react(s, process, event)
       const used = merged(fired, { timers: { remove: [timer] } })
       if (reaction._tag !== "Next") return crash === undefined && used
       return this.#steps.step(s, process, event, reaction, [], used, crash)
@@ -260,32 +263,32 @@ export class SystemActions {
 
   #faultActions({ action }: SystemLanguage): Actions<any> {
     const of = (kind: Fault) => this.#blueprint.faults.find((fault) => fault.kind === kind)?.of
-    const [crashing, stopping, losing, pausing] = [of("crashRecovery"), of("crashStop"), of("replacement"), of("pause")]
+    const [crashing, stopping, wiping, pausing] = [of("crashRecovery"), of("crashStop"), of("replacement"), of("pause")]
     /** The action that injects a fault into a process that is up. */
     const hit = (kind: Fault, processes: ReadonlyArray<string>, then: (s: AnyState, process: string) => Update) =>
       action({ process: processes }, (s, { process }) => {
-        const spent = this.#steps.isUp(s, process) && this.#steps.spend(s, kind, process)
+        const spent = this.#guards.isUp(s, process) && this.#guards.budgets.spendOn(s, kind, process)
         return spent && merged(spent, then(s, process))
       })
     return {
       ...(crashing !== undefined && {
-        crash: hit("crashRecovery", crashing, (s, process) => this.#steps.down(s, process, s.state[process])),
+        crash: hit("crashRecovery", crashing, (s, process) => this.#steps.crashed(s, process, s.state[process])),
         restart: action({ process: crashing }, (s, { process }) => {
           if (s.status[process] !== "down") return false
-          const up = this.#steps.up(s, process)
+          const up = this.#steps.restarted(s, process)
           const event = { _tag: "Restart" } as const
-          const reaction = this.#steps.react(s, process, event)
+          const reaction = this.#guards.react(s, process, event)
           return reaction._tag !== "Next" ? up : this.#steps.step(s, process, event, reaction, [], up)
         }),
       }),
       ...(stopping !== undefined && {
         stop: hit("crashStop", stopping, (s, process) => this.#steps.stopped(s, process)),
       }),
-      ...(losing !== undefined && {
-        wipe: hit("replacement", losing, (s, process) => this.#steps.wiped(s, process)),
+      ...(wiping !== undefined && {
+        wipe: hit("replacement", wiping, (s, process) => this.#steps.wiped(s, process)),
         replace: action(
-          { process: losing },
-          (s, { process }) => s.status[process] === "wiped" && this.#steps.starts(s, process),
+          { process: wiping },
+          (s, { process }) => s.status[process] === "wiped" && this.#steps.started(s, process),
         ),
       }),
       ...(pausing !== undefined && {
@@ -309,23 +312,21 @@ export class SystemActions {
     const { network } = this.#blueprint.definition
     const { loss, order } = network
     const unordered = order === "unordered"
-    const crashing = this.#blueprint.names.filter((name) =>
-      this.#blueprint.faults.some(({ kind, of }) => kind !== "pause" && of.includes(name))
-    )
+    const crashing = affectedBy(this.#blueprint.faults, ...CRASHES)
     const isRedundant = unordered && (loss === "unbounded" || retainsDelivered(network))
-    if (crashing.length === 0 || order === "connections" || isRedundant) return {}
+    if (crashing.size === 0 || order === "connections" || isRedundant) return {}
     return {
       loseUnsent: unordered
         ? action(
-          { envelope: each("network") },
-          (s: AnyState, { envelope }: any) => this.#steps.isDown(s, envelope.from) && this.#steps.without(s, envelope),
+          { envelope: each<InFlight>("network") },
+          (s, { envelope }) => this.#guards.isDown(s, envelope.from) && this.#steps.withoutMessage(s, envelope),
         )
         : action(
-          { channel: channelsOf(this.#blueprint.names).filter(({ from }) => crashing.includes(from)) },
+          { channel: channelsOf(this.#blueprint.names).filter(({ from }) => crashing.has(from)) },
           (s, { channel }) => {
             const name = channelName(channel)
             const messages = s.channels[name] as ReadonlyArray<unknown>
-            return this.#steps.isDown(s, channel.from) && messages.length > 0 &&
+            return this.#guards.isDown(s, channel.from) && messages.length > 0 &&
               { channels: { [name]: messages.slice(0, -1) } }
           },
         ),
@@ -334,11 +335,11 @@ export class SystemActions {
 
   /** Loses unforced writes of a crashed process that had not reached its disk. */
   #loseUnforcedActions({ action, each }: SystemLanguage): Actions<any> {
-    if (!this.#steps.mayLoseWrites) return {}
+    if (this.#steps.mayLoseWrites.size === 0) return {}
     return {
       loseUnforced: action(
-        { write: each("unforced") },
-        (s: AnyState, { write }: any) => s.status[write.process] === "down" && this.#steps.loseWrite(s, write),
+        { write: each<Unforced>("unforced") },
+        (s, { write }) => s.status[write.process] === "down" && this.#steps.withoutWrite(s, write),
       ),
     }
   }
@@ -347,7 +348,7 @@ export class SystemActions {
     if (this.#blueprint.definition.network.partitions === 0) return {}
     return {
       cut: action({ side: bipartitions(this.#blueprint.names) }, (s, { side }) => {
-        const spent = s.cut === null && this.#steps.spend(s, "partitions")
+        const spent = s.cut === null && this.#guards.budgets.spend(s, "partitions")
         return spent && merged(spent, { cut: side })
       }),
       heal: action((s) => s.cut !== null && { cut: null }),
@@ -362,7 +363,8 @@ export class SystemActions {
     return {
       cutLink: action({ link }, (s, { link }) => {
         const name = channelName(link)
-        const spent = !s.cutLinks.includes(name) && this.#steps.spend(s, "links")
+        const spent = !s.cutLinks.includes(name) && this.#guards.budgets.spend(s, "links")
+        // The list is sorted, so that the order of the failures does not distinguish states.
         return spent && merged(spent, { cutLinks: [...s.cutLinks, name].toSorted() })
       }),
       healLink: action({ link }, (s, { link }) => {
@@ -378,24 +380,25 @@ export class SystemActions {
     const pairs = names.flatMap((one, index) => names.slice(index + 1).map((other) => [one, other] as const))
       .filter(([one, other]) => mayBreak(network, "disconnects", one, other))
     const withClosedHandler = names.filter((name) => processes.get(name)?.closed !== undefined)
-    const closed = (s: AnyState, { end }: any, crash?: CrashInStep): Update | false => {
-      const { from: name, to: peer } = end as Channel
-      if (!this.#steps.isUp(s, name)) return false
+    const closed = (s: AnyState, { end }: { readonly end: Channel }, crash?: CrashInStep): Update | false => {
+      const { from: name, to: peer } = end
+      if (!this.#guards.isUp(s, name)) return false
       const noticed = { broken: { remove: [end] } }
       const event = { _tag: "Closed", from: peer } as const
-      const reaction = withClosedHandler.includes(name) ? this.#steps.react(s, name, event, peer) : ignore
+      const reaction = withClosedHandler.includes(name) ? this.#guards.react(s, name, event, peer) : ignore
       if (reaction._tag !== "Next") return crash === undefined && noticed
       return this.#steps.step(s, name, event, reaction, [], noticed, crash)
     }
     return {
       ...(network.disconnects !== 0 && {
         disconnect: language.action({ ends: pairs }, (s, { ends: [one, other] }) => {
-          const areBothAlive = !this.#steps.isDown(s, one) && !this.#steps.isDown(s, other)
-          const spent = areBothAlive && this.#steps.spend(s, "disconnects")
+          // A crash has closed the connections of its process already.
+          const areBothAlive = !this.#guards.isDown(s, one) && !this.#guards.isDown(s, other)
+          const spent = areBothAlive && this.#guards.budgets.spend(s, "disconnects")
           return spent && merged(spent, disconnected(one, other))
         }),
       }),
-      ...this.#reactions(language, "closed", { end: language.each("broken") }, closed, withClosedHandler),
+      ...this.#reactions(language, "closed", { end: language.each<Channel>("broken") }, closed, withClosedHandler),
     }
   }
 }

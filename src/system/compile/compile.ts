@@ -26,12 +26,14 @@ export const compile = (plan: Blueprint) => {
   const steps = new SystemSteps(plan)
   const system = new SystemActions(plan, steps)
   const { processes } = plan.definition
+  // Redirection adds a call to each action, so only a system that may be rebuilt with other rules has it.
   const mayBeReduced = retainsDelivered(plan.definition.network) && rulesOf(processes).length > 0
   const redirection = mayBeReduced || earlierProcessesOf(processes).length > 0 ? new Redirection() : undefined
   const language = languageOf<any>(variables)
   const own = system.all(language as SystemLanguage)
   const actions = redirection?.actions(own) ?? own
-  const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.canDeliver(s))
+  // A dead message can only make `canDeliver` true, so its negation is the absence test.
+  const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.guards.canDeliver(s))
   const obsolete = obsolescenceOf(plan, actions)
   const initial = initialOf(plan, variables)
   return {
@@ -51,10 +53,7 @@ export const compile = (plan: Blueprint) => {
           { canDeliver: redirection?.canDeliver(canDeliver) ?? canDeliver }),
       },
     },
-    bounds: {
-      ...(plan.clock?.horizon !== undefined && { goesOn: (s: AnyState) => system.continuesPastHorizon(s) }),
-      ...(system.isBounded && { boundOf: (s: AnyState) => system.boundOf(s) }),
-    },
+    bounds: system.bounds,
   }
 }
 

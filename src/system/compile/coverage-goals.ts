@@ -7,6 +7,7 @@
 import type { Milestone } from "../../model/model.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { Envelope } from "../environment/network.ts"
+import { affectedBy } from "../faults/affected.ts"
 import type { Event } from "../process/process.ts"
 import { effectsOf } from "./effects.ts"
 
@@ -77,7 +78,7 @@ export const shippedGoalsOf = ({ processes }: Blueprint): ReadonlyArray<string> 
 export const remarksOf = ({ definition, faults, processes }: Blueprint): ReadonlyArray<string> => [
   ...definition.remarks ?? [],
   ...[...processes].filter(([name, { restart, startAgain }]) =>
-    restart === startAgain && faults.some(({ kind, of }) => kind === "crashRecovery" && of.includes(name))
+    restart === startAgain && affectedBy(faults, "crashRecovery").has(name)
   ).map(([name]) => startsAgain(name)),
 ]
 

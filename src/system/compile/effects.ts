@@ -32,7 +32,7 @@ export const effectsOf = (
   from: string,
   commands: ReadonlyArray<Command>,
 ): Effects => {
-  const own = processes.get(from) as AnyProcess
+  const own = processes.get(from)!
   const sent: Array<Envelope> = []
   const replies: Array<Reply> = []
   const timers = new Map<string, number | null>()
@@ -64,6 +64,13 @@ export const effectsOf = (
   }
   return { sent, timers, replies, observations }
 }
+
+/** Whether a recording takes one of these observations for an invocation or a response. */
+export const recordsAny = (recording: Recording | undefined, observations: ReadonlyArray<Observation>): boolean =>
+  recording !== undefined &&
+  observations.some((observation) =>
+    (recording.invocation(observation) ?? recording.response(observation)) !== undefined
+  )
 
 /** Extends a history with new observations. */
 export const extendHistory = (

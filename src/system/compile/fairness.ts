@@ -13,10 +13,10 @@ import type { AnyModel } from "../../model/model.ts"
 import type { EnabledStep, FairnessRules, Obligation, StepFairness } from "../../model/properties/fairness-rules.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { Timer } from "../environment/clock.ts"
-import { retainsDelivered } from "../environment/delivery-tracking.ts"
+import { type DeliveryTracker, retainsDelivered } from "../environment/delivery-tracking.ts"
 import { ageOf, type InFlight, unqueued } from "../environment/in-flight.ts"
 import { type Channel, channelName, type Envelope } from "../environment/network.ts"
-import type { AnyProcess } from "../process/process.ts"
+import type { SystemGuards } from "./guards.ts"
 import { Horizon } from "./horizon.ts"
 import type { SystemSteps } from "./step.ts"
 
@@ -46,7 +46,9 @@ const DESCRIPTIONS: ReadonlyArray<readonly [actions: ReadonlyArray<string>, desc
 /** The rules of one system, for the model in which it is checked. */
 class SystemFairness {
   readonly #plan: Blueprint
-  readonly #steps: SystemSteps
+  readonly #guards: SystemGuards
+  /** Present if untracked copies must be distinguished from duplicates, which stop when the other faults do. */
+  readonly #copies: DeliveryTracker | undefined
   readonly #compiled: Actions<any>
   readonly #model: AnyModel
   readonly #horizon: Horizon | undefined
@@ -54,22 +56,20 @@ class SystemFairness {
   readonly #pausing: ReadonlyArray<string>
   /** Whether infinitely many messages can disappear. If not, a channel that keeps moving delivers each of them. */
   readonly #losesForever: boolean
-  /** Whether untracked copies must be distinguished from duplicates, which stop when the other faults do. */
-  readonly #distinguishesCopies: boolean
   /** Whether a message may never reach its minimum delay. */
   readonly #mayStayYoung: boolean
 
   constructor(plan: Blueprint, steps: SystemSteps, compiled: Actions<any>, model: AnyModel) {
     const { clock, definition: { network }, faults } = plan
     this.#plan = plan
-    this.#steps = steps
+    this.#guards = steps.guards
     this.#compiled = compiled
     this.#model = model
-    this.#horizon = clock?.horizon === undefined ? undefined : new Horizon(plan, steps)
+    this.#horizon = clock?.horizon === undefined ? undefined : new Horizon(plan, steps.guards)
     this.#pausing = faults.find(({ kind }) => kind === "pause")?.of ?? []
     this.#losesForever = network.loss === "unbounded" || network.disconnects === "unbounded" ||
       faults.some(({ kind, total }) => total === "unbounded" && (kind === "crashRecovery" || kind === "replacement"))
-    this.#distinguishesCopies = steps.arrivals !== undefined && model.assumes !== undefined
+    this.#copies = model.assumes === undefined ? undefined : steps.deliveries
     // A variant may have guarded `deliver`; then it is unknown whether the message could ever be delivered.
     this.#mayStayYoung = (network.delay?.min ?? 0) > 0 && (this.#losesForever || this.#horizon !== undefined) &&
       model.actions["deliver"] === compiled["deliver"]
@@ -77,7 +77,8 @@ class SystemFairness {
 
   rules(): FairnessRules {
     const horizon = this.#horizon
-    const hasSteps = "timeout" in this.#compiled || this.#losesForever || this.#distinguishesCopies ||
+    // The checker calls `step` and `pending` in every state, so they are left out where they would add nothing.
+    const hasSteps = "timeout" in this.#compiled || this.#losesForever || this.#copies !== undefined ||
       horizon !== undefined
     const hasPending = this.#pausing.length > 0 || this.#mayStayYoung || horizon !== undefined
     const due = this.#plan.names.flatMap((name) => this.#dueInputs(name))
@@ -111,8 +112,8 @@ class SystemFairness {
   }
 
   #dueInputs(process: string): ReadonlyArray<string> {
-    return Object.entries((this.#plan.processes.get(process) as AnyProcess).inputs)
-      .filter(([, { isDue }]) => isDue === true).map(([input]) => `${process}.${input}`)
+    return Object.entries(this.#plan.processes.get(process)!.inputs)
+      .flatMap(([input, { isDue }]) => isDue === true ? `${process}.${input}` : [])
       .filter((name) => this.#isOwn(name))
   }
 
@@ -120,6 +121,7 @@ class SystemFairness {
     const { action, parameters: { envelope, timer } } = declared
     if (!this.#isOwn(action)) return [declared]
     if (action === "timeout") return [this.#firing(timer as Timer)]
+    // In an ordered network, the declared obligation is that of a channel.
     if (action !== "deliver" || envelope === undefined) return [declared]
     // Time waits for a message of the greatest age, so younger copies must not be delivered in its place forever.
     const isOldest = ageOf(envelope as InFlight) === this.#plan.definition.network.delay?.max
@@ -132,20 +134,22 @@ class SystemFairness {
    * brief outages.
    */
   #firing(timer: Timer): Obligation {
-    const isWeak = !this.#plan.isPatient && this.#steps.watchedBy(timer) !== undefined
+    const isWeak = !this.#plan.isPatient && this.#guards.watchedBy(timer) !== undefined
     return { action: "timeout", parameters: { timer: { ...timer, at: null } }, strength: isWeak ? "weak" : "strong" }
   }
 
   #step({ action, parameters, state: s, update }: EnabledStep): StepFairness {
     const isDelivery = action === "deliver" && this.#isOwn(action)
+    // A channel that delivers forever may still lose one message each time, so each message has its own obligation.
     const channel = isDelivery && this.#losesForever ? parameters["channel"] as Channel | undefined : undefined
     const head = channel && unqueued(this.#plan.definition.network, channel, s.channels[channelName(channel)][0])
     const delivered = isDelivery ? parameters["envelope"] as Envelope | undefined : undefined
     const isFault = update[FAULT] === true
-    const isDuplicate = this.#distinguishesCopies && isFault && delivered !== undefined
+    const isDuplicate = this.#copies !== undefined && isFault && delivered !== undefined
     // Wrong suspicions are optional, but an unreliable detector stays unreliable until the network is synchronous.
     const isWrongSuspicion = action === "timeout" && isFault && this.#plan.detector?.kind === "unreliable" &&
       !this.#plan.isPatient
+    // A step that would differ at a later time cannot repeat forever at the horizon.
     const dependents = this.#horizon?.dependents(s)
     const dependsOnTime = Object.keys(update["state"] ?? {}).some((process) => dependents?.has(process) === true)
     const set: ReadonlyArray<Timer> = this.#isOwn("timeout") && Array.isArray(update["timers"]?.add)
@@ -155,9 +159,7 @@ class SystemFairness {
       takes: head === undefined ? [] : [delivery(head)],
       resets: set.filter((timer) => this.#isPostponed(s, timer)).map((timer) => this.#firing(timer)),
       needs: [...isDuplicate ? [untrackedCopy(delivered)] : [], ...dependsOnTime ? [TIME_PASSES] : []],
-      supplies: this.#distinguishesCopies
-        ? this.#steps.arrivals?.untracked(s, update, delivered).map(untrackedCopy) ?? []
-        : [],
+      supplies: this.#copies?.untracked(s, update, delivered).map(untrackedCopy) ?? [],
       outlastsFaults: isDuplicate || isWrongSuspicion,
     }
   }
@@ -166,16 +168,18 @@ class SystemFairness {
   #isPostponed(s: AnyState, timer: Timer): boolean {
     const { clock } = this.#plan
     const { process } = timer
+    // Without a clock nothing is overdue. A pause, a skew or a jump lets time pass although a timer is.
     if (clock === undefined || this.#pausing.includes(process) || clock.skew > 0 || clock.jumps.total !== 0) return true
-    return !this.#steps.isOverdue(s, timer) ||
-      !s.timers.where({ process, timer: timer.timer }).some((before: Timer) => this.#steps.isOverdue(s, before))
+    return !this.#guards.isOverdue(s, timer) ||
+      !s.timers.where({ process, timer: timer.timer }).some((before: Timer) => this.#guards.isOverdue(s, before))
   }
 
   #pending(s: AnyState): ReadonlyArray<Obligation> {
+    // A message that is too young has no enabled step, but fairness must still count it as waiting.
     const young = this.#mayStayYoung
-      ? this.#steps.next(s).filter((envelope) =>
+      ? this.#guards.nextMessages(s).filter((envelope) =>
         ageOf(envelope) < (this.#plan.definition.network.delay?.min ?? 0) &&
-        this.#steps.arrival(s, envelope) !== undefined
+        this.#guards.reception(s, envelope) !== undefined
       )
       : []
     const isOrdered = this.#plan.definition.network.order !== "unordered"
@@ -187,7 +191,7 @@ class SystemFairness {
     return [
       ...young.map(isOrdered && !this.#losesForever ? channelOf : delivery),
       ...this.#pausing.filter((process) => s.status[process] === "paused").flatMap((one) => this.#interrupted(s, one)),
-      ...[...this.#horizon?.dependents(s).values() ?? []].includes("owed") ? [TIME_PASSES] : [],
+      ...[...this.#horizon?.dependents(s).values() ?? []].includes("required") ? [TIME_PASSES] : [],
     ]
   }
 
@@ -196,7 +200,8 @@ class SystemFairness {
     const weak = (action: string, parameters = {}): Obligation => ({ action, parameters, strength: "weak" })
     const suspecting = this.#plan.detector === undefined || !this.#isOwn("timeout") ? [] : s.timers.where({ process })
       .filter((timer: Timer) => {
-        const fired = this.#firing(timer).strength === "weak" && this.#steps.fires(s, timer)
+        const fired = this.#firing(timer).strength === "weak" && this.#guards.firing(s, timer)
+        // Only a correct suspicion is required.
         return fired !== false && fired[FAULT] !== true
       })
     const ends = this.#isOwn("closed") ? s.broken.where({ from: process }) : []
@@ -221,7 +226,7 @@ export const fairnessRules = (
   model: AnyModel,
 ): FairnessRules => ({
   ...new SystemFairness(plan, steps, compiled, model).rules(),
-  ...(retainsDelivered(plan.definition.network) && !plan.remembersArrivals && {
+  ...(retainsDelivered(plan.definition.network) && !plan.tracksDeliveries && {
     objection:
       `${model.name} has unbounded duplication and was compiled without a liveness property, so every duplicate would have to arrive; pass the property to the system's model(…) before changing the model`,
   }),

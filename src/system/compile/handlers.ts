@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { Processes, SystemDefinition } from "../blueprint.ts"
 import type { AnyProcess } from "../process/process.ts"
 
@@ -15,19 +16,16 @@ const flattened = (parts: object, prefix = ""): ReadonlyArray<readonly [string, 
     typeof part === "function" ? [[prefix + name, part] as const] : flattened(part ?? {}, `${prefix}${name}.`)
   )
 
-const mapped = <A>(record: { readonly [name: string]: A }, map: (value: A) => unknown): object =>
-  Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]))
-
 const ofProcess = ({ exhausted, inputs, receive, restart, timers, wrapped = {} }: AnyProcess): object => {
   const { roles = {}, ...others } = wrapped
   return {
     receive,
     timers,
-    inputs: mapped(inputs, ({ on }) => on),
+    inputs: Record.map(inputs, ({ on }) => on),
     restart,
     exhausted,
     ...others,
-    roles: mapped(roles, ofProcess),
+    roles: Record.map(roles, ofProcess),
   }
 }
 
@@ -36,7 +34,7 @@ export const handlersOf = ({ ghosts = {}, processes, recording }: SystemDefiniti
   Object.fromEntries([
     ...processes.flatMap(({ name, process }) => flattened(ofProcess(process), `${name}.`)),
     ...flattened({
-      ghosts: mapped(ghosts, ({ next }) => next),
+      ghosts: Record.map(ghosts, ({ next }) => next),
       recording: { invocation: recording?.invocation, response: recording?.response },
     }),
   ])

@@ -14,8 +14,8 @@ import type { Timer } from "../environment/clock.ts"
 import { isBroken } from "../environment/connection.ts"
 import { ageOf } from "../environment/in-flight.ts"
 import type { Channel } from "../environment/network.ts"
-import type { AnyProcess, Event } from "../process/process.ts"
-import type { SystemSteps } from "./step.ts"
+import type { Event } from "../process/process.ts"
+import type { SystemGuards } from "./guards.ts"
 
 /** The sampled distances from the horizon: the next 64 ticks, then powers of two beyond any plausible deadline. */
 const SAMPLE_OFFSETS = [
@@ -24,7 +24,7 @@ const SAMPLE_OFFSETS = [
 ]
 
 /** Whether fairness requires an event. */
-type Urgency = "owed" | "optional"
+type Urgency = "required" | "optional"
 
 /** An event that may happen to a process. */
 interface PossibleEvent {
@@ -36,66 +36,68 @@ interface PossibleEvent {
 /** Finds the processes whose behaviour depends on the time beyond the horizon. */
 export class Horizon {
   readonly #plan: Blueprint
-  readonly #steps: SystemSteps
-  /** Caches whether a reaction changes at later times, keyed by all the inputs of its handler. */
+  readonly #guards: SystemGuards
+  /** Whether a reaction changes at later times, by all the inputs of its handler. */
   readonly #sampled = new Map<string, boolean>()
 
-  constructor(plan: Blueprint, steps: SystemSteps) {
+  constructor(plan: Blueprint, guards: SystemGuards) {
     this.#plan = plan
-    this.#steps = steps
+    this.#guards = guards
   }
 
   /**
-   * The processes that would react differently to some event at a later time, or that are paused with a timer due later; none before
-   * the horizon. Each comes with whether fairness requires such a step.
+   * The processes that would react differently to some event at a later time, or that are paused with a timer due
+   * later; none before the horizon. Each comes with whether fairness requires such a step.
    */
   dependents(s: AnyState): ReadonlyMap<string, Urgency> {
     const dependents = new Map<string, Urgency>()
-    if (s.clock < (this.#plan.clock?.horizon as number)) return dependents
+    if (s.clock < this.#plan.clock!.horizon!) return dependents
     for (const name of this.#plan.names) {
       const changing = this.#possibleEvents(s, name).filter((possible) => this.#changesLater(s, name, possible))
       if (this.#isPausedWithTimer(s, name) || changing.some(({ isOptional }) => isOptional !== true)) {
-        dependents.set(name, "owed")
+        dependents.set(name, "required")
       } else if (changing.length > 0) dependents.set(name, "optional")
     }
     return dependents
   }
 
   #changesLater(s: AnyState, name: string, { event, from }: PossibleEvent): boolean {
-    const now = this.#steps.now(s, name)
+    const now = this.#guards.now(s, name)
     let readsClock = false
-    const reaction = this.#steps.reactAt(s, name, event, from, () => {
+    const reaction = this.#guards.reactAt(s, name, event, from, () => {
       readsClock = true
       return now
     })
     if (!readsClock) return false
     const differsAfter = (ticks: number): boolean => {
       try {
-        return encode(this.#steps.reactAt(s, name, event, from, () => now + ticks)) !== encode(reaction)
+        return encode(this.#guards.reactAt(s, name, event, from, () => now + ticks)) !== encode(reaction)
       } catch {
         // A handler need not cope with times beyond the horizon: it may store them in a bounded field.
         return true
       }
     }
+    // The timers are an input of the handler too, through `isDue`.
     const key = encode([name, s.state[name], s.timers.where({ process: name }), event, from ?? null, now])
     if (!this.#sampled.has(key)) this.#sampled.set(key, SAMPLE_OFFSETS.some(differsAfter))
-    return this.#sampled.get(key) as boolean
+    return this.#sampled.get(key)!
   }
 
   #isPausedWithTimer(s: AnyState, process: string): boolean {
     return s.status[process] === "paused" &&
-      s.timers.where({ process }).some(({ at }: Timer) => this.#steps.now(s, process) < (at as number))
+      s.timers.where({ process }).some(({ at }: Timer) => this.#guards.now(s, process) < at!)
   }
 
   #possibleEvents(s: AnyState, name: string): ReadonlyArray<PossibleEvent> {
-    if (!this.#steps.isUp(s, name)) return s.status[name] === "down" ? [{ event: { _tag: "Restart" } }] : []
+    if (!this.#guards.isUp(s, name)) return s.status[name] === "down" ? [{ event: { _tag: "Restart" } }] : []
     const { delay, order } = this.#plan.definition.network
-    const { closed, inputs } = this.#plan.processes.get(name) as AnyProcess
-    const tracked = this.#steps.next(s)
-    const duplicates = this.#steps.arrivals === undefined ? [] : [...s.network]
+    const { closed, inputs } = this.#plan.processes.get(name)!
+    const tracked = this.#guards.nextMessages(s)
+    // Any message that was ever sent may arrive again, but fairness requires only its first delivery.
+    const duplicates = this.#plan.tracksDeliveries ? [...s.network] : []
     const messages = [...tracked, ...duplicates].flatMap((envelope, index): ReadonlyArray<PossibleEvent> => {
       const { from, message, to } = envelope
-      const isBlocked = to !== name || ageOf(envelope) < (delay?.min ?? 0) || this.#steps.isCut(s, envelope) ||
+      const isBlocked = to !== name || ageOf(envelope) < (delay?.min ?? 0) || this.#guards.isCut(s, envelope) ||
         (order === "connections" && isBroken(s, to, from))
       return isBlocked ? [] : [{ event: { _tag: "Message", message }, from, isOptional: index >= tracked.length }]
     })
@@ -105,7 +107,7 @@ export class Horizon {
     return [
       ...messages,
       ...(s.timers.where({ process: name }) as ReadonlyArray<Timer>)
-        .filter(({ at }) => this.#steps.now(s, name) >= (at as number))
+        .filter(({ at }) => this.#guards.now(s, name) >= at!)
         .map(({ timer }): PossibleEvent => ({ event: { _tag: "Timer", timer } })),
       ...ends.map(({ to }): PossibleEvent => ({ event: { _tag: "Closed", from: to }, from: to })),
       ...Object.entries(inputs).flatMap(([input, { isDue = false, parameters }]) =>

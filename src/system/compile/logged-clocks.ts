@@ -8,16 +8,19 @@
  *
  * @module
  */
+import { Record, Struct } from "effect"
 import { emptyHistory } from "../../history/history.ts"
-import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
+import type { Action, Actions } from "../../model/actions/action.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
-import type { Language } from "../../model/language.ts"
 import type { LoggedClocks } from "../../model/logged-clocks.ts"
+import type { PlainState } from "../../model/trace.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { mayBreak } from "../environment/breakable.ts"
-import type { PlannedClock, Timer } from "../environment/clock.ts"
+import type { Timer } from "../environment/clock.ts"
+import { affectedBy } from "../faults/affected.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import { SystemSteps } from "./step.ts"
+import type { SystemLanguage } from "./system-language.ts"
 
 /** A replacement fault that hits no process. It only enables the status `wiped`, which here means "not started". */
 const REPLACEMENT: PlannedFault = { kind: "replacement", total: 0, each: 0, of: [], groups: [] }
@@ -33,7 +36,7 @@ const BEFORE_START: { readonly [variable: string]: unknown } = {
 }
 
 /** The actions that advance clocks. The logged readings replace them. */
-const CLOCK_ACTIONS: ReadonlySet<string> = new Set(["tick", "drift"])
+const CLOCK_ACTIONS = ["tick", "drift"] as const
 
 /** Finds the process that takes each action. For other actions it is the argument `process`. */
 const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
@@ -44,6 +47,7 @@ const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
 }
 
 const processOf = (names: ReadonlyArray<string>): LoggedClocks["processOf"] => (action, parameters) => {
+  // The action of an input starts with the name of its process, and one name may be a prefix of another.
   const [name] = names.filter((name) => action.startsWith(`${name}.`)).toSorted((one, other) =>
     other.length - one.length
   )
@@ -59,7 +63,7 @@ const processOf = (names: ReadonlyArray<string>): LoggedClocks["processOf"] => (
  */
 export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   const { definition, faults } = plan
-  const clock = plan.clock as PlannedClock
+  const clock = plan.clock!
   if (clock.jumps.total !== 0) {
     const reason =
       `the clocks of ${definition.name} can jump, so their readings are unconstrained; validate its traces against a model with a skew instead of jumps`
@@ -67,6 +71,7 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   }
   return {
     ...plan,
+    // The trace validator checks delays, so messages need no age.
     definition: { ...definition, network: { ...definition.network, delay: undefined } },
     // The global clock stays at 0, so a local clock's offset is its reading.
     clock: { ...clock, horizon: 0 },
@@ -79,25 +84,25 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
 export const logged = (
   { clock, definition: { network }, faults, names }: Blueprint,
   loggedPlan: Blueprint,
-  { action }: Language<any>,
-  { actions, initial }: { readonly actions: Actions<any>; readonly initial: object },
-): { readonly actions: Actions<any>; readonly initial: any; readonly clocks: LoggedClocks } => {
-  const { horizon, late, rate, skew } = clock as PlannedClock
+  { action }: SystemLanguage,
+  { actions, initial }: { readonly actions: Actions<any>; readonly initial: PlainState },
+): { readonly actions: Actions<any>; readonly initial: PlainState; readonly clocks: LoggedClocks } => {
+  const { horizon, late, rate, skew } = clock!
   const steps = new SystemSteps(loggedPlan)
-  const pausing = faults.flatMap(({ kind, of }) => kind === "pause" ? of : [])
+  const pausing = affectedBy(faults, "pause")
   const clocks: LoggedClocks = {
     areRead: horizon !== undefined,
     rate,
     skew,
     delay: network.delay,
-    mayHoldUp: network.partitions !== 0 || network.links !== 0 || pausing.length > 0,
+    mayHoldUp: network.partitions !== 0 || network.links !== 0 || pausing.size > 0,
     ...(network.partitions === 0 && network.breakable?.links !== undefined && {
-      isTimely: (from: string, to: string) => !pausing.includes(to) && !mayBreak(network, "links", from, to),
+      isTimely: (from: string, to: string) => !pausing.has(to) && !mayBreak(network, "links", from, to),
     }),
     variable: "offset",
     processOf: processOf(names),
     missed: ({ offset, status, timers }, process) => {
-      if (pausing.includes(process) || status[process] !== "up") return undefined
+      if (pausing.has(process) || status[process] !== "up") return undefined
       const timer = missed(timers.filter((timer: Timer) => timer.process === process), offset[process])
       const shown = `it was due at ${timer?.at}, its clock shows ${
         offset[process]
@@ -111,33 +116,26 @@ export const logged = (
    * up to `rate.max` per global tick.
    */
   const missed = (timers: ReadonlyArray<Timer>, now: number): Timer | undefined =>
-    timers.find(({ at }) => now >= (at as number) + late + rate.max)
-  const timely = (name: string, action: Action<any>): Action<any> => ({
+    timers.find(({ at }) => now >= at! + late + rate.max)
+  const timely = (action: Action<any>, name: string): Action<any> => ({
     ...action,
     run: (s, args) => {
       const process = clocks.processOf(name, args)
-      const isTimely = process === undefined || pausing.includes(process) || !steps.isUp(s, process) ||
-        missed(s.timers.where({ process }), steps.now(s, process)) === undefined
+      // A trace need not log pauses, so a process that may pause can be late by any time.
+      const isTimely = process === undefined || pausing.has(process) || !steps.guards.isUp(s, process) ||
+        missed(s.timers.where({ process }), steps.guards.now(s, process)) === undefined
       return isTimely && action.run(s, args)
     },
   })
   return {
     clocks,
-    initial: Object.fromEntries(
-      Object.entries(initial).map((
-        [name, value],
-      ) => [name, Object.hasOwn(BEFORE_START, name) ? BEFORE_START[name] : value]),
-    ),
+    initial: Record.map(initial, (value, name) => Object.hasOwn(BEFORE_START, name) ? BEFORE_START[name] : value),
     actions: {
       begin: action(
         { process: names },
-        (s: AnyState, { process }) => s.status[process] === "wiped" && steps.starts(s, process) as {},
+        (s, { process }) => s.status[process] === "wiped" && steps.started(s, process),
       ),
-      ...Object.fromEntries(
-        Object.entries(actions).flatMap(([name, action]) =>
-          CLOCK_ACTIONS.has(name) ? [] : [[name, timely(name, action)]]
-        ),
-      ),
+      ...Record.map(Struct.omit(actions, CLOCK_ACTIONS), timely),
     },
   }
 }

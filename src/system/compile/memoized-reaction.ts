@@ -9,7 +9,7 @@ import { type HandlerCall, handlerMemo } from "../../model/reduction/handler-mem
 import { encode } from "../../model/values/encoding.ts"
 import { isImmutable } from "../../model/values/immutable-cache.ts"
 import { watching } from "../process/discarded-commands.ts"
-import type { AnyProcess, Context, Event, Reaction } from "../process/process.ts"
+import type { AnyProcess, Context, Event, LocalState, Reaction } from "../process/process.ts"
 import { react } from "../process/reaction.ts"
 
 /** The context of any event. */
@@ -32,14 +32,14 @@ const keyOf = (event: Event): HandlerCall["event"] | undefined => {
 }
 
 /** The errors that the handler of a reaction has caught in users' callbacks, and its attempts, if there are any. */
-export const caughtBy = (reaction: Reaction<any> & Pick<Update, typeof CAUGHT>): Update[typeof CAUGHT] =>
+export const caughtBy = (reaction: Reaction<LocalState> & Pick<Update, typeof CAUGHT>): Update[typeof CAUGHT] =>
   reaction[CAUGHT]
 
 /** Runs a handler, collects the commands that it discards, and attaches the errors that it catches to its reaction. */
 const observed = (
-  handler: () => Reaction<any>,
+  handler: () => Reaction<LocalState>,
   discarded: Array<string>,
-): Reaction<any> & Pick<Update, typeof CAUGHT> => {
+): Reaction<LocalState> & Pick<Update, typeof CAUGHT> => {
   const caught: Array<Caught | Attempt> = []
   const reaction = collectingCaught(caught, () => watching(handler, discarded))
   return caught.length === 0 ? reaction : { ...reaction, [CAUGHT]: caught }
@@ -54,18 +54,21 @@ const observed = (
 export const memoizedReaction = (
   name: string,
   process: AnyProcess,
-  state: unknown,
+  state: LocalState,
   event: Event,
   context: AnyContext,
   discarded: Array<string>,
-): Reaction<any> => {
+): Reaction<LocalState> => {
   const memo = handlerMemo()
+  // The memo compares by reference, which is sound only for a state that cannot change.
   const key = memo !== undefined && isObject(state) && isImmutable(state) ? keyOf(event) : undefined
-  if (key === undefined) return observed(() => react(name, process, state, event, context), discarded)
+  if (memo === undefined || key === undefined) {
+    return observed(() => react(name, process, state, event, context), discarded)
+  }
   const { from } = context
-  const call = { process, state: state as object, event: key, from }
-  const known = memo!.get(call)
-  if (known !== undefined) return known as Reaction<any>
+  const call = { process, state, event: key, from }
+  const known = memo.get(call)
+  if (known !== undefined) return known as Reaction<LocalState>
   let readsTime = false
   const watched: AnyContext = {
     get now() {
@@ -79,6 +82,6 @@ export const memoizedReaction = (
     ...from !== undefined && { from },
   }
   const reaction = observed(() => react(name, process, state, event, watched), discarded)
-  if (!readsTime && discarded.length === 0 && caughtBy(reaction) === undefined) memo!.set(call, reaction)
+  if (!readsTime && discarded.length === 0 && caughtBy(reaction) === undefined) memo.set(call, reaction)
   return reaction
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
 import type { AnyModel } from "../../model/model.ts"
 import type { DeadlockFree } from "../../model/properties/property.ts"
@@ -15,12 +16,13 @@ import { posted, queued, unqueued } from "../environment/in-flight.ts"
 import { channelName, type Envelope } from "../environment/network.ts"
 import type { Tagged } from "../process/process.ts"
 import { reachedBy, sentBy } from "./coverage-goals.ts"
-import { effectsOf } from "./effects.ts"
+import { effectsOf, recordsAny } from "./effects.ts"
 import { caughtBy } from "./memoized-reaction.ts"
 import { MonotonicityAudit } from "./monotonicity-audit.ts"
 import { probe } from "./probe.ts"
 import { channelsOf } from "./variables.ts"
 
+/** The actions that take one message out of flight, or deliver a copy of it. */
 const CONSUMER = /^((re)?deliver(AndCrash|AndStop)?|lose|loseUnsent)$/
 
 /** The actions that unblock deliveries. */
@@ -35,6 +37,7 @@ interface Compiled {
   readonly initial: unknown
 }
 
+/** Whether a variant has left an action as it was compiled, except for its fairness. */
 const isOwn = ({ actions }: Compiled, model: AnyModel, name: string): boolean =>
   (["run", "parameters", "fault"] as const).every((part) => actions[name]?.[part] === model.actions[name]?.[part])
 
@@ -55,6 +58,7 @@ const awaitedSenders = (compiled: Compiled, model: AnyModel): ReadonlyArray<stri
   return detector?.kind === "failStop" && !drains(compiled, model) ? detector.of : []
 }
 
+/** Why no message may be removed from this model, if so. */
 const obstacleIn = (compiled: Compiled, model: AnyModel): string | undefined => {
   const { actions, blueprint, initial } = compiled
   if (model.initial.some((state) => state !== initial)) return "a variant changes the initial state"
@@ -104,11 +108,11 @@ const inertDelivery = (
   if (reaction._tag === "Ignored") return IGNORED
   // Only a real delivery reports an error that its handler has caught.
   if (caughtBy(reaction) !== undefined) return undefined
+  // A reply to the sender is the only effect that the reduction follows.
   const onlyReplies = reaction.commands.every((command) => command._tag === "Send" && command.to === from)
   if (!echoes || !onlyReplies || !isSameValue(state, reaction.state)) return undefined
   const { observations, sent } = effectsOf(processes, to, reaction.commands)
-  const isRecorded = [{ _tag: "Delivered", from, to, message } as const, ...observations]
-    .some((observation) => (recording?.invocation(observation) ?? recording?.response(observation)) !== undefined)
+  const isRecorded = recordsAny(recording, [{ _tag: "Delivered", from, to, message }, ...observations])
   const nextGhosts = ghosts.get(to)!.map(({ next }, at) => next(ghostValues[at], { before: state, event, reaction }))
   const changesGhost = nextGhosts.some((value, at) => !isSameValue(ghostValues[at], value))
   if (isRecorded || changesGhost) return undefined
@@ -130,7 +134,7 @@ const untracked = (action: Action<any>): Action<any> => ({
 
 /** The part of the state that a deadlock depends on and the reduced search does not preserve, if there is one. */
 const lostFor = (blueprint: Blueprint, { faults }: DeadlockFree): string | undefined => {
-  if (blueprint.remembersArrivals) return "which messages have been delivered"
+  if (blueprint.tracksDeliveries) return "which messages have been delivered"
   const [budget] = messageBudgets(blueprint)
   return faults === "allowed" && budget !== undefined ? `the remaining budget for ${budget}` : undefined
 }
@@ -139,14 +143,12 @@ const audited = (compiled: Compiled, model: AnyModel, audit: MonotonicityAudit):
   const { actions, goesOn, properties } = model
   return {
     ...model,
-    actions: Object.fromEntries(
-      Object.entries<Action<any>>(actions)
-        .map(([name, action]) => {
-          const checked = isOwn(compiled, model, name) ? action : audit.guard(name, action)
-          return [name, compiled.blueprint.remembersArrivals && name !== "tick" ? untracked(checked) : checked]
-        }),
-    ),
-    properties: Object.fromEntries(Object.entries(properties).map(([name, one]) => [name, audit.property(name, one)])),
+    actions: Record.map(actions, (action, name) => {
+      const checked = isOwn(compiled, model, name) ? action : audit.guard(name, action)
+      // A wrapped `tick` would lose its mark as equivariant, and it delivers nothing.
+      return compiled.blueprint.tracksDeliveries && name !== "tick" ? untracked(checked) : checked
+    }),
+    properties: Record.map(properties, (property, name) => audit.property(name, property)),
     ...goesOn !== undefined && { goesOn: (s: AnyState) => audit.trusting(() => goesOn(s)) },
   }
 }
@@ -175,7 +177,7 @@ export const messagingOf = (compiled: Compiled, model: AnyModel): Messaging<AnyM
     channels: isOrdered ? channelsOf(names).map((one) => ({ ...one, path: ["channels", channelName(one)] })) : [],
     // An envelope that ages becomes another element, so keeping only the elements that are read would not be enough.
     tainted: [...budgets.map((fault) => ["left", fault]), ...!isOrdered && network.delay ? [["network"]] : []],
-    frozen: blueprint.remembersArrivals ? [[UNDELIVERED]] : [],
+    frozen: blueprint.tracksDeliveries ? [[UNDELIVERED]] : [],
     consumers: Object.keys(actions).filter((name) => CONSUMER.test(name)),
     isTrusted: (isAction) => audit.isTrusted ?? isAction,
     reception: (locals, message) => reception(blueprint, locals, message),

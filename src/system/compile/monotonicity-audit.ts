@@ -23,7 +23,7 @@ interface Guarded {
   readonly seal: <A>(update: A) => A
 }
 
-type Predicate = ((s: AnyState, args: any) => boolean) & { readonly [PREMISE]?: Predicate }
+type Predicate = ((s: AnyState, args: object) => boolean) & { readonly [PREMISE]?: Predicate }
 
 const haveSameValues = (one: object, other: object): boolean =>
   one === other || Object.entries(one).every(([key, value]) => Reflect.get(other, key) === value)
@@ -46,8 +46,8 @@ export class MonotonicityAudit {
     const reject = () => this.#report({ text: `the action ${name} does more than guard a step of the system` })
     // The update of a channel lists its dead messages, so every trap of this proxy counts as a read of them.
     const traps = new Proxy({}, { get: () => reject() })
-    const run = (s: AnyState, args: any) => {
-      const updates = new Map<unknown, any>()
+    const run = (s: AnyState, args: object) => {
+      const updates = new Map<unknown, unknown>()
       const seal = <A>(update: A): A => {
         const sealed = new Proxy(update as A & object, traps)
         updates.set(sealed, update)
@@ -93,9 +93,11 @@ export class MonotonicityAudit {
   /** The result of a function, followed by its results for each way in which its passing tests can fail. */
   #results<A>(s: AnyState, run: () => A, guarded?: Guarded): ReadonlyArray<A> {
     const results: Array<A> = []
+    // Each case is a set of tests that fail. A run adds a case for each test that passes in it.
     const cases = [0]
     for (const failing of cases) {
       results.push(this.#within((test, state, evaluate) => {
+        // A test of another object, such as a copy of the state, counts as ordinary reads.
         const bit = state === s ? this.#bitOf(test, guarded) : 0
         if (bit === 0) return evaluate()
         const result = (failing & bit) === 0 && this.trusting(evaluate)

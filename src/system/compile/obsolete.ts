@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { Actions } from "../../model/actions/action.ts"
 import type { Obsolescence, Receiver, Reception } from "../../model/reduction/obsolescence.ts"
 import type { Blueprint } from "../blueprint.ts"
@@ -16,14 +17,14 @@ const OBLIVIOUS = /^((re)?deliver(AndCrash)?|lose|loseUnsent|stop|.*AndStop)$/
 const RECEPTIONS = { Ignored: "ignored", Next: "handled", Deferred: "deferred" } as const
 
 /** Why a message matters in this system even if its receiver ignores it. */
-const obstacleIn = ({ definition, detector, isPatient, remembersArrivals }: Blueprint): string | undefined => {
+const obstacleIn = ({ definition, detector, isPatient, tracksDeliveries }: Blueprint): string | undefined => {
   const { delay, loss, order } = definition.network
   if (order !== "unordered") return "in an ordered network, an obsolete message holds up the messages behind it"
   if (delay !== undefined) return "with a bounded delay, an obsolete message holds up the clock"
   if (loss !== 0 && loss !== "unbounded") return "losing an obsolete message spends the budget for loss"
   if (detector?.kind === "failStop") return "the failStop detector waits for obsolete messages too"
   if (isPatient) return "under eventual synchrony, timers wait for obsolete messages too"
-  return remembersArrivals
+  return tracksDeliveries
     ? "under unbounded duplication, liveness and deadlock freedom depend on which messages have been delivered"
     : undefined
 }
@@ -45,6 +46,6 @@ export const obsolescenceOf = (blueprint: Blueprint, actions: Actions<any>): Obs
     .filter(([, { obsolete }]) => obsolete !== undefined)
     .map(([name, process]) => receiver(blueprint, name, process))
   if (receivers.length === 0) return undefined
-  const oblivious = Object.fromEntries(Object.entries(actions).filter(([name]) => OBLIVIOUS.test(name)))
+  const oblivious = Record.filter(actions, (_, name) => OBLIVIOUS.test(name))
   return { variable: "network", receivers, oblivious, obstacle: obstacleIn(blueprint) }
 }

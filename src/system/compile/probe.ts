@@ -5,7 +5,7 @@
  */
 import type { Blueprint } from "../blueprint.ts"
 import type { Envelope } from "../environment/network.ts"
-import type { Reaction } from "../process/process.ts"
+import type { LocalState, Reaction } from "../process/process.ts"
 import { memoizedReaction } from "./memoized-reaction.ts"
 
 /**
@@ -19,7 +19,7 @@ export const probe = (
   state: unknown,
   { from, message, to }: Omit<Envelope, "_tag">,
   discarded: Array<string> = [],
-): Reaction<any> | undefined => {
+): Reaction<LocalState> | undefined => {
   let readsTime = false
   const context = {
     from,
@@ -33,6 +33,7 @@ export const probe = (
       return false
     },
   }
-  const reaction = memoizedReaction(to, processes.get(to)!, state, { _tag: "Message", message }, context, discarded)
+  const event = { _tag: "Message", message } as const
+  const reaction = memoizedReaction(to, processes.get(to)!, state as LocalState, event, context, discarded)
   return readsTime ? undefined : reaction
 }

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { NameEncoding } from "../../model/reduction/name-encoding.ts"
 import { validateDistinctNames } from "../../model/reduction/symmetric.ts"
+import { firstDuplicate, invalid } from "../../model/validation/definition.ts"
 import { groupBy } from "../../model/validation/runtime-support.ts"
 import { encode } from "../../model/values/encoding.ts"
 import type { Blueprint } from "../blueprint.ts"
@@ -24,22 +24,17 @@ export const symmetricSetsOf = (
   const listed = symmetric.flatMap((list) =>
     validateDistinctNames(`the symmetric processes of the system ${name}`, list)
   )
-  const duplicate = listed.find((process, index) => listed.indexOf(process) !== index)
   const unknown = listed.find((process) => !names.includes(process))
-  if (duplicate !== undefined || unknown !== undefined) {
-    const reason = unknown === undefined
-      ? `symmetric lists ${duplicate} twice`
-      : `symmetric lists the unknown process ${unknown}`
-    throw new InvalidDefinition({ reason: `in the system ${name}, ${reason}` })
-  }
+  if (unknown !== undefined) throw invalid(`in the system ${name}, symmetric lists the unknown process ${unknown}`)
+  const duplicate = firstDuplicate(listed)
+  if (duplicate !== undefined) throw invalid(`in the system ${name}, symmetric lists ${duplicate} twice`)
   const faultSignature = (process: string) =>
     encode(faults.map(({ groups, of }) => [of, ...groups.map((group) => group.of)].map((all) => all.includes(process))))
-  const byLinks = (list: ReadonlyArray<string>) =>
-    groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process)))
-  return symmetric.flatMap((list) => [...groupBy(list, faultSignature).values()]).flatMap((
-    list,
-  ) => [...byLinks(list).values()])
-    .filter(({ length }) => length > 1)
+  const byFaults = (list: ReadonlyArray<string>) => [...groupBy(list, faultSignature).values()]
+  const byLinks = (list: ReadonlyArray<string>) => [
+    ...groupBy(list, (process) => list.find((first) => haveSymmetricLinks(network, names, first, process))).values(),
+  ]
+  return symmetric.flatMap(byFaults).flatMap(byLinks).filter(({ length }) => length > 1)
 }
 
 /**

@@ -6,11 +6,11 @@
 import type { Actions, AnyState } from "../../model/actions/action.ts"
 import { merged, type Update } from "../../model/actions/update.ts"
 import { equivariantGiven } from "../../model/reduction/equivariant.ts"
-import { functions, range } from "../../model/variables/domain.ts"
+import { byName, functions, range } from "../../model/variables/domain.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
-import { ageMessages, ageOf } from "../environment/in-flight.ts"
-import type { SystemSteps } from "./step.ts"
+import { ageMessages } from "../environment/in-flight.ts"
+import type { SystemGuards } from "./guards.ts"
 import type { SystemLanguage } from "./system-language.ts"
 
 /** The number of local ticks that pass for each process. */
@@ -19,18 +19,18 @@ type Elapsed = { readonly [process: string]: number }
 /** Builds the actions that advance time in one system. */
 export class TimeActions {
   readonly #blueprint: Blueprint
-  readonly #steps: SystemSteps
+  readonly #guards: SystemGuards
 
-  constructor(blueprint: Blueprint, steps: SystemSteps) {
+  constructor(blueprint: Blueprint, guards: SystemGuards) {
     this.#blueprint = blueprint
-    this.#steps = steps
+    this.#guards = guards
   }
 
   all({ action }: SystemLanguage): Actions<any> {
     const { clock, names } = this.#blueprint
     if (clock === undefined) return {}
     const { jumps, rate: { max, min }, skew } = clock
-    const evenly: Elapsed = Object.fromEntries(names.map((name) => [name, min]))
+    const evenly: Elapsed = byName(names, () => min)
     // Time is symmetric in the processes. Only a receiver's handler, which may defer an overdue message, can
     // distinguish them.
     const tick = equivariantGiven(
@@ -43,13 +43,14 @@ export class TimeActions {
       tick: min === max ? action(tick) : action({ by: functions(names, range(min, max)) }, tick),
       ...(skew > 0 && {
         drift: action({ process: names, by: [-1, 1] }, (s, { by, process }) => {
-          const isOverdue = by > 0 && this.#isAnyTimerOverdue(s.timers.where({ _tag: "Timer", process }), s)
+          // Like a tick, drift must not carry a clock past a timer that is overdue. Only a jump may.
+          const isOverdue = by > 0 && this.isAnyTimerOverdue(s, s.timers.where({ _tag: "Timer", process }))
           return Math.abs(s.offset[process] + by) <= skew && !isOverdue && moved(s, process, by)
         }),
       }),
       ...(jumps.total !== 0 && {
         jump: action({ process: names, by: jumps.by }, (s, { by, process }) => {
-          const spent = this.#steps.spend(s, "jumps")
+          const spent = this.#guards.budgets.spend(s, "jumps")
           return spent && merged(spent, moved(s, process, by))
         }),
       }),
@@ -57,8 +58,8 @@ export class TimeActions {
   }
 
   /** Whether time waits for one of these timers to fire. */
-  #isAnyTimerOverdue(timers: Iterable<Timer>, s: AnyState): boolean {
-    return Array.from(timers).some((timer) => this.#steps.isOverdue(s, timer))
+  isAnyTimerOverdue(s: AnyState, timers: Iterable<Timer> = s.timers): boolean {
+    return Array.from(timers).some((timer) => this.#guards.isOverdue(s, timer))
   }
 
   /**
@@ -67,16 +68,13 @@ export class TimeActions {
    */
   #mayAdvance(s: AnyState, { horizon }: PlannedClock): boolean {
     if (horizon !== undefined && s.clock >= horizon) return false
-    return !this.#isAnyTimerOverdue(s.timers, s) && !this.#isAnyMessageOverdue(s)
+    return !this.isAnyTimerOverdue(s) && !this.#isAnyMessageOverdue(s)
   }
 
   /** Whether a message that can be delivered has reached the maximum delay. */
   #isAnyMessageOverdue(s: AnyState): boolean {
     const { delay } = this.#blueprint.definition.network
-    return delay !== undefined &&
-      this.#steps.next(s).some((envelope) =>
-        ageOf(envelope) >= delay.max && this.#steps.arrival(s, envelope) !== undefined
-      )
+    return delay !== undefined && this.#guards.hasDeliverable(s, (age) => age >= delay.max)
   }
 
   /** Whether something is due after the horizon: a timer, or a message that has not reached its minimum delay. */
@@ -84,11 +82,8 @@ export class TimeActions {
     const { clock, definition: { network: { delay } } } = this.#blueprint
     if (clock?.horizon === undefined || s.clock < clock.horizon) return false
     return Array.from<Timer>(s.timers).some(({ at, process }) =>
-      this.#steps.isUp(s, process) && this.#steps.now(s, process) < (at as number)
-    ) || (delay !== undefined &&
-      this.#steps.next(s).some((envelope) =>
-        ageOf(envelope) < delay.min && this.#steps.arrival(s, envelope) !== undefined
-      ))
+      this.#guards.isUp(s, process) && this.#guards.now(s, process) < at!
+    ) || (delay !== undefined && this.#guards.hasDeliverable(s, (age) => age < delay.min))
   }
 
   /** The update for one tick of the global clock. */
@@ -98,14 +93,15 @@ export class TimeActions {
 
   #clocks(s: AnyState, { horizon, late }: PlannedClock, elapsed: Elapsed): Update {
     if (horizon === undefined) {
-      // `-late` would be -0 if `late` is 0.
+      // A paused process's timer stops at `-late`, or the states would be infinite. `-late` itself may be -0.
       const earliest = 0 - late
       const sooner = (timer: Timer): Timer => ({
         ...timer,
-        at: Math.max(timer.at as number - elapsed[timer.process], earliest),
+        at: Math.max(timer.at! - elapsed[timer.process], earliest),
       })
       return { timers: Array.from<Timer>(s.timers).map(sooner) }
     }
+    // A local clock is the global one plus an offset, so one that keeps pace needs no write.
     const drifted = Object.entries(elapsed).filter(([, by]) => by !== 1)
     return {
       clock: s.clock + 1,

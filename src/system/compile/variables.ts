@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
 import { emptyHistory, type History } from "../../history/history.ts"
 import { InvalidDefinition } from "../../model/errors.ts"
 import type { SystemParts } from "../../model/model.ts"
@@ -16,10 +16,10 @@ import { retainsDelivered, UNDELIVERED } from "../environment/delivery-tracking.
 import { inFlightSchema, posted, queued, queuedSchema } from "../environment/in-flight.ts"
 import { Channel, channelName, type Envelope } from "../environment/network.ts"
 import type { Budget } from "../faults/budget.ts"
-import { groupBudgets } from "../faults/fault-group.ts"
-import { type BudgetName, type Fault, type Status, STATUS_AFTER } from "../faults/fault.ts"
+import { type Status, STATUS_AFTER } from "../faults/fault.ts"
 import { fieldsOf, type Reply } from "../process/process.ts"
 import { unforcedOf, writesUnforced } from "../process/unforced.ts"
+import { initialBudgets, perProcessBudgets } from "./budgets.ts"
 import { effectsOf, extendHistory } from "./effects.ts"
 
 /** The variables that are neither observed fields nor ghosts. */
@@ -70,50 +70,12 @@ const observedOf = ({ definition }: Blueprint): { readonly [field: string]: Stru
 export const channelsOf = (names: ReadonlyArray<string>): ReadonlyArray<Channel> =>
   names.flatMap((from) => names.map((to): Channel => ({ _tag: "Channel", from, to })))
 
-/** The initial value of each budget. */
-const budgetsOf = (
-  { clock, definition: { network }, detector, faults }: Blueprint,
-): { readonly [budget in BudgetName]: Budget } => {
-  const total = (kind: Fault): Budget => faults.find((fault) => fault.kind === kind)?.total ?? 0
-  return {
-    loss: network.loss,
-    duplication: network.duplication,
-    partitions: network.partitions,
-    links: network.links,
-    disconnects: network.disconnects,
-    crashStop: total("crashStop"),
-    crashRecovery: total("crashRecovery"),
-    replacement: total("replacement"),
-    pause: total("pause"),
-    jumps: clock?.jumps.total ?? 0,
-    wrongSuspicions: detector?.wrongSuspicions ?? 0,
-    ...Object.fromEntries(groupBudgets(faults)),
-  }
-}
-
-/** The initial per-process budget of each fault. */
-const perProcessBudgets = (
-  { faults, names }: Blueprint,
-): { readonly [kind in Fault]: { readonly [process: string]: Budget } } => {
-  const each = (kind: Fault) => {
-    const fault = faults.find((fault) => fault.kind === kind)
-    return Object.fromEntries(names.map((name) => [name, fault?.of.includes(name) === true ? fault.each : 0]))
-  }
-  return {
-    crashStop: each("crashStop"),
-    crashRecovery: each("crashRecovery"),
-    replacement: each("replacement"),
-    pause: each("pause"),
-  }
-}
-
 /** The domain of a remaining budget. For a budget of 0 or `unbounded`, it is a constant. */
 const counter = (limit: Budget) => limit === "unbounded" ? Schema.Literal(limit) : Schema.Literals(range(0, limit))
 
-const counters = (budgets: { readonly [name: string]: Budget }) =>
-  struct(Object.fromEntries(Object.entries(budgets).map(([name, limit]) => [name, counter(limit)])))
+const counters = (budgets: { readonly [name: string]: Budget }) => struct(Record.map(budgets, counter))
 
-/** The variables of a system's model. */
+/** The variables of a system's model. Checkpoints refer to them by position, so their order must not change. */
 export const variablesOf = (blueprint: Blueprint): Variables => {
   const { clock, definition: { ghosts = {}, network, processes, recording }, drifts, faults, names } = blueprint
   const messages = Schema.Union([...new Set(processes.map(({ process }) => process.messages as Schema.Top))])
@@ -134,13 +96,9 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
     }
   }
   return {
-    state: struct(
-      Object.fromEntries(
-        processes.map(({ name, process }) => [name, Schema.Struct(fieldsOf(process))]),
-      ),
-    ),
+    state: struct(Object.fromEntries(processes.map(({ name, process }) => [name, Schema.Struct(fieldsOf(process))]))),
     ...observed,
-    ...Object.fromEntries(Object.entries(ghosts).map(([name, { of, schema }]) => [name, record(of, schema)])),
+    ...Record.map(ghosts, ({ of, schema }) => record(of, schema)),
     status: record(names, Schema.Literals([...statuses])),
     ...(network.order !== "unordered"
       ? {
@@ -152,8 +110,9 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
           Schema.Array(queuedSchema(network, messages)),
         ),
       }
+      // If every message can be delivered forever, the number of its copies does not matter.
       : { network: retainsDelivered(network) ? set(envelope) : bag(envelope) }),
-    ...(blueprint.remembersArrivals && { [UNDELIVERED]: set(envelope) }),
+    ...(blueprint.tracksDeliveries && { [UNDELIVERED]: set(envelope) }),
     ...(network.order === "connections" && { broken: set(Channel) }),
     ...(writing.length > 0 && {
       unforced: set(Schema.Union(writing.map(({ name, process }) => unforcedOf(name, process)))),
@@ -161,16 +120,15 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
     timers: set(Timer),
     replies: set(Schema.TaggedStruct("Reply", { from: Schema.String, value: Schema.Union([...values]) })),
     ...(recording !== undefined && { history: Schema.Unknown }),
+    // Properties may read these in any system. Without the fault they have one value, and so take no space.
     cut: network.partitions === 0 ? Schema.Null : Schema.NullOr(Schema.Array(Schema.String)),
     cutLinks: network.links === 0 ? Schema.Tuple([]) : Schema.Array(Schema.String),
     ...(clock?.horizon !== undefined && {
       clock: counter(clock.horizon),
       offset: record(names, drifts ? Schema.Int : Schema.Literal(0)),
     }),
-    left: counters(budgetsOf(blueprint)),
-    leftOf: struct(
-      Object.fromEntries(Object.entries(perProcessBudgets(blueprint)).map(([kind, each]) => [kind, counters(each)])),
-    ),
+    left: counters(initialBudgets(blueprint)),
+    leftOf: struct(Record.map(perProcessBudgets(blueprint), counters)),
   }
 }
 
@@ -195,13 +153,8 @@ export const initialOf = (blueprint: Blueprint, variables: Variables): { readonl
   const states = Object.fromEntries(processes.map(({ name, process }) => [name, process.start.state]))
   const all: { readonly [variable: string]: unknown } = {
     state: states,
-    ...Object.fromEntries(
-      Object.entries(observedOf(blueprint)).map(([field, { fields }]) => [
-        field,
-        Object.fromEntries(Object.keys(fields).map((name) => [name, states[name][field]])),
-      ]),
-    ),
-    ...Object.fromEntries(Object.entries(ghosts).map(([name, { initial }]) => [name, () => initial])),
+    ...Record.map(observedOf(blueprint), ({ fields }, field) => Record.map(fields, (_, name) => states[name][field])),
+    ...Record.map(ghosts, ({ initial }) => () => initial),
     status: () => "up",
     broken: [],
     unforced: [],
@@ -219,8 +172,9 @@ export const initialOf = (blueprint: Blueprint, variables: Variables): { readonl
     cutLinks: [],
     clock: 0,
     offset: () => 0,
-    left: budgetsOf(blueprint),
+    left: initialBudgets(blueprint),
     leftOf: perProcessBudgets(blueprint),
   }
-  return Object.fromEntries(Object.keys(variables).map((name) => [name, all[name]]))
+  // Only some of these variables exist in a given system.
+  return Record.map(variables, (_, name) => all[name])
 }

@@ -10,8 +10,10 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { InvalidDefinition, InvalidReaction } from "../../model/errors.ts"
+import { InvalidReaction } from "../../model/errors.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import type { Declaration } from "../process/machine-validation.ts"
 import { untyped } from "../process/machine.ts"
 import {
   type AnyProcess,
@@ -20,6 +22,7 @@ import {
   type Context,
   defer,
   type Fields,
+  type LocalState,
   type MessageContext,
   type MessageOf,
   type Next,
@@ -27,11 +30,12 @@ import {
   type Process,
   type ReplyOf,
   type StateOf,
+  type Tagged,
   type TimerOf,
   type UnforcedOf,
 } from "../process/process.ts"
 import { derivedProcess } from "../process/with-settings.ts"
-import { prefixed, type Wired, wiredInputs, type Wiring, wiring } from "./wiring.ts"
+import { type AnyWires, prefixed, roleStates, triggeredInputs, type Wired, wiredInputs, wiring } from "./wiring.ts"
 
 /**
  * The roles of a {@link composedProcess}: one process per role name.
@@ -114,6 +118,10 @@ export class SharedMessage extends Data.TaggedError("SharedMessage")<{
   }
 }
 
+type RoleEntries = ReadonlyArray<readonly [role: string, process: AnyProcess]>
+
+type RolesByTag = ReadonlyMap<string, ReadonlyArray<string>>
+
 const acceptsFrom = ({ peers }: AnyProcess, from: string): boolean => peers?.includes(from) !== false
 
 /** Whether a role declares a peer from which the other role accepts no messages. */
@@ -121,7 +129,7 @@ const hasExclusivePeer = ({ peers }: AnyProcess, other: AnyProcess): boolean =>
   peers?.some((peer) => !acceptsFrom(other, peer)) === true
 
 /** The roles that handle each message, by tag. */
-const listeners = (roles: ReadonlyArray<readonly [string, AnyProcess]>): ReadonlyMap<string, ReadonlyArray<string>> => {
+const listeners = (roles: RoleEntries): RolesByTag => {
   const byTag = new Map<string, Array<readonly [string, AnyProcess]>>()
   for (const [role, process] of roles) {
     for (const tag of Object.keys(process.receive)) {
@@ -195,24 +203,27 @@ export const composedProcess = <const R extends ProcessRoles>(
   derivedProcess(
     Object.values(roles),
     (parts) =>
-      compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])) as R, wires, options),
+      compose(Object.fromEntries(Object.keys(roles).map((role, at) => [role, parts[at]])), wires as AnyWires, options),
   )
 
-type RoleEntries = ReadonlyArray<readonly [role: string, process: AnyProcess]>
+interface Options {
+  readonly mayIgnore?: ReadonlyArray<string>
+  readonly defers?: (state: any, message: any) => boolean
+}
 
 /** The first step of all roles together. */
-const startOf = (all: RoleEntries, { triggeredInputs }: Wiring): Next<any> => {
+const startOf = (all: RoleEntries, wired: ReadonlyArray<Wired>): Next<LocalState> => {
   const initial = Object.assign({}, ...all.map(([role, { start }]) => prefixed(role, start.state)))
   const commands = all.flatMap(([role, { start }]) =>
     start.commands.map((command): Command => {
       if (command._tag === "Send") return command
       if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
-      const [triggered] = triggeredInputs(role, command.value, initial)
-      if (triggered === undefined) return command
-      const reason = `the role ${role} replies on start, and a wire leads from that reply to ${triggered[0]}; let ${
-        triggered[0]
-      } act in its own start handler instead`
-      throw new InvalidDefinition({ reason })
+      const [[target] = []] = triggeredInputs(wired, role, command.value, initial)
+      if (target === undefined) return command
+      throw invalid(
+        `the role ${role} replies on start, and a wire leads from that reply to ${target}; ` +
+          `let ${target} act in its own start handler instead`,
+      )
     })
   )
   return untyped.next(initial, commands)
@@ -242,10 +253,10 @@ const timerPartsOf = (all: RoleEntries): Pick<AnyProcess, "timerDefaults" | "tim
 /** The optional functions of a process. Each exists if a role has it, and calls that role's. */
 const hooksOf = (
   roles: ProcessRoles,
-  rolesByTag: ReadonlyMap<string, ReadonlyArray<string>>,
-  { own, withRole }: Wiring,
+  rolesByTag: RolesByTag,
 ): Pick<AnyProcess, "exhausted" | "obsolete" | "afterDataLoss" | "whenTooLarge"> => {
   const all = Object.entries(roles)
+  const { own, withRole } = roleStates(roles)
   return {
     exhausted: all.some(([, { exhausted }]) => exhausted !== undefined)
       ? (state) => all.some(([role, { exhausted }]) => exhausted?.(own(role, state)) === true)
@@ -253,8 +264,9 @@ const hooksOf = (
     ...all.some(([, { obsolete }]) => obsolete !== undefined) && {
       obsolete: (state, message, context) => {
         const role = rolesByTag.get(message._tag)?.find((role) => acceptsFrom(roles[role], context.from))
-        const obsolete = role === undefined ? undefined : roles[role].obsolete
-        return obsolete !== undefined && obsolete(own(role as string, state), message, context)
+        if (role === undefined) return false
+        const { obsolete } = roles[role]
+        return obsolete !== undefined && obsolete(own(role, state), message, context)
       },
     },
     ...all.some(([, { afterDataLoss }]) => afterDataLoss !== undefined) && {
@@ -275,59 +287,58 @@ const hooksOf = (
   }
 }
 
-const compose = <R extends ProcessRoles>(
-  ...[roles, wires = {}, options = {}]: Parameters<typeof composedProcess<R>>
-): ComposedProcess<R> => {
-  const all = Object.entries(roles)
-  const dotted = all.find(([role]) => role.includes("."))
-  if (dotted !== undefined) {
-    throw new InvalidDefinition({
-      reason: `the name of the role ${dotted[0]} contains a dot, which is reserved to separate a role from its fields`,
-    })
-  }
-  const wired = wiredInputs(roles, wires as { readonly [input: string]: Wired["wire"] })
-  const { defers, mayIgnore = [] } = knownOptions("composedProcess", options, ["mayIgnore", "defers"])
-  const unwired = mayIgnore.find((input) => !Object.hasOwn(wires, input))
-  if (unwired !== undefined) {
-    const known = Object.keys(wires).join(", ") || "none"
-    throw new InvalidDefinition({ reason: `mayIgnore lists ${unwired}, which has no wire; expected one of: ${known}` })
-  }
-  const rolesByTag = listeners(all)
-  const wiredRoles = wiring(roles, wired, mayIgnore)
-  const { reactInOrder, reaction } = wiredRoles
-  const named = (kind: "durable" | "unforced" | "volatile"): Fields =>
+/** The fields, messages, peers and replies of all roles together. */
+const declarationOf = (all: RoleEntries): Declaration => {
+  const fields = (kind: "durable" | "unforced" | "volatile"): Fields =>
     Object.assign({}, ...all.map(([role, process]) => prefixed(role, process[kind])))
-  const replies = all.flatMap(([, { replies }]) => replies === undefined ? [] : [replies as Schema.Top])
-  const closing = all.filter(([, { closed }]) => closed !== undefined)
-  const restart = (state: any, context: Context) =>
-    reactInOrder(Object.keys(roles), state, { _tag: "Restart" }, context)
-  const process: AnyProcess = {
-    durable: named("durable"),
-    unforced: named("unforced"),
-    volatile: named("volatile"),
-    messages: Schema.Union([...new Set(all.map(([, { messages }]) => messages as Schema.Top))]) as Schema.Schema<any>,
+  const union = (schemas: ReadonlyArray<Schema.Top>) => Schema.Union([...new Set(schemas)]) as Schema.Schema<any>
+  const replies = all.flatMap(([, { replies }]) => replies === undefined ? [] : [replies])
+  return {
+    durable: fields("durable"),
+    unforced: fields("unforced"),
+    volatile: fields("volatile"),
+    messages: union(all.map(([, { messages }]) => messages)),
+    // A role without `peers` accepts every sender.
     peers: all.every(([, { peers }]) => peers !== undefined)
       ? [...new Set(all.flatMap(([, { peers = [] }]) => peers))]
       : undefined,
-    replies: replies.length === 0 ? undefined : Schema.Union([...new Set(replies)]) as Schema.Schema<any>,
-    start: startOf(all, wiredRoles),
+    replies: replies.length === 0 ? undefined : union(replies),
+  }
+}
+
+/** The handlers that pass each event to its roles. */
+const handlersOf = (
+  roles: ProcessRoles,
+  rolesByTag: RolesByTag,
+  wired: ReadonlyArray<Wired>,
+  { defers, mayIgnore = [] }: Options,
+): Pick<AnyProcess, "receive" | "timers" | "inputs" | "closed" | "restart" | "startAgain"> => {
+  const all = Object.entries(roles)
+  const { reactInOrder, reaction } = wiring(roles, wired, mayIgnore)
+  const closing = all.filter(([, { closed }]) => closed !== undefined)
+  const restart = (state: LocalState, context: Context) =>
+    reactInOrder(Object.keys(roles), state, { _tag: "Restart" }, context)
+  return {
     receive: Object.fromEntries(
-      Array.from(rolesByTag, ([tag, listening]) => [tag, (state: any, message: any, context: MessageContext) => {
-        if (defers?.(state, message)) return defer
-        const [role, other] = listening.filter((role) => acceptsFrom(roles[role], context.from))
-        if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
-        if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
-        const reason = `sends ${tag} to a process in which only the role ${
-          listening.join(", ")
-        } handles it, and only from other peers`
-        throw new InvalidReaction({ process: context.from, reason })
-      }]),
+      Array.from(
+        rolesByTag,
+        ([tag, listening]) => [tag, (state: LocalState, message: Tagged, context: MessageContext) => {
+          if (defers?.(state, message)) return defer
+          const [role, other] = listening.filter((role) => acceptsFrom(roles[role], context.from))
+          if (role !== undefined && other !== undefined) throw new SharedMessage({ tag, roles: [role, other] })
+          if (role !== undefined) return reaction(role, state, { _tag: "Message", message }, context)
+          const reason = `sends ${tag} to a process in which only the role ${
+            listening.join(", ")
+          } handles it, and only from other peers`
+          throw new InvalidReaction({ process: context.from, reason })
+        }],
+      ),
     ),
     timers: Object.fromEntries(
       all.flatMap(([role, { timers }]) =>
         Object.keys(timers).map((timer) => [
           `${role}.${timer}`,
-          (state: any, context: Context) => reaction(role, state, { _tag: "Timer", timer }, context),
+          (state: LocalState, context: Context) => reaction(role, state, { _tag: "Timer", timer }, context),
         ])
       ),
     ),
@@ -337,7 +348,7 @@ const compose = <R extends ProcessRoles>(
           .filter(([input]) => !wired.some((wire) => wire.role === role && wire.input === input))
           .map(([input, given]) => [`${role}.${input}`, {
             ...given,
-            on: (state: any, args: any, context: Context) =>
+            on: (state: LocalState, args: { readonly [name: string]: unknown }, context: Context) =>
               reaction(role, state, { _tag: "Input", input, args }, context),
           }])
       ),
@@ -350,26 +361,53 @@ const compose = <R extends ProcessRoles>(
         context,
       ),
     restart,
+    // A report remarks on a process whose `restart` is its `startAgain`.
+    startAgain: all.some(([, { restart, startAgain }]) => restart === startAgain)
+      ? restart as AnyProcess["startAgain"]
+      : undefined,
+  }
+}
+
+/** The handlers that only run shipped code. A message that several roles handle is shipped if it is in all of them. */
+const shippedOf = (roles: ProcessRoles, rolesByTag: RolesByTag): NonNullable<AnyProcess["shipped"]> => {
+  const all = Object.entries(roles)
+  const names = (kind: "timers" | "inputs") =>
+    all.flatMap(([role, { shipped }]) => shipped?.[kind].map((name) => `${role}.${name}`) ?? [])
+  return {
+    receive: [...rolesByTag].flatMap(([tag, listening]) =>
+      listening.every((role) => roles[role].shipped?.receive.includes(tag)) ? tag : []
+    ),
+    timers: names("timers"),
+    inputs: names("inputs"),
+    closed: all.every(([, { closed, shipped }]) => closed === undefined || shipped?.closed),
+  }
+}
+
+const compose = (roles: ProcessRoles, wires: AnyWires, options: Options): AnyProcess => {
+  const all = Object.entries(roles)
+  const dotted = Object.keys(roles).find((role) => role.includes("."))
+  if (dotted !== undefined) {
+    throw invalid(`the name of the role ${dotted} contains a dot, which is reserved to separate a role from its fields`)
+  }
+  const wired = wiredInputs(roles, wires)
+  const { defers, mayIgnore = [] } = knownOptions("composedProcess", options, ["mayIgnore", "defers"])
+  const unwired = mayIgnore.find((input) => !Object.hasOwn(wires, input))
+  if (unwired !== undefined) {
+    const known = Object.keys(wires).join(", ") || "none"
+    throw invalid(`mayIgnore lists ${unwired}, which has no wire; expected one of: ${known}`)
+  }
+  const rolesByTag = listeners(all)
+  return {
+    ...declarationOf(all),
+    start: startOf(all, wired),
+    ...handlersOf(roles, rolesByTag, wired, options),
     wrapped: { roles, wires, defers },
     ...timerPartsOf(all),
     batchSize: all.flatMap(([, { batchSize }]) => batchSize ?? []).toSorted((one, other) => other.bytes - one.bytes)[0],
     aliases: all.flatMap(([, { aliases = [] }]) => aliases),
     discardedOnStart: all.flatMap(([, { discardedOnStart = [] }]) => discardedOnStart),
-    ...all.some(([, { shipped }]) => shipped !== undefined) && {
-      shipped: {
-        receive: [...rolesByTag.keys()].filter((tag) =>
-          rolesByTag.get(tag)!.every((role) => roles[role].shipped?.receive.includes(tag))
-        ),
-        timers: all.flatMap(([role, { shipped }]) => shipped?.timers.map((timer) => `${role}.${timer}`) ?? []),
-        inputs: all.flatMap(([role, { shipped }]) => shipped?.inputs.map((input) => `${role}.${input}`) ?? []),
-        closed: closing.every(([, { shipped }]) => shipped?.closed),
-      },
-    },
-    startAgain: all.some(([, { restart, startAgain }]) => restart === startAgain)
-      ? restart as (state: any) => Next<any>
-      : undefined,
+    ...all.some(([, { shipped }]) => shipped !== undefined) && { shipped: shippedOf(roles, rolesByTag) },
     observed: all.flatMap(([role, { observed }]) => observed.map((field) => `${role}.${String(field)}`)),
-    ...hooksOf(roles, rolesByTag, wiredRoles),
+    ...hooksOf(roles, rolesByTag),
   }
-  return process as ComposedProcess<R>
 }

@@ -9,11 +9,14 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { Observation, Recording } from "../../history/history.ts"
 import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
+import { firstDuplicate } from "../../model/validation/definition.ts"
 import { blueprint, type Named, named, type Processes, type SystemDefinition } from "../blueprint.ts"
 import type { Detector } from "../environment/detector.ts"
 import type { PlannedFault } from "../faults/fault.ts"
+import { requireProcesses } from "../known-processes.ts"
 import type { Ghost, Ghosts, GhostStep } from "../process/ghost.ts"
 import {
   type AnyProcess,
@@ -106,17 +109,14 @@ export const subsystem = <const N extends string, const L extends Processes, con
     names.map((inner) => [inner, Object.hasOwn(players, inner) ? players[inner] : `${name}.${inner}`]),
   )
   const inside = new Map(Array.from(outside, ([inner, outer]) => [outer, inner]))
-  const unknown = Object.keys(players).find((inner) => !outside.has(inner))
-  if (unknown !== undefined) {
-    throw new UnknownProcess({ from: `the players of ${name}`, to: unknown, sent: undefined, known: names })
-  }
+  requireProcesses(`the players of ${name}`, Object.keys(players), names)
   if (inside.size < outside.size) {
-    const player = Object.values(players).find((one, index, all) => all.indexOf(one) !== index)
+    const player = firstDuplicate(Object.values(players))
     throw new InvalidDefinition({
       reason: `${player} plays two processes of ${name}, which would be indistinguishable; it may play only one`,
     })
   }
-  const all = (some: ReadonlyArray<string>) => some.map((inner) => outside.get(inner) as string)
+  const all = (some: ReadonlyArray<string>) => some.map((inner) => outside.get(inner)!)
   const ghosts = Object.entries(definition.ghosts ?? {}).map(([ghost, own]) => {
     const played = own.of.find((inner) => Object.hasOwn(players, inner))
     if (played !== undefined) {
@@ -133,15 +133,12 @@ export const subsystem = <const N extends string, const L extends Processes, con
       derivedProcess([process], ([one]) => embeddedProcess(one, name, { inside, outside }, detector?.of ?? [])),
     ] as const
   )
+  const roles = Object.fromEntries(processes.filter(([inner]) => Object.hasOwn(players, inner)))
   return {
     name,
     processes: processes.filter(([inner]) => !Object.hasOwn(players, inner))
-      .map(([inner, process]) => named(outside.get(inner) as string, process)) as ReadonlyArray<any>,
-    roles: Object.fromEntries(processes.filter(([inner]) => Object.hasOwn(players, inner))) as Subsystem<
-      N,
-      L,
-      P
-    >["roles"],
+      .map(([inner, process]) => named(outside.get(inner)!, process)) as ReadonlyArray<any>,
+    roles: roles as Subsystem<N, L, P>["roles"],
     definition,
     outerNames: outside,
     faults: faults.map((fault) => ({
@@ -185,33 +182,28 @@ const embeddedProcess = (
   type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
   const wrapHandler = <H extends Handler>(on: H) => ((...event) => toOuterReaction(on(...event))) as H
   const toInnerContext = (context: MessageContext): MessageContext => ({
-    from: inside.get(context.from) as string,
+    from: inside.get(context.from)!,
     get now() {
       return context.now
     },
     ...(context.isDue !== undefined && { isDue: context.isDue }),
   })
-  const handlers = <H extends Handler>(by: { readonly [name: string]: H }, change: (on: H) => H) =>
-    Object.fromEntries(Object.entries(by).map(([name, on]) => [name, change(on)]))
-  const { awaits: _, closed, obsolete, peers = [...outside.keys()], receive, restart, start, startAgain, timers } =
-    process
+  const { closed, obsolete, peers = [...outside.keys()], receive, restart, start, startAgain, timers } = process
   const restarting = wrapHandler(restart)
   return {
     ...process,
     peers: peers.flatMap((inner) => outside.get(inner) ?? []),
     start: toOuterReaction(start),
-    receive: handlers(
+    receive: Record.map(
       receive,
       (on) => wrapHandler((state, message, context) => on(state, message, toInnerContext(context))),
     ),
-    timers: handlers(timers, wrapHandler),
-    inputs: Object.fromEntries(
-      Object.entries(process.inputs).map(([input, given]) => [input, { ...given, on: wrapHandler(given.on) }]),
-    ),
+    timers: Record.map(timers, wrapHandler),
+    inputs: Record.map(process.inputs, (given) => ({ ...given, on: wrapHandler(given.on) })),
     closed: closed &&
       wrapHandler((state, context) => inside.has(context.from) ? closed(state, toInnerContext(context)) : ignore),
     ...obsolete !== undefined && {
-      obsolete: (state, message, { from }) => obsolete(state, message, { from: inside.get(from) as string }),
+      obsolete: (state, message, { from }) => obsolete(state, message, { from: inside.get(from)! }),
     },
     restart: restarting,
     startAgain: startAgain && (startAgain === restart ? restarting as typeof startAgain : wrapHandler(startAgain)),
@@ -231,14 +223,14 @@ const embeddedGhost = (ghost: Ghost<any, any>, inside: NameMaps["inside"]): Ghos
   next: (value, { before, event, reaction }: GhostStep<any>) =>
     ghost.next(value, {
       before,
-      event: event._tag === "Closed" ? { ...event, from: inside.get(event.from) as string } : event,
+      event: event._tag === "Closed" ? { ...event, from: inside.get(event.from)! } : event,
       reaction: { ...reaction, commands: reaction.commands.map((command) => renamed(command, inside)) },
     }),
 })
 
 /** Translates an observation to inner names; undefined if it involves a process outside the subsystem. */
 const toInnerObservation = (seen: Observation, inside: NameMaps["inside"]): Observation | undefined => {
-  const own = (name: string) => inside.get(name) as string
+  const own = (name: string) => inside.get(name)!
   switch (seen._tag) {
     case "Sent":
     case "Delivered":

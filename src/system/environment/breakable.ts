@@ -3,10 +3,11 @@
  *
  * @module
  */
-import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
 import { isRecord, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { type Budget, budget } from "../faults/budget.ts"
+import { requireProcesses } from "../known-processes.ts"
 
 /**
  * The budget of `links` or `disconnects`, for only some of the links or connections.
@@ -78,8 +79,7 @@ export const linkBudget = (
 /** @throws {@link UnknownProcess} if a pair names a process that the system does not have. */
 export const validateLinkEnds = ({ breakable = {} }: Restricted, known: ReadonlyArray<string>): void => {
   for (const fault of LINK_FAULTS) {
-    const to = breakable[fault]?.flat(2).find((name) => !known.includes(name))
-    if (to !== undefined) throw new UnknownProcess({ from: `the ${fault} of the network`, to, sent: undefined, known })
+    requireProcesses(`the ${fault} of the network`, breakable[fault]?.flat(2) ?? [], known)
   }
 }
 

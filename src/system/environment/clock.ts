@@ -26,8 +26,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { type Budget, budget } from "../faults/budget.ts"
 import { type Ticks, ticks, wholeTicks } from "../process/ticks.ts"
 
@@ -89,7 +88,6 @@ export const clock = (definition: Clock): PlannedClock => {
   wholeTicks("the skew of a clock", skew, 0)
   wholeTicks("the option late of a clock", late, 0)
   budget("jumps", jumps.total)
-  const invalid = (reason: string) => new InvalidDefinition({ reason })
   if (skew > 0 && rate !== undefined) {
     throw invalid("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
   }

@@ -15,14 +15,13 @@
  *
  * @module
  */
-import type { Observation } from "../../history/history.ts"
 import type { AnyState } from "../../model/actions/action.ts"
 import { changes, FAULT, type Update } from "../../model/actions/update.ts"
 import type { Properties } from "../../model/model.ts"
 import { isLiveness } from "../../model/properties/liveness.ts"
 import { encode } from "../../model/values/encoding.ts"
 import type { Status } from "../faults/fault.ts"
-import type { Event, Ignored, Next } from "../process/process.ts"
+import type { Ignored, LocalState, Next } from "../process/process.ts"
 import type { AnyNetwork, Envelope } from "./network.ts"
 
 /** The variable that holds the undelivered messages. No field of a process can have this name. */
@@ -43,17 +42,10 @@ const sentIn = (update: Update): ReadonlyArray<Envelope> => update["network"]?.a
 
 /** The part of `SystemSteps` needed to predict the effect of a delivery. */
 interface Steps {
-  /** The receiver's reaction to a message, if it is deliverable now. `state` overrides the receiver's current state. */
-  readonly arrival: (s: AnyState, envelope: Envelope, state?: unknown) => Next<any> | Ignored | undefined
-  /** The update for a reaction, excluding the tracking of undelivered messages. */
-  readonly reacting: (
-    s: AnyState,
-    name: string,
-    event: Event,
-    reaction: Next<any>,
-    observations: ReadonlyArray<Observation>,
-    baseUpdate: Update,
-  ) => Update
+  readonly guards: {
+    reception(s: AnyState, envelope: Envelope, state?: LocalState): Next<LocalState> | Ignored | undefined
+  }
+  predicted(s: AnyState, envelope: Envelope, reaction: Next<LocalState>): Update
 }
 
 /** Tracks the messages that have not been delivered yet. */
@@ -61,9 +53,9 @@ export class DeliveryTracker {
   readonly #steps: Steps
   readonly #tracksIgnored: boolean
 
-  constructor(steps: Steps, remembersIgnored: boolean) {
+  constructor(steps: Steps, tracksIgnored: boolean) {
     this.#steps = steps
-    this.#tracksIgnored = remembersIgnored
+    this.#tracksIgnored = tracksIgnored
   }
 
   /** Stops tracking these messages. */
@@ -72,12 +64,12 @@ export class DeliveryTracker {
   }
 
   /** Records a delivery. It is a fault unless it is the first. */
-  arrived(s: AnyState, envelope: Envelope): Update {
+  delivered(s: AnyState, envelope: Envelope): Update {
     return s[UNDELIVERED].has(envelope) ? this.untrack([envelope]) : { [FAULT]: true }
   }
 
   /** Stops tracking the messages from a crashed process, which may be unsent, and those to a stopped one. */
-  without(s: AnyState, process: string, status: Status): Update {
+  afterCrash(s: AnyState, process: string, status: Status): Update {
     const due = s[UNDELIVERED]
     return this.untrack([...due.where({ from: process }), ...(status === "stopped" ? due.where({ to: process }) : [])])
   }
@@ -85,12 +77,15 @@ export class DeliveryTracker {
   /** The change to the tracked messages after a process takes a step with this update. */
   after(s: AnyState, process: string, update: Update): Update {
     const sent = sentIn(update)
+    // The update has a state only for `process`. Any other receiver reacts in its current state.
     const isIgnored = (envelope: Envelope): boolean =>
-      !this.#tracksIgnored && this.#steps.arrival(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
+      !this.#tracksIgnored &&
+      this.#steps.guards.reception(s, envelope, update["state"][envelope.to])?._tag === "Ignored"
     const isResendOnly = !this.#changes(s, update)
     return {
       [UNDELIVERED]: {
         add: sent.filter((envelope) => !isIgnored(envelope) && (!isResendOnly || this.#hasEffect(s, envelope, []))),
+        // In its new state, the process may also ignore messages that were tracked before.
         remove: [...sent, ...s[UNDELIVERED].where({ to: process }) as ReadonlyArray<Envelope>].filter(isIgnored),
       },
     }
@@ -108,6 +103,7 @@ export class DeliveryTracker {
       const copiesIn = (some: ReadonlyArray<unknown>) => some.filter((one) => encode(one) === encode(envelope)).length
       const wasTracked = s[UNDELIVERED].has(envelope) as boolean
       const inFlight = Number(wasTracked && copiesIn([delivered ?? null]) === 0) + copiesIn(sent)
+      // The variable is a set, so after the step it tracks at most one of these copies.
       return inFlight > Number(copiesIn(add) > 0 || (wasTracked && copiesIn(remove) === 0))
     })
   }
@@ -122,12 +118,11 @@ export class DeliveryTracker {
    * deferred message is assumed to.
    */
   #hasEffect(s: AnyState, envelope: Envelope, before: ReadonlyArray<Envelope>): boolean {
+    // Messages that only trigger each other in a cycle have no effect.
     if (before.some((other) => encode(other) === encode(envelope))) return false
-    const { from, message, to } = envelope
-    const reaction = this.#steps.arrival(s, envelope)
+    const reaction = this.#steps.guards.reception(s, envelope)
     if (reaction === undefined || reaction._tag === "Ignored") return reaction === undefined
-    const observations = [{ _tag: "Delivered", from, to, message }] as const
-    const update = this.#steps.reacting(s, to, { _tag: "Message", message }, reaction, observations, {})
+    const update = this.#steps.predicted(s, envelope, reaction)
     return this.#changes(s, update) ||
       sentIn(update).some((response) => this.#hasEffect(s, response, [...before, envelope]))
   }

@@ -26,17 +26,18 @@
  *
  * @module
  */
-import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { budget } from "../faults/budget.ts"
 import type { PlannedFault } from "../faults/fault.ts"
+import { requireProcesses } from "../known-processes.ts"
 import { type AnyProcess, awaitedBy } from "../process/process.ts"
+import { retainsDelivered } from "./delivery-tracking.ts"
 import type { AnyNetwork } from "./network.ts"
 
 /** The kinds of detectors. */
 const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
-const RECOVERED: ReadonlySet<unknown> = new Set(["trusted", "suspected"])
+
 /**
  * The class of a failure detector: fail-stop, perfect (P), eventually perfect (◇P) or unreliable.
  *
@@ -59,6 +60,54 @@ export interface Detector {
   readonly recovered?: "trusted" | "suspected"
 }
 
+const validateWrongSuspicions = ({ kind, wrongSuspicions }: Detector): void => {
+  if (kind === "eventuallyPerfect" && wrongSuspicions === undefined) {
+    throw invalid("an eventuallyPerfect detector makes finitely many mistakes; set wrongSuspicions to their number")
+  }
+  if (kind !== "eventuallyPerfect" && wrongSuspicions !== undefined) {
+    throw invalid(`a detector that is ${kind} takes no wrongSuspicions; use eventuallyPerfect, or omit the option`)
+  }
+  // The number must be finite, or the detector would be an unreliable one.
+  budget("wrong suspicions", Number(wrongSuspicions ?? 0))
+}
+
+const validateRecovered = ({ kind, recovered = "trusted" }: Detector, faults: ReadonlyArray<PlannedFault>): void => {
+  if (recovered === "trusted") return
+  if (recovered !== "suspected") {
+    throw invalid(`the option recovered of a detector is ${show(recovered)}; expected "trusted" or "suspected"`)
+  }
+  if (kind === "unreliable") {
+    throw invalid("an unreliable detector may suspect any process, recovered or not; omit `recovered`")
+  }
+  const recoverable = faults.filter((fault) => ["crashRecovery", "replacement"].includes(fault.kind))
+  if (recoverable.length === 0) {
+    throw invalid("no process recovers in this system, so `recovered` has no effect; omit it")
+  }
+  // Only a process's own budget shows that it has failed before.
+  const uncounted = recoverable.find(({ each }) => each === "unbounded")
+  if (uncounted !== undefined) {
+    throw invalid(
+      `to suspect recovered processes, the detector needs a budget per process; set \`each\` of ${uncounted.kind} to a number`,
+    )
+  }
+}
+
+/** The processes that a detector monitors: by default, all for which another process has a timer. */
+const monitoredBy = ({ of }: Detector, processes: ReadonlyMap<string, AnyProcess>): ReadonlyArray<string> => {
+  const names = [...processes.keys()]
+  requireProcesses("the detector", of ?? [], names)
+  const awaited = names.filter((name) =>
+    [...processes].some(([other, process]) =>
+      other !== name && Object.keys(process.timers).some((timer) => awaitedBy(process, timer) === name)
+    )
+  )
+  // A detector that governs no timer would silently have no effect.
+  const required = of ?? (awaited.length === 0 ? names : [])
+  const unmonitored = required.find((name) => !awaited.includes(name))
+  if (unmonitored === undefined) return of ?? awaited
+  throw invalid(`the detector monitors ${unmonitored}, but no other process has a timer of that name`)
+}
+
 /**
  * Validates a failure detector, and fills in its defaults.
  *
@@ -75,14 +124,9 @@ export const detector = (
   faults: ReadonlyArray<PlannedFault>,
   hasClock: boolean,
 ): Required<Detector> => {
-  const invalid = (reason: string) => new InvalidDefinition({ reason })
   const definition: Detector = typeof given === "string" ? { kind: given } : given
-  const { kind, of, recovered = "trusted", wrongSuspicions } = withKnownKeys("a detector", definition, [
-    "kind",
-    "wrongSuspicions",
-    "of",
-    "recovered",
-  ])
+  withKnownKeys("a detector", definition, ["kind", "wrongSuspicions", "of", "recovered"])
+  const { kind, recovered = "trusted", wrongSuspicions } = definition
   if (!DETECTORS.includes(kind)) {
     throw invalid(`unknown detector ${show(kind)}; expected one of: ${DETECTORS.join(", ")}`)
   }
@@ -91,53 +135,12 @@ export const detector = (
       "a system with a clock cannot have a detector, because its timers fire when they are due; send heartbeats instead",
     )
   }
-  if ((kind === "eventuallyPerfect") !== (wrongSuspicions !== undefined)) {
-    throw invalid(
-      kind === "eventuallyPerfect"
-        ? "an eventuallyPerfect detector makes finitely many mistakes; set wrongSuspicions to their number"
-        : `a detector that is ${kind} takes no wrongSuspicions; use eventuallyPerfect, or omit the option`,
-    )
-  }
-  // The number must be finite, or the detector would be an unreliable one.
-  budget("wrong suspicions", wrongSuspicions === undefined ? 0 : Number(wrongSuspicions))
-  if (kind === "failStop" && network.order === "unordered" && network.duplication === "unbounded") {
+  validateWrongSuspicions(definition)
+  if (kind === "failStop" && retainsDelivered(network)) {
     throw invalid(
       "with unbounded duplication a sent message stays in flight forever, so a failStop detector would never suspect",
     )
   }
-  if (!RECOVERED.has(recovered)) {
-    throw invalid(`the option recovered of a detector is ${show(recovered)}; expected "trusted" or "suspected"`)
-  }
-  if (recovered === "suspected") {
-    const recoverable = faults.filter((fault) => ["crashRecovery", "replacement"].includes(fault.kind))
-    if (kind === "unreliable" || recoverable.length === 0) {
-      throw invalid(
-        kind === "unreliable"
-          ? "an unreliable detector may suspect any process, recovered or not; omit `recovered`"
-          : "no process recovers in this system, so `recovered` has no effect; omit it",
-      )
-    }
-    const uncounted = recoverable.find(({ each }) => each === "unbounded")
-    if (uncounted !== undefined) {
-      throw invalid(
-        `to suspect recovered processes, the detector needs a budget per process; set \`each\` of ${uncounted.kind} to a number`,
-      )
-    }
-  }
-  const names = [...processes.keys()]
-  const unknownName = of?.find((name) => !processes.has(name))
-  if (unknownName !== undefined) {
-    throw new UnknownProcess({ from: "the detector", to: unknownName, sent: undefined, known: names })
-  }
-  const isAwaited = (name: string) =>
-    [...processes].some(([other, process]) =>
-      other !== name && Object.keys(process.timers).some((timer) => awaitedBy(process, timer) === name)
-    )
-  const unmonitored = of === undefined
-    ? names.some(isAwaited) ? undefined : names[0]
-    : of.find((name) => !isAwaited(name))
-  if (unmonitored !== undefined) {
-    throw invalid(`the detector monitors ${unmonitored}, but no other process has a timer of that name`)
-  }
-  return { kind, wrongSuspicions: wrongSuspicions ?? 0, of: of ?? names.filter(isAwaited), recovered }
+  validateRecovered(definition, faults)
+  return { kind, wrongSuspicions: wrongSuspicions ?? 0, of: monitoredBy(definition, processes), recovered }
 }

@@ -116,13 +116,8 @@ const network = <O extends Order, D extends Ticks | undefined>(
   known: ReadonlyArray<keyof Options>,
   ignored: IgnoredMessages,
 ): Network<O, D> => {
-  const { delay, disconnects = 0, duplication = 0, links = 0, loss = 0, partitions = 0 }: Options = withKnownKeys<
-    Options
-  >(
-    "a network",
-    options,
-    [...known, "delay"],
-  )
+  withKnownKeys<Options>("a network", options, [...known, "delay"])
+  const { delay, disconnects = 0, duplication = 0, links = 0, loss = 0, partitions = 0 }: Options = options
   if (delay !== undefined && duplication === "unbounded") {
     throw new InvalidDefinition({
       reason:

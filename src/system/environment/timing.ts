@@ -4,11 +4,12 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { AnyModel, Model } from "../../model/model.ts"
+import { rewrapping } from "../../model/rewrapping.ts"
 import { systemPartsOf } from "../../model/system-parts.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
 import type { Timer } from "./clock.ts"
@@ -27,25 +28,20 @@ const guarding = (
   // `variant` recognises an unchanged model by the identity of its actions.
   const guardedActions = new WeakMap<object, Actions<any>>()
   const guarded = (model: AnyModel): AnyModel => {
-    const { actions, assumptions = [], patient, withProperties } = model
+    const { actions, assumptions = [] } = model
     const may = guardOf(model)
     const guard = (timeout: Action<any>): Action<any> => ({
       ...timeout,
       run: (s, args: { readonly timer: Timer }) => may(s, args.timer) && timeout.run(s, args),
     })
-    const entries = Object.entries<Action<any>>(actions)
     if (!guardedActions.has(actions)) {
-      guardedActions.set(
-        actions,
-        Object.fromEntries(entries.map(([name, one]) => [name, TIMEOUTS.has(name) ? guard(one) : one])),
-      )
+      guardedActions.set(actions, Record.map(actions, (one, name) => TIMEOUTS.has(name) ? guard(one) : one))
     }
     return {
       ...model,
-      actions: guardedActions.get(actions) as Actions<any>,
+      actions: guardedActions.get(actions)!,
       assumptions: [...assumptions, { kind: "guard", description }],
-      ...(patient !== undefined && { patient: () => guarded(patient()) }),
-      ...(withProperties !== undefined && { withProperties: (properties) => guarded(withProperties(properties)) }),
+      ...rewrapping(model, guarded),
     }
   }
   return guarded(given)
@@ -53,8 +49,7 @@ const guarding = (
 
 const requireTimers = (caller: string, model: AnyModel): void => {
   if (model?.processes !== undefined && "timeout" in model.actions) return
-  const reason = `${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`
-  throw new InvalidDefinition({ reason })
+  throw invalid(`${caller} needs the model of a system with timers, which ${model?.name ?? show(model)} is not`)
 }
 
 /**
@@ -97,9 +92,9 @@ export const timersWhen = <M extends AnyModel>(
 ): M => {
   requireTimers("timersWhen", model)
   if (typeof description !== "string" || description.trim() === "" || typeof mayFire !== "function") {
-    const reason =
-      "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean"
-    throw new InvalidDefinition({ reason })
+    throw invalid(
+      "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean",
+    )
   }
   return guarding(model, description, () => mayFire) as M
 }
@@ -137,7 +132,6 @@ export const longTimeouts = <M extends AnyModel>(
 ): M => {
   requireTimers("longTimeouts", model)
   const { timers } = withKnownKeys("the options of longTimeouts", options, ["timers"])
-  const invalid = (reason: string) => new InvalidDefinition({ reason })
   const { timing } = systemPartsOf(model)
   if (timing?.canDeliver === undefined) {
     throw invalid(
@@ -159,6 +153,7 @@ export const longTimeouts = <M extends AnyModel>(
     model,
     description,
     (derived) => {
+      // A rebuilt model has other variables or rules, and so a test of its own.
       const canDeliver = systemPartsOf(derived).timing?.canDeliver
       return (s, { timer }) => timers?.includes(timer) === false || canDeliver?.(s) === false
     },

@@ -18,9 +18,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
+import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { withCurrentNames } from "../../model/validation/renamed-options.ts"
+import { requireProcesses } from "../known-processes.ts"
 import { type Budget, budget } from "./budget.ts"
 
 /**
@@ -182,10 +183,7 @@ export const plan = (faults: Faults, processes: ReadonlyArray<string>): Readonly
         ["total", "each", "of", "maxConcurrent", "domains", "groups"],
       )
     const groups = [...domains, ...planned].map((domain) => planGroup(kind, domain))
-    const unknownName = [...of, ...groups.flatMap(({ of }) => of)].find((name) => !processes.includes(name))
-    if (unknownName !== undefined) {
-      throw new UnknownProcess({ from: "the faults of the system", to: unknownName, sent: undefined, known: processes })
-    }
+    requireProcesses("the faults of the system", [...of, ...groups.flatMap(({ of }) => of)], processes)
     budget(kind, total)
     budget(`${kind} of each process`, each)
     const all = [...(maxConcurrent === undefined ? [] : [{ of, atOnce: maxConcurrent }]), ...groups]

@@ -15,8 +15,8 @@ import { type AnyProcess, ignore } from "./process.ts"
  */
 export const optionsIn =
   (release: Release, overridesProfile: boolean): OptionsFor => ({ given, of, profile, rules }) => {
-    const isKept = profile?.isChosen === true && !overridesProfile
-    const name = isKept ? profile.name : release === "0.5.0" ? "legacy" : profile?.byDefault ?? "full"
+    const byDefault = release === "0.5.0" ? "legacy" : profile?.byDefault ?? "full"
+    const name = profile?.isChosen === true && !overridesProfile ? profile.name : byDefault
     const since = release === "0.5.0" ? "0.6.0" : release
     const values = rowsOf(of).filter(([option]) => !given.includes(option))
       .map(([option, rule]) => ({ option, value: defaultOf(rule, name, since), today: defaultOf(rule, name) }))

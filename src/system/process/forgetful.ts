@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
 import { InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
 import { encode } from "../../model/values/encoding.ts"
@@ -37,9 +37,6 @@ export type ForgetfulState<S> = S & { readonly life: "unopened" | "open" | "forg
 export const isForgetful = (process: AnyProcess): boolean => "isForgetful" in process
 
 type Handler = (state: any, ...event: ReadonlyArray<any>) => Reaction<any>
-
-const mapValues = <A, B>(record: { readonly [key: string]: A }, f: (value: A) => B): { readonly [key: string]: B } =>
-  Object.fromEntries(Object.entries(record).map(([key, value]) => [key, f(value)]))
 
 const withLife = (life: typeof Life.Type, reaction: Reaction<any>): Reaction<any> =>
   reaction._tag === "Next" ? { ...reaction, state: { ...reaction.state, life } } : reaction
@@ -117,11 +114,11 @@ export const forgetful = <S extends object, M extends Tagged, O extends keyof S,
       state.life === "open"
         ? whileOpen((own) => process.restart(recovered(process, own), context))(state)
         : next(state),
-    receive: mapValues(process.receive, always),
+    receive: Record.map(process.receive, always),
     closed: process.closed && always(process.closed),
-    timers: mapValues<Handler, Handler>(process.timers, whileOpen),
+    timers: Record.map(process.timers, whileOpen),
     inputs: {
-      ...mapValues(process.inputs, (own) => ({ ...own, on: whileOpen(own.on) })),
+      ...Record.map(process.inputs, (own) => ({ ...own, on: whileOpen(own.on) })),
       open: input(({ life }) => life === "unopened" ? withLife("open", process.start) : ignore),
       forget: due(input(({ life, ...state }) =>
         life === "open" && isDone(state)

@@ -99,7 +99,7 @@ export const ghost = <S, V extends Schema.Top, const N extends string>(
 export interface ProcessGhost {
   readonly name: string
   /** Computes its value after a step. */
-  readonly next: (ghost: unknown, step: GhostStep<any>) => unknown
+  readonly next: (ghost: unknown, step: GhostStep<unknown>) => unknown
 }
 
 /**
@@ -130,10 +130,10 @@ export const ghostsOf = (
   const own = Object.entries(ghosts).map(([name, ghost]) => ({
     ...ghost,
     name,
-    objection: lenientValidatorOf(ghost.schema),
+    validate: lenientValidatorOf(ghost.schema),
   }))
   const next =
-    (process: string, { name, next, objection }: (typeof own)[number]): ProcessGhost["next"] => (ghost, step) => {
+    (process: string, { name, next, validate }: (typeof own)[number]): ProcessGhost["next"] => (ghost, step) => {
       const invalid = (reason: string, thrown: { readonly cause?: unknown; readonly at?: string } = {}) =>
         new InvalidGhost({ ghost: name, process, event: step.event, reason, ...thrown })
       let after: unknown
@@ -143,7 +143,7 @@ export const ghostsOf = (
         const at = userLocationOf(cause)
         throw invalid(`throws ${String(cause)}`, { cause, ...(at !== undefined && { at }) })
       }
-      const reason = after === ghost ? undefined : objection(after)
+      const reason = after === ghost ? undefined : validate(after)
       if (reason !== undefined) throw invalid(`returns a value outside its Schema: ${reason}`)
       return after
     }

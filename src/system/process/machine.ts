@@ -6,24 +6,17 @@
  */
 import { Schema } from "effect"
 import type { Arguments, Parameters } from "../../model/actions/action.ts"
-import { validateParameters } from "../../model/actions/parameter.ts"
-import { DurableNotEncodable, InvalidDefinition } from "../../model/errors.ts"
 import { withKnownKeys } from "../../model/validation/definition.ts"
-import { encoder } from "../../model/values/encoding.ts"
-import { rejectForeignSchema } from "../../model/values/foreign-schema.ts"
-import { instancesOf } from "../../model/values/instance.ts"
-import { show } from "../../model/values/show.ts"
 import { created, watching } from "./discarded-commands.ts"
+import { type Declaration, validateBehaviour, validateDeclaration } from "./machine-validation.ts"
 import {
   type AnyProcess,
   type CancelTimer,
   type Command,
   type Context,
   type Fields,
-  fieldsOf,
   ignore,
   type Input,
-  isOptionalField,
   type MessageContext,
   type Next,
   type Process,
@@ -311,71 +304,6 @@ export type MachineState<C> = Constructor<C> extends (state: infer S, ...command
  */
 export type MachineCommand<C> = Constructor<C> extends (...args: any) => Next<any, infer X> ? X : never
 
-/** Rejects a persistent field whose initial value cannot be encoded for a log. */
-const validateEncodable = (
-  kind: "durable" | "unforced",
-  fields: Fields,
-  initial: { readonly [field: string]: unknown },
-): void => {
-  for (const [field, schema] of Object.entries(fields)) {
-    if (isOptionalField(schema) && !Object.hasOwn(initial, field)) continue
-    try {
-      encoder(instancesOf(schema))(initial[field])
-      Schema.encodeUnknownSync(Schema.toCodecJson(schema as Schema.Codec<unknown>))(initial[field])
-    } catch (cause) {
-      throw new DurableNotEncodable({ kind, field, reason: cause instanceof Error ? cause.message : String(cause) })
-    }
-  }
-}
-
-/** Rejects a field that is not a Schema. A list of values is a likely mistake, since `variables` accepts one. */
-const requireSchema = (field: string, schema: Schema.Top | undefined): void => {
-  if (schema?.ast !== undefined) return
-  const example = Array.isArray(schema) ? "Schema.Literals([…]) for a list of values" : "Schema.Boolean"
-  const reason = `the field ${field} of a process is ${show(schema)}, but must be a Schema, such as ${example}`
-  throw new InvalidDefinition({ reason })
-}
-
-/** Rejects a field that is declared as more than one of durable, unforced and volatile. */
-const validateDistinctFields = (kinds: { readonly [kind: string]: Fields }): void => {
-  const all = Object.entries(kinds)
-  for (const [index, [kind, fields]] of all.entries()) {
-    for (const [other, others] of all.slice(index + 1)) {
-      const duplicate = Object.keys(fields).find((field) => Object.hasOwn(others, field))
-      if (duplicate === undefined) continue
-      throw new InvalidDefinition({ reason: `the field ${duplicate} of a process is both ${kind} and ${other}` })
-    }
-  }
-}
-
-/** Requires the timer handlers to match the declared timers exactly. */
-const validateTimers = (declared: ReadonlyArray<string>, handlers: object): void => {
-  const unhandled = declared.find((timer) => !Object.hasOwn(handlers, timer))
-  if (unhandled !== undefined) {
-    throw new InvalidDefinition({ reason: `a process declares the timer ${unhandled}, but has no handler for it` })
-  }
-  const undeclared = Object.keys(handlers).find((timer) => !declared.includes(timer))
-  if (undeclared !== undefined) {
-    throw new InvalidDefinition({
-      reason: `a process handles the timer ${undeclared}, which its machine does not declare; expected one of: ${
-        declared.join(", ") || "none"
-      }`,
-    })
-  }
-}
-
-/** Rejects an observed field that is not declared. */
-const validateObserved = (declared: ReadonlyArray<string>, observed: ReadonlyArray<string>): void => {
-  const undeclared = observed.find((field) => !declared.includes(field))
-  if (undeclared !== undefined) {
-    throw new InvalidDefinition({
-      reason: `a process observes the field ${undeclared}, which its machine does not declare; expected one of: ${
-        declared.join(", ") || "none"
-      }`,
-    })
-  }
-}
-
 const send = (to: string, message: Tagged): Send => ({ _tag: "Send", to, message })
 
 /** The constructors of every machine, untyped, for code that wraps arbitrary processes. */
@@ -398,6 +326,37 @@ const tracked: Pick<typeof untyped, "send" | "broadcast" | "setTimer" | "cancelT
   setTimer: (timer, after) => created(untyped.setTimer(timer, after)),
   cancelTimer: (timer) => created(untyped.cancelTimer(timer)),
   reply: (value, request) => created(untyped.reply(value, request)),
+}
+
+const DECLARATION_KEYS = ["durable", "unforced", "volatile", "messages", "timers", "replies", "peers"] as const
+
+type AnyBehaviour = Behaviour<any, any, string, any>
+
+/** Fills in the defaults of a behaviour, and runs its `start` handler. */
+const processOf = (declared: Declaration, behaviour: AnyBehaviour): AnyProcess => {
+  const { durable, peers, unforced } = declared
+  const { closed, exhausted, initial, inputs = {}, observed = [], obsolete, receive = {}, restart, start } = behaviour
+  const { timers = {} } = behaviour
+  // Checkpoints compare the source text of the inner function.
+  const startingFrom = (initial: any) =>
+    start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
+  const startAgain = startingFrom(resettable(declared, initial))
+  const discardedOnStart: Array<string> = []
+  return {
+    ...declared,
+    start: watching(() => start?.(initial), discardedOnStart) ?? untyped.next(initial),
+    discardedOnStart,
+    receive: receive as AnyProcess["receive"],
+    timers,
+    inputs,
+    closed: closed && ((state, context) => peers?.includes(context.from) === false ? ignore : closed(state, context)),
+    restart: restart ?? startAgain ?? ((state) => untyped.next(state)),
+    startAgain,
+    observed,
+    exhausted,
+    ...obsolete !== undefined && { obsolete },
+    wrapped: { start, closed },
+  }
 }
 
 /**
@@ -458,70 +417,13 @@ export const machine = <
   readonly replies?: R
   readonly peers?: ReadonlyArray<N>
 }): Machine<ProcessState<D, U, V>, M["Type"], T, R["Type"], U, N> => {
-  const { durable = {}, messages, peers, replies, timers = [], unforced = {}, volatile = {} } = withKnownKeys(
-    "the declaration of a machine",
-    declaration,
-    ["durable", "unforced", "volatile", "messages", "timers", "replies", "peers"],
-  )
-  validateDistinctFields({ durable, unforced, volatile })
-  const fields = fieldsOf({ durable, unforced, volatile })
-  for (const [field, schema] of Object.entries(fields)) {
-    requireSchema(field, schema)
-    rejectForeignSchema(schema, `the field ${field} of a process`)
-  }
-  rejectForeignSchema(messages, `the Schema of a process's messages`)
-  if (replies !== undefined) rejectForeignSchema(replies, `the Schema of a process's replies`)
-  const process = (behaviour: Behaviour<any, any, string, any>): AnyProcess => {
-    const {
-      closed,
-      exhausted,
-      initial,
-      inputs = {},
-      observed = [],
-      obsolete,
-      receive = {},
-      restart,
-      start,
-      timers: handlers = {},
-    } = withKnownKeys(
-      "the behaviour of a process",
-      behaviour,
-      ["initial", "start", "receive", "timers", "inputs", "closed", "restart", "observed", "exhausted", "obsolete"],
-    )
-    if (obsolete !== undefined && typeof obsolete !== "function") {
-      throw new InvalidDefinition({ reason: "obsolete must be a function (state, message) => boolean" })
-    }
-    validateEncodable("durable", durable, initial)
-    validateEncodable("unforced", unforced, initial)
-    validateTimers(timers, handlers)
-    validateObserved(Object.keys(fields), observed)
-    for (const [input, { parameters }] of Object.entries(inputs)) validateParameters(`input ${input}`, parameters)
-    // Checkpoints compare the source text of the inner function.
-    const startingFrom = (initial: any) =>
-      start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
-    const startAgain = startingFrom(resettable({ durable, unforced }, initial))
-    const discardedOnStart: Array<string> = []
-    return {
-      durable,
-      unforced,
-      volatile,
-      messages: messages as Schema.Top as Schema.Schema<any>,
-      peers,
-      replies: replies as Schema.Schema<any> | undefined,
-      start: watching(() => start?.(initial), discardedOnStart) ?? untyped.next(initial),
-      discardedOnStart,
-      receive: receive as AnyProcess["receive"],
-      timers: handlers,
-      inputs,
-      closed: closed &&
-        ((state, context) => peers?.includes(context.from as N) === false ? ignore : closed(state, context)),
-      restart: restart ?? startAgain ?? ((state) => untyped.next(state)),
-      startAgain,
-      observed,
-      exhausted,
-      ...obsolete !== undefined && { obsolete },
-      wrapped: { start, closed },
-    }
+  withKnownKeys("the declaration of a machine", declaration, DECLARATION_KEYS)
+  const { durable = {}, messages, peers, replies, timers = [], unforced = {}, volatile = {} } = declaration
+  const declared = { durable, unforced, volatile, messages, peers, replies } as Declaration
+  validateDeclaration(declared)
+  const process = (behaviour: AnyBehaviour) => {
+    validateBehaviour(declared, timers, behaviour)
+    return processOf(declared, behaviour)
   }
   return { ...untyped, ...tracked, process } as Machine<any, any, any, any, any, any>
 }

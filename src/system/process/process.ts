@@ -241,7 +241,7 @@ export interface Process<
   R = unknown,
   T extends string = string,
   U extends Fields = Fields,
-> {
+> extends DeploymentFields<S>, Provenance {
   readonly durable: Fields
   /** The fields whose last writes a crash may lose. */
   readonly unforced: U
@@ -270,21 +270,15 @@ export interface Process<
   readonly exhausted?: ((state: S) => boolean) | undefined
   /** Whether it ignores a message in this state and in all later ones. By default, no message is obsolete. */
   readonly obsolete?: ((state: S, message: any, context: { readonly from: string }) => boolean) | undefined
-  /**
-   * Repairs the state on each start from a log that may replace a lost one. `time` is that of the replacement, in
-   * microseconds since 1970; peers reject a time that goes back. Only the runtime calls it.
-   *
-   * @internal
-   */
-  readonly afterDataLoss?: (state: S, time: number) => S
-  /**
-   * For a process without persisted fields whose `restart` only waits: after this many ticks, nothing that it did
-   * before a crash matters. The runtime then needs neither a log nor a peer to tell a restart from a first start.
-   *
-   * @internal
-   */
-  readonly recoveryTicks?: number
-  /** The substitute that the runtime sends to this process for a message above `messageBytes`. Models ignore it. */
+  /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
+  readonly awaits?: { readonly [timer: string]: string }
+  /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
+  readonly unwatched?: ReadonlyArray<string>
+}
+
+/** The fields of a process that only the runtime reads. */
+interface DeploymentFields<S> {
+  /** The substitute that the runtime sends to this process for a message above `messageBytes`. */
   readonly whenTooLarge?: (message: Tagged, reason: string) => Tagged
   /**
    * The message that an input causes later, if its step sends nothing. The runtime checks that it can be sent.
@@ -299,22 +293,19 @@ export interface Process<
    */
   readonly batchSize?: BatchSize | undefined
   /**
-   * The resolved settings of a shipped process, or of those that this one is built from.
+   * Repairs the state on each start from a log that may replace a lost one. `time` is that of the replacement, in
+   * microseconds since 1970; peers reject a time that goes back.
    *
    * @internal
    */
-  readonly origin?: Origin<AnyProcess> | undefined
+  readonly afterDataLoss?: (state: S, time: number) => S
   /**
-   * The inputs that only deployments have: see `input-alias.ts`. An alias is recognised by its `parameters`, which a
-   * copy of the input shares even if it has another name or handler.
+   * For a process without persisted fields whose `restart` only waits: after this many ticks, nothing that it did
+   * before a crash matters. The runtime then needs neither a log nor a peer to tell a restart from a first start.
    *
    * @internal
    */
-  readonly aliases?: ReadonlyArray<{ readonly parameters: object; readonly of: string; readonly original: Input<any> }>
-  /** The process that each timer monitors, if any. By default, a timer monitors the process that it is named after. */
-  readonly awaits?: { readonly [timer: string]: string }
-  /** The timers that are plain timeouts in the subsystem they come from: its failure detector does not govern them. */
-  readonly unwatched?: ReadonlyArray<string>
+  readonly recoveryTicks?: number
   /**
    * The rules for the real durations of its timers, in a system without a clock.
    *
@@ -327,20 +318,10 @@ export interface Process<
    * @internal
    */
   readonly timerDefaults?: { readonly [timer: string]: string }
-  /**
-   * The commands that its `start` handler created and did not return, as texts.
-   *
-   * @internal
-   */
-  readonly discardedOnStart?: ReadonlyArray<string>
-  /**
-   * The names of the handlers that come from shipped protocols.
-   *
-   * @internal
-   */
-  readonly shipped?: { readonly [kind in "receive" | "timers" | "inputs"]: ReadonlyArray<string> } & {
-    readonly closed: boolean
-  }
+}
+
+/** The fields that record how a process was built, for reports and for the readers of stored files. */
+interface Provenance {
   /** The user functions that the process calls only indirectly. A checkpoint compares their source text too. */
   readonly wrapped?: {
     readonly start?: Function | undefined
@@ -349,6 +330,33 @@ export interface Process<
     readonly defers?: Function | undefined
     readonly roles?: { readonly [role: string]: AnyProcess }
   }
+  /**
+   * The resolved settings of a shipped process, or of those that this one is built from.
+   *
+   * @internal
+   */
+  readonly origin?: Origin<AnyProcess> | undefined
+  /**
+   * The names of the handlers that come from shipped protocols.
+   *
+   * @internal
+   */
+  readonly shipped?: { readonly [kind in "receive" | "timers" | "inputs"]: ReadonlyArray<string> } & {
+    readonly closed: boolean
+  }
+  /**
+   * The inputs that only deployments have: see `input-alias.ts`. An alias is recognised by its `parameters`, which a
+   * copy of the input shares even if it has another name or handler.
+   *
+   * @internal
+   */
+  readonly aliases?: ReadonlyArray<{ readonly parameters: object; readonly of: string; readonly original: Input<any> }>
+  /**
+   * The commands that its `start` handler created and did not return, as texts.
+   *
+   * @internal
+   */
+  readonly discardedOnStart?: ReadonlyArray<string>
 }
 
 /**
@@ -357,6 +365,9 @@ export interface Process<
  * @category Type helpers
  */
 export type AnyProcess = Process<any, any, any, any, any, any>
+
+/** The state of a process whose fields are not known statically. */
+export type LocalState = { readonly [field: string]: unknown }
 
 /** The name of the process that a timer monitors, if there is such a process. */
 export const awaitedBy = ({ awaits }: AnyProcess, timer: string): string | undefined => {

@@ -15,7 +15,7 @@ import { Schema } from "effect"
 import type { Update } from "../../model/actions/update.ts"
 import { encoder } from "../../model/values/encoding.ts"
 import { instancesOf } from "../../model/values/instance.ts"
-import type { AnyProcess, Fields } from "./process.ts"
+import type { AnyProcess, Fields, LocalState } from "./process.ts"
 
 /**
  * A write that was not fsynced, so a crash may lose it. `before` has the previous values of the unforced fields.
@@ -35,24 +35,25 @@ export const unforcedOf = (process: string, { unforced }: AnyProcess): Schema.To
 /** Whether a process has unforced fields. */
 export const writesUnforced = ({ unforced }: AnyProcess): boolean => Object.keys(unforced).length > 0
 
-const cache = new WeakMap<Fields, (state: any) => string>()
+const cache = new WeakMap<Fields, (state: LocalState) => string>()
 
 /** The canonical text of some fields of a state. */
-const textOf = (fields: Fields): (state: any) => string => {
+const textOf = (fields: Fields): (state: LocalState) => string => {
   const known = cache.get(fields)
   if (known !== undefined) return known
   const encoders = Object.entries(fields).map(([field, schema]) => [field, encoder(instancesOf(schema))] as const)
-  const text = (state: any) => encoders.map(([field, encode]) => field in state ? encode(state[field]) : "-").join("")
+  const text = (state: LocalState) =>
+    encoders.map(([field, encode]) => field in state ? encode(state[field]) : "-").join("")
   cache.set(fields, text)
   return text
 }
 
 /** The unforced fields that a state has. */
-const pick = ({ unforced }: AnyProcess, state: any) =>
+const pick = ({ unforced }: AnyProcess, state: LocalState) =>
   Object.fromEntries(Object.keys(unforced).filter((field) => field in state).map((field) => [field, state[field]]))
 
 /** The state after the loss of a write. An optional field that the write added is absent again. */
-export const rolledBack = ({ unforced }: AnyProcess, state: object, before: Unforced["before"]): object => ({
+export const rolledBack = ({ unforced }: AnyProcess, state: LocalState, before: LocalState): LocalState => ({
   ...Object.fromEntries(Object.entries(state).filter(([field]) => field in before || !(field in unforced))),
   ...before,
 })
@@ -68,8 +69,8 @@ export const trackUnforcedWrites = (
   name: string,
   process: AnyProcess,
   earlier: ReadonlyArray<Unforced>,
-  before: any,
-  after: any,
+  before: LocalState,
+  after: LocalState,
 ): Update => {
   const [forced, unforced] = [textOf(process.durable), textOf(process.unforced)]
   if (forced(before) !== forced(after)) return { unforced: { remove: earlier } }

@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
-import { isRecord, withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, isRecord, withKnownKeys } from "../../model/validation/definition.ts"
 import { validateFlags } from "../../model/validation/flags.ts"
 import { show } from "../../model/values/show.ts"
-import { names, range, subsets } from "../../model/variables/domain.ts"
+import { majorities, names, range } from "../../model/variables/domain.ts"
 import type { Budget } from "../faults/budget.ts"
 import {
   type ProofDefinition,
@@ -39,8 +38,6 @@ export interface ProofInstance {
 
 /** The default for sizes and integers: the smallest at which two processes or two attempts can interfere. */
 const DEFAULT_SIZE = 2
-
-const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
 const integerFrom = (name: string, value: unknown, min = -Infinity): number => {
   if (typeof value === "number" && Number.isSafeInteger(value) && value >= min) return value
@@ -90,18 +87,30 @@ const validateFocus = ({ duplication, focus, processes }: ProofSystem): void => 
   }
 }
 
-/**
- * Evaluates a definition with these values.
- *
- * @param defaultBudget - the value of the budgets that are not given, if it is not that of other integers.
- * @throws InvalidDefinition when the definition is malformed, or a value is unknown or out of range.
- */
-export const instantiate = (define: ProofDefinition, given: InstanceValues, defaultBudget?: Budget): ProofInstance => {
-  const chosen = typeof given === "number" ? {} : given
+const validateSystem = (system: ProofSystem): void => {
+  const keys = ["processes", "ghosts", "duplication", "recovery", "clock", "unreachable", "focus"] as const
+  withKnownKeys("the system of a proof", system, keys)
+  if (!Array.isArray(system.processes)) throw invalid("the processes of a proof must be a list of named(…)")
+  for (const key of ["duplication", "recovery", "clock"] as const) validateFlags({ [key]: system[key] ?? true }, [key])
+  validateFocus(system)
+}
+
+type Phases = Record<"phase1" | "phase2", ReadonlyArray<ReadonlyArray<string>>>
+
+const validateQuorums = (name: string, members: ReadonlyArray<string>, { phase1, phase2 }: Phases): void => {
+  const isValid = [phase1, phase2].every((phase) =>
+    Array.isArray(phase) && phase.length > 0 && phase.flat().every((member) => members.includes(member))
+  )
+  if (isValid && phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))) return
+  throw invalid(`${name} must be { phase1, phase2 }: intersecting quorums of ${members.join(", ")}`)
+}
+
+/** Collects what a definition declares while it runs, and gives each unknown its value. */
+const declarationsOf = (chosen: ProofInstance["values"]) => {
   const values = new Map<string, unknown>()
   const unknowns: Array<string> = []
   const fixed: Array<string> = []
-  const systems: Array<ProofSystem> = []
+  /** Declares an unknown, and returns its chosen value or else the fallback. `check` throws for an invalid one. */
   const declare = <A>(name: string, phrase: string, fallback: A, check: (value: A) => unknown): A => {
     if (values.has(name)) throw invalid(`two unknowns of a proof are named ${name}; rename one`)
     const value = Object.hasOwn(chosen, name) ? chosen[name] as A : fallback
@@ -110,6 +119,7 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
     unknowns.push(phrase)
     return value
   }
+  /** Declares an unknown that has a value for each key. */
   const table = <A>(
     name: string,
     phrase: string,
@@ -128,71 +138,86 @@ export const instantiate = (define: ProofDefinition, given: InstanceValues, defa
       throw invalid(`${name} has no value for ${show(key)}; expected one of: ${keys.join(", ")}`)
     }
   }
-  const any: Unknowns = {
-    names: (prefix, noun = `${prefix}1, ${prefix}2, …`) => {
-      // A digit in a prefix could make two lists overlap.
-      if (!/^[A-Za-z]+$/.test(prefix)) {
-        throw invalid(`a prefix of names must consist of letters, but is ${show(prefix)}`)
-      }
-      const fallback = typeof given === "number" ? given : DEFAULT_SIZE
-      const size = declare(prefix, `any number of ${noun}`, fallback, (n) => integerFrom(`the number of ${noun}`, n, 1))
-      return names(prefix, size)
-    },
-    integer: (name, min) =>
-      declare(name, `any ${name}${atLeast(min)}`, Math.max(min ?? 0, DEFAULT_SIZE), (n) => integerFrom(name, n, min)),
-    integers: (name, keys, min) =>
-      table(
-        name,
-        `any ${name}${atLeast(min)} for each`,
-        keys,
-        (index) => Math.max(min ?? 0, index === 0 ? DEFAULT_SIZE : 1),
-        (entry, n) => integerFrom(entry, n, min),
-      ),
-    budget: (name) =>
-      declare(name, `any ${name} ${ANY_BUDGET}`, defaultBudget ?? DEFAULT_SIZE, (n) => checkBudget(name, n)),
-    budgets: (name, keys) =>
-      table(
-        name,
-        `any ${name} ${ANY_BUDGET} for each`,
-        keys,
-        (index) => defaultBudget ?? (index === 0 ? DEFAULT_SIZE : 1),
-        checkBudget,
-      ),
-    fixed: (name, value) => {
-      fixed.push(`only ${name}: ${show(value)}`)
-      return value
-    },
-    choice: (name, keys, options) =>
-      table(name, `any ${name} for each`, keys, (index) => options[index % options.length], (entry, value) => {
-        if (value !== undefined && options.includes(value)) return
-        throw invalid(`${entry} is ${show(value)}; expected one of: ${options.join(", ")}`)
-      }),
-    quorums: (name, members) => {
-      const majorities = subsets(members, Math.floor(members.length / 2) + 1)
-      const fallback = { phase1: majorities, phase2: majorities }
-      const { phase1, phase2 } = declare(name, `any intersecting ${name}`, fallback, ({ phase1, phase2 }) => {
-        const isValid = [phase1, phase2].every((phase) =>
-          Array.isArray(phase) && phase.length > 0 && phase.flat().every((member) => members.includes(member))
-        )
-        if (isValid && phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))) return
-        throw invalid(`${name} must be { phase1, phase2 }: intersecting quorums of ${members.join(", ")}`)
-      })
-      return { members, phase1, phase2 }
-    },
-    below: (limit) => range(0, limit - 1),
+  return { declare, table, values, unknowns, fixed }
+}
+
+/** The unknowns of an instance, apart from its system. */
+const unknownsOf = (
+  { declare, fixed, table }: ReturnType<typeof declarationsOf>,
+  defaultSize: number,
+  defaultBudget?: Budget,
+): Omit<Unknowns, "system"> => ({
+  names: (prefix, noun = `${prefix}1, ${prefix}2, …`) => {
+    // A digit in a prefix could make two lists overlap.
+    if (!/^[A-Za-z]+$/.test(prefix)) {
+      throw invalid(`a prefix of names must consist of letters, but is ${show(prefix)}`)
+    }
+    const size = declare(
+      prefix,
+      `any number of ${noun}`,
+      defaultSize,
+      (n) => integerFrom(`the number of ${noun}`, n, 1),
+    )
+    return names(prefix, size)
+  },
+  integer: (name, min) =>
+    declare(name, `any ${name}${atLeast(min)}`, Math.max(min ?? 0, DEFAULT_SIZE), (n) => integerFrom(name, n, min)),
+  integers: (name, keys, min) =>
+    table(
+      name,
+      `any ${name}${atLeast(min)} for each`,
+      keys,
+      (index) => Math.max(min ?? 0, index === 0 ? DEFAULT_SIZE : 1),
+      (entry, n) => integerFrom(entry, n, min),
+    ),
+  budget: (name) =>
+    declare(name, `any ${name} ${ANY_BUDGET}`, defaultBudget ?? DEFAULT_SIZE, (n) => checkBudget(name, n)),
+  budgets: (name, keys) =>
+    table(
+      name,
+      `any ${name} ${ANY_BUDGET} for each`,
+      keys,
+      (index) => defaultBudget ?? (index === 0 ? DEFAULT_SIZE : 1),
+      checkBudget,
+    ),
+  fixed: (name, value) => {
+    fixed.push(`only ${name}: ${show(value)}`)
+    return value
+  },
+  choice: (name, keys, options) =>
+    table(name, `any ${name} for each`, keys, (index) => options[index % options.length], (entry, value) => {
+      if (value !== undefined && options.includes(value)) return
+      throw invalid(`${entry} is ${show(value)}; expected one of: ${options.join(", ")}`)
+    }),
+  quorums: (name, members) => {
+    const majority = majorities(members)
+    const fallback = { phase1: majority, phase2: majority }
+    const check = (quorums: Phases) => validateQuorums(name, members, quorums)
+    const { phase1, phase2 } = declare(name, `any intersecting ${name}`, fallback, check)
+    return { members, phase1, phase2 }
+  },
+  below: (limit) => range(0, limit - 1),
+})
+
+/**
+ * Evaluates a definition with these values.
+ *
+ * @param defaultBudget - the value of the budgets that are not given, if it is not that of other integers.
+ * @throws InvalidDefinition when the definition is malformed, or a value is unknown or out of range.
+ */
+export const instantiate = (define: ProofDefinition, given: InstanceValues, defaultBudget?: Budget): ProofInstance => {
+  const [defaultSize, chosen] = typeof given === "number" ? [given, {}] : [DEFAULT_SIZE, given]
+  const declared = declarationsOf(chosen)
+  const { fixed, unknowns, values } = declared
+  const systems: Array<ProofSystem> = []
+  const statements = checkedStatements(define({
+    ...unknownsOf(declared, defaultSize, defaultBudget),
     system: (system) => {
-      const keys = ["processes", "ghosts", "duplication", "recovery", "clock", "unreachable", "focus"] as const
-      withKnownKeys("the system of a proof", system, keys)
-      if (!Array.isArray(system.processes)) throw invalid("the processes of a proof must be a list of named(…)")
-      for (const key of ["duplication", "recovery", "clock"] as const) {
-        validateFlags({ [key]: system[key] ?? true }, [key])
-      }
-      validateFocus(system)
+      validateSystem(system)
       systems.push(system)
       return statementConstructors
     },
-  }
-  const statements = checkedStatements(define(any))
+  }))
   if (systems.length !== 1) throw invalid(`a proof must call system once, but calls it ${systems.length} times`)
   withKnownKeys("the instance of a proof", chosen, [...values.keys()])
   return { values: Object.fromEntries(values), unknowns, fixed, system: systems[0], statements }

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { AnyState } from "../../model/actions/action.ts"
 import type { AnyModel } from "../../model/model.ts"
 import { range, subsets } from "../../model/variables/domain.ts"
@@ -63,16 +64,14 @@ const withCrashInput = (process: AnyProcess): AnyProcess => {
 }
 
 const seeingRestarts = (ghosts: Ghosts): Ghosts =>
-  Object.fromEntries(
-    Object.entries(ghosts).map(([name, ghost]): [string, Ghosts[string]] => [name, {
-      ...ghost,
-      next: (value, step) => {
-        if (!("restart" in step.reaction)) return ghost.next(value, step)
-        const { reaction, ...restart } = (step.reaction as Crash).restart
-        return reaction._tag === "Next" ? ghost.next(value, { ...restart, reaction }) : value
-      },
-    }]),
-  )
+  Record.map(ghosts, (ghost): Ghosts[string] => ({
+    ...ghost,
+    next: (value, step) => {
+      if (!("restart" in step.reaction)) return ghost.next(value, step)
+      const { reaction, ...restart } = (step.reaction as Crash).restart
+      return reaction._tag === "Next" ? ghost.next(value, { ...restart, reaction }) : value
+    },
+  }))
 
 /** The system of an instance, without crashes. No loss is declared: a lost message is one that is never delivered. */
 export const definitionOf = (
@@ -104,22 +103,17 @@ export const instanceModel = (name: string, { statements, system: given }: Proof
     }),
   })
   const view = viewsOf(given)
-  const made = model(Object.fromEntries(
-    Object.entries(statements).map(([name, statement]) => {
-      const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
-        statementHolds(name, statement, view(before), view(after))
-      const holds = (...states: ReadonlyArray<AnyState>): boolean =>
-        statement.kind === "lemma" || given.duplication === false
-          ? holdsIn(states.map(concreteOf))
-          : holdsDespiteRepeats(name, holdsIn, states.map(concreteOf))
-      return [
-        name,
-        statement.kind === "step"
-          ? step((before: AnyState, after: AnyState) => holds(before, after))
-          : always((s: AnyState) => holds(s)),
-      ]
-    }),
-  ))
+  const made = model(Record.map(statements, (statement, name) => {
+    const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
+      statementHolds(name, statement, view(before), view(after))
+    const holds = (...states: ReadonlyArray<AnyState>): boolean =>
+      statement.kind === "lemma" || given.duplication === false
+        ? holdsIn(states.map(concreteOf))
+        : holdsDespiteRepeats(name, holdsIn, states.map(concreteOf))
+    return statement.kind === "step"
+      ? step((before: AnyState, after: AnyState) => holds(before, after))
+      : always((s: AnyState) => holds(s))
+  }))
   const ofSent = given.duplication === false ? [] : [SENT_IS_A_SET]
   if (given.recovery === false) return { ...made, assumptions: [...made.assumptions ?? [], ...ofSent] }
   // The system declares no faults, so its own account of its bounds would say that no process fails.

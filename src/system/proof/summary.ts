@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { writesUnforced } from "../process/unforced.ts"
 import type { ProofInstance } from "./instance.ts"
-import type { Statement } from "./language.ts"
+import type { ProofFocus, ProofSystem, Statement } from "./language.ts"
 
 /**
  * A prose description of a proof's statements and scope.
@@ -25,67 +26,80 @@ export interface ProofSummary {
 const listed = (phrases: ReadonlyArray<string | false>): string =>
   new Intl.ListFormat("en-GB").format(phrases.filter((phrase) => phrase !== false))
 
-/**
- * Describes a proof.
- *
- * @param needingMessages - the claims that may become false if a message is missing from `sent`. Only the translation
- *   can tell which they are; without it, the summary states their restriction in general terms.
- */
-export const summaryOf = (
-  { fixed, statements, system, unknowns }: ProofInstance,
-  needingMessages?: ReadonlyArray<string>,
-): ProofSummary => {
-  const { clock = false, duplication = true, focus, processes, recovery = true } = system
-  const hasUnforced = processes.some(({ process }) => Object.keys(process.unforced).length > 0)
-  const restricted = needingMessages ?? []
-  const isRestricted = restricted.length > 0
-  const hasOthers = Object.values(statements).filter(({ kind }) => kind !== "lemma").length > restricted.length
-  // With duplication, `sent` has every message that was ever sent, and the network cannot take one out of it.
-  const omission = `${duplication ? "" : "message loss or "}a crash between writing and sending`
-  const faults = listed([
+/** The faults that can keep a message out of `sent`. With duplication, the network cannot take one out of it. */
+const omissionsOf = ({ duplication = true }: ProofSystem): string =>
+  `${duplication ? "" : "message loss or "}a crash between writing and sending`
+
+/** @param isRestricted - whether some claim is proved only without the faults that omit a message. */
+const faultsOf = (system: ProofSystem, isRestricted: boolean): string => {
+  const { clock = false, duplication = true, processes, recovery = true } = system
+  return listed([
     (duplication || !isRestricted) && "message loss",
     duplication && "duplication",
     "reordering",
     "any timer order",
     clock && "unsynchronised clocks that tick one at a time",
     `${recovery ? "crash-recovery" : "crash-stop"}${isRestricted ? " between steps" : ""}`,
-    recovery && hasUnforced && "loss of unforced writes",
+    recovery && processes.some(({ process }) => writesUnforced(process)) && "loss of unforced writes",
   ])
-  const parameters = listed([...unknowns, ...fixed])
-  const restriction = `A missing message may falsify ${listed(restricted)}, which ${
-    restricted.length === 1 ? "is" : "are"
-  } proved only without ${omission}${hasOthers ? "; any other claim has no such restriction" : ""}. `
-  const excepted = isRestricted ? listed(restricted) : "any claim that needs a message to exist"
-  const { assuming = [], functions = [] } = focus ?? {}
-  const approximation = focus === undefined
-    ? ""
-    : `Only the fields ${listed(focus.fields)} and the messages ${
-      listed(focus.messages) || "(none)"
-    } are tracked; all others are arbitrary. ` +
-      assuming.map(({ that }) => `It is assumed, and not proved, that ${that}. `).join("")
-  const purity = functions.length === 0
-    ? ""
-    : ` Also that these have no side effects: ${listed(functions.map(({ name }) => name))}.`
-  return {
-    statements: Object.entries(statements).map(([name, { description, kind }]) => ({ name, kind, description })),
-    scope:
-      `Safety${parameters && ` for ${parameters},`} under ${faults}. ${
-        isRestricted ? restriction : ""
-      }${approximation}` +
-      (duplication ? "" : "Claims see only the messages in flight, not all that were sent. ") +
-      "While a process is down, claims see the state and the timers with which it crashed.",
-    trusted: `The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³.${purity}`,
-    notCovered: `${
-      listed([
-        "Liveness",
-        "guarantees that depend on timing or FIFO order",
-        !duplication && "duplicated messages",
-        recovery ? "wiped disks" : "restarts",
-        clock && "clocks that go back",
-        "closed connections",
-        focus !== undefined && "errors in code that handles untracked values",
-        "errors from a value that fails its Schema",
-      ])
-    }.${needingMessages?.length === 0 ? "" : ` For ${excepted}: ${omission}.`}`,
-  }
 }
+
+const restrictionOf = ({ statements, system }: ProofInstance, restricted: ReadonlyArray<string>): string => {
+  const hasOthers = Object.values(statements).filter(({ kind }) => kind !== "lemma").length > restricted.length
+  return `A missing message may falsify ${listed(restricted)}, which ${restricted.length === 1 ? "is" : "are"} ` +
+    `proved only without ${omissionsOf(system)}${hasOthers ? "; any other claim has no such restriction" : ""}.`
+}
+
+const approximationOf = ({ assuming = [], fields, messages }: ProofFocus): ReadonlyArray<string> => [
+  `Only the fields ${listed(fields)} and the messages ${listed(messages) || "(none)"} are tracked; ` +
+  "all others are arbitrary.",
+  ...assuming.map(({ that }) => `It is assumed, and not proved, that ${that}.`),
+]
+
+const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []): string => {
+  const { duplication = true, focus } = instance.system
+  const parameters = listed([...instance.unknowns, ...instance.fixed])
+  return [
+    `Safety${parameters && ` for ${parameters},`} under ${faultsOf(instance.system, restricted.length > 0)}.`,
+    ...restricted.length === 0 ? [] : [restrictionOf(instance, restricted)],
+    ...focus === undefined ? [] : approximationOf(focus),
+    ...duplication ? [] : ["Claims see only the messages in flight, not all that were sent."],
+    "While a process is down, claims see the state and the timers with which it crashed.",
+  ].join(" ")
+}
+
+const trustedBy = ({ focus }: ProofSystem): string => {
+  const pure = focus?.functions?.map(({ name }) => name) ?? []
+  return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
+    (pure.length === 0 ? "" : ` Also that these have no side effects: ${listed(pure)}.`)
+}
+
+const notCoveredBy = (system: ProofSystem, restricted: ReadonlyArray<string> | undefined): string => {
+  const { clock = false, duplication = true, focus, recovery = true } = system
+  const forAll = listed([
+    "Liveness",
+    "guarantees that depend on timing or FIFO order",
+    !duplication && "duplicated messages",
+    recovery ? "wiped disks" : "restarts",
+    clock && "clocks that go back",
+    "closed connections",
+    focus !== undefined && "errors in code that handles untracked values",
+    "errors from a value that fails its Schema",
+  ])
+  if (restricted?.length === 0) return `${forAll}.`
+  const claims = restricted === undefined ? "any claim that needs a message to exist" : listed(restricted)
+  return `${forAll}. For ${claims}: ${omissionsOf(system)}.`
+}
+
+/**
+ * Describes a proof.
+ *
+ * @param needingMessages - the claims that may become false if a message is missing from `sent`. Only the translation
+ *   can tell which they are; without it, the summary states their restriction in general terms.
+ */
+export const summaryOf = (instance: ProofInstance, needingMessages?: ReadonlyArray<string>): ProofSummary => ({
+  statements: Object.entries(instance.statements).map(([name, { description, kind }]) => ({ name, kind, description })),
+  scope: scopeOf(instance, needingMessages),
+  trusted: trustedBy(instance.system),
+  notCovered: notCoveredBy(instance.system, needingMessages),
+})

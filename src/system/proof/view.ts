@@ -7,6 +7,7 @@
 import { InvalidDefinition } from "../../model/errors.ts"
 import { show } from "../../model/values/show.ts"
 import type { Envelope } from "../environment/network.ts"
+import { fieldsOf } from "../process/process.ts"
 import type { ProofSystem, ProofView, Statement } from "./language.ts"
 
 /** A concrete state of a system, whatever its representation. */
@@ -52,10 +53,7 @@ export const viewsOf = (system: ProofSystem): (concrete: ConcreteState) => Proof
   const names = processes.map(({ name }) => name)
   const tags = [...new Set(processes.flatMap(({ process }) => Object.keys(process.receive)))]
   const timers = [...new Set([...processes.flatMap(({ process }) => Object.keys(process.timers)), ...names])]
-  const fields = new Map(processes.map(({ name, process: { durable, unforced, volatile } }) => [
-    name,
-    Object.keys({ ...durable, ...unforced, ...volatile }),
-  ]))
+  const fields = new Map(processes.map(({ name, process }) => [name, Object.keys(fieldsOf(process))]))
   const known = (process: string): string => declared("process", process, names)
   const view = (concrete: ConcreteState) => ({
     state: (process: string) => withDeclaredFields(concrete.state(known(process)), fields.get(process)!),
