@@ -39,9 +39,8 @@ export const toleranceOf = (
 
 /** Asks all peers concurrently, and returns the first objection to a stamp, as text. */
 export const askPeers =
-  ({ processes }: RunnableSystem["definition"], name: string, transport: Transport["Service"]) =>
+  (name: string, peers: ReadonlyArray<string>, transport: Transport["Service"]) =>
   (stamp: Stamp): Effect.Effect<string | undefined> => {
-    const peers = processes.map(({ name }) => name).filter((peer) => peer !== name)
     const ask = (peer: string) =>
       Effect.map(
         transport.ask?.(name, peer, JSON.stringify(stamp)) ?? Effect.undefined,

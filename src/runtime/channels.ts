@@ -98,7 +98,7 @@ export class Channels {
     name: string,
     journal: Journal,
     transport: Transport["Service"],
-    taken: ReadonlyArray<readonly [from: string, place: string]>,
+    accepted: ReadonlyArray<readonly [from: string, position: string]>,
     stamps: Map<string, Stamp>,
   ) {
     this.#name = name
@@ -108,7 +108,7 @@ export class Channels {
     this.#codecs = new Map(processes.map(({ name, process }) => [name, messagesOf(process)]))
     this.#substitutes = new Map(processes.map(({ name, process }) => [name, process.whenTooLarge]))
     this.#outboxes = new Map(processes.map(({ name }) => [name, { last: 0, unacknowledged: [] }]))
-    this.#accepted = new Map(taken.map(([from, position]) => [from, JSON.parse(position)]))
+    this.#accepted = new Map(accepted.map(([from, position]) => [from, JSON.parse(position)]))
     this.#stamps = stamps
   }
 
@@ -118,7 +118,7 @@ export class Channels {
     const substitute = this.#substitutes.get(to)
     const reason = substitute && this.tooLarge(instance, envelope, COUNTER_GROWTH)
     const message = substitute && reason !== undefined ? substitute(envelope.message, reason) : envelope.message
-    const outbox = this.#outboxes.get(to) as Outbox
+    const outbox = this.#outboxes.get(to)!
     // Encoding may throw, and must not leave a gap in the numbers then.
     const json = this.#codecs.get(to)?.write(message)
     const numbered = { instance, number: ++outbox.last, message: json }
@@ -141,19 +141,9 @@ export class Channels {
     }
     const { messageBytes } = this.#transport
     if (messageBytes === undefined) return undefined
-    const { stamp } = this.#journal
-    const number = (this.#outboxes.get(to) as Outbox).last + 1
-    const json = this.#codecs.get(to)?.write(message)
-    const frame = {
-      _tag: "Message",
-      instance,
-      number,
-      message: json,
-      epoch: stamp.epoch,
-      since: number,
-      stamp,
-    } as const
-    const bytes = Buffer.byteLength(writeFrame(frame))
+    const number = this.#outboxes.get(to)!.last + 1
+    const numbered = { instance, number, message: this.#codecs.get(to)?.write(message) }
+    const bytes = Buffer.byteLength(this.#frameOf(numbered, number))
     const limit = messageBytes - Math.min(headroom.bytes, Math.floor(messageBytes / 8))
     return bytes <= limit
       ? undefined
@@ -211,11 +201,11 @@ export class Channels {
     if (!this.#admits(from, stamp)) return
     const id = this.#idOf(from, this.#name, { epoch, number })
     if (!this.#isLossless) return void arrive(id)
-    const taken = this.#accepted.get(from)
-    if (taken !== undefined && epoch < taken.epoch) {
+    const accepted = this.#accepted.get(from)
+    if (accepted !== undefined && epoch < accepted.epoch) {
       return this.#warn(from, epoch, `drops messages from an earlier start of ${from}; has ${from} lost its log?`)
     }
-    const last = Math.max(taken?.epoch === epoch ? taken.number : 0, since - 1)
+    const last = Math.max(accepted?.epoch === epoch ? accepted.number : 0, since - 1)
     // After a gap, or without room, drop the message: go-back-N retransmits it and its predecessors.
     if (number > last + 1 || (number === last + 1 && !arrive(id))) return
     const position = { epoch, number: Math.max(number, last) }
@@ -257,10 +247,13 @@ export class Channels {
   ).pipe(Effect.repeat(Schedule.spaced(RETRANSMIT_INTERVAL)), Effect.asVoid)
 
   #post(to: string, { unacknowledged }: Outbox, numbered: Numbered): Effect.Effect<void> {
-    const since = unacknowledged[0]?.number ?? numbered.number
+    return this.#transport.send(this.#name, to, this.#frameOf(numbered, (unacknowledged[0] ?? numbered).number))
+  }
+
+  /** @param since - the number of the first unacknowledged message. */
+  #frameOf(numbered: Numbered, since: number): string {
     const { stamp } = this.#journal
-    const frame = { _tag: "Message", ...numbered, epoch: stamp.epoch, since, stamp } as const
-    return this.#transport.send(this.#name, to, writeFrame(frame))
+    return writeFrame({ _tag: "Message", ...numbered, epoch: stamp.epoch, since, stamp })
   }
 
   #idOf(from: string, to: string, { epoch, number }: Position): string {

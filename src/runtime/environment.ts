@@ -33,12 +33,11 @@ export interface Application<S = any, R = any> {
 }
 
 const toEffect = (call: () => unknown): Effect.Effect<any, unknown> =>
-  Effect.flatMap(Effect.try({ try: call, catch: (cause) => cause }), (value) =>
-    Effect.isEffect(value)
-      ? value as Effect.Effect<unknown, unknown>
-      : Predicate.isPromiseLike(value)
-      ? Effect.tryPromise({ try: () => value, catch: (cause) => cause })
-      : Effect.succeed(value))
+  Effect.flatMap(Effect.try({ try: call, catch: (cause) => cause }), (value) => {
+    if (Effect.isEffect(value)) return value as Effect.Effect<unknown, unknown>
+    if (!Predicate.isPromiseLike(value)) return Effect.succeed(value)
+    return Effect.tryPromise({ try: () => value, catch: (cause) => cause })
+  })
 
 /**
  * Builds the {@link Environment} service from an application's callbacks.

@@ -9,15 +9,10 @@
  *
  * @module
  */
-import { Schema, Struct } from "effect"
-import type { Parameters } from "../model/actions/action.ts"
-import { InvalidDefinition } from "../model/errors.ts"
-import { deepCopy } from "../model/values/copy.ts"
-import { encode } from "../model/values/encoding.ts"
-import { isPlain } from "../model/values/plain.ts"
+import { Struct } from "effect"
+import { invalid } from "../model/validation/definition.ts"
 import { show } from "../model/values/show.ts"
-import { sampledSchemaOf } from "../model/variables/sampled.ts"
-import { bindings, type Processes, type SystemDefinition } from "../system/blueprint.ts"
+import type { Processes, SystemDefinition } from "../system/blueprint.ts"
 import { clock as clockOf, type PlannedClock } from "../system/environment/clock.ts"
 import type { Envelope } from "../system/environment/network.ts"
 import { loggedAction } from "../system/logged-action.ts"
@@ -25,6 +20,7 @@ import { isForgetful } from "../system/process/forgetful.ts"
 import {
   type AnyProcess,
   type Event,
+  type LocalState,
   type MessageContext,
   type Reaction,
   recovered,
@@ -34,6 +30,7 @@ import {
 import { rejectClockRead } from "../system/process/reaction-validation.ts"
 import { react } from "../system/process/reaction.ts"
 import { messagesOf } from "./codec.ts"
+import { type Arguments, type KnownArguments, knownArguments } from "./input-arguments.ts"
 import { type DeferredMessage, logOf, type StoredEntries } from "./log.ts"
 import { type RealStep, realStep } from "./real-step.ts"
 
@@ -97,47 +94,14 @@ export interface World {
 }
 
 interface Instance {
-  state: any
+  state: LocalState
   /** The last persisted state, against which changes are computed; `undefined` if everything must be written. */
-  persisted: any
+  persisted: LocalState | undefined
   readonly timers: Map<string, Alarm>
   /** Deferred messages, in order of arrival. */
   waiting: ReadonlyArray<DeferredMessage>
   /** The inputs with an outstanding call to the application. */
   readonly requested: Set<string>
-}
-
-type Arguments = { readonly [name: string]: unknown }
-
-/** The arguments that an input may have. */
-interface KnownArguments {
-  /** All combinations, with samples for infinite domains. */
-  readonly listed: ReadonlyArray<Arguments>
-  /** Validates arguments; `undefined` if they are outside their domains. */
-  readonly read: (args: unknown) => Arguments | undefined
-}
-
-const knownArguments = (name: string, input: string, parameters: Parameters): KnownArguments => {
-  const listed = bindings(parameters, `${name}.${input}`)
-  const all = new Map(listed.map((args) => [encode(args), args]))
-  const open = Object.entries(parameters).flatMap(([parameter, domain]) => {
-    const schema = sampledSchemaOf(domain)
-    return schema === undefined ? [] : [[parameter, Schema.is(schema)] as const]
-  })
-  const sample = Object.fromEntries(open.map(([parameter]) => [parameter, listed[0]?.[parameter]]))
-  return {
-    listed,
-    read: (args) => {
-      if (open.length === 0 || !isPlain(args)) return all.get(encode(args))
-      const given = args
-      // Check infinite domains by their Schemas. For the finite ones, substitute a sample and look up the combination.
-      if (!open.every(([parameter, is]) => is(given[parameter])) || !all.has(encode({ ...given, ...sample }))) {
-        return undefined
-      }
-      // The caller may reuse its object while the process still holds it, for example to retry a request.
-      return deepCopy(given)
-    },
-  }
 }
 
 /** All instances of one process. */
@@ -169,7 +133,7 @@ export class Instances {
     this.#name = name
     this.#definition = definition
     this.#processes = new Map(definition.processes.map(({ name, process }) => [name, process]))
-    this.#process = this.#processes.get(name) as AnyProcess
+    this.#process = this.#processes.get(name)!
     this.#clock = definition.clock && clockOf(definition.clock)
     this.#world = world
     this.#log = logOf(this.#process)
@@ -178,18 +142,17 @@ export class Instances {
     const dueInputs = all.flatMap(([input, { isDue = false }]) => isDue ? [input] : [])
     const other = inputs.find((input) => !dueInputs.includes(input))
     if (other !== undefined) {
-      const reason = `${name} has no due input ${other}; expected one of: ${dueInputs.join(", ") || "none"}`
-      throw new InvalidDefinition({ reason })
+      throw invalid(`${name} has no due input ${other}; expected one of: ${dueInputs.join(", ") || "none"}`)
     }
     this.isForgetful = isForgetful(this.#process)
     if (this.isForgetful && !inputs.includes("forget")) {
-      const reason =
-        `${name} is forgetful; give it inputs.forget, which applies the outcome of an instance and returns {}`
-      throw new InvalidDefinition({ reason })
+      throw invalid(
+        `${name} is forgetful; give it inputs.forget, which applies the outcome of an instance and returns {}`,
+      )
     }
     if (this.isForgetful && this.#clock !== undefined) {
       // A trace with clocks must start with the process's `begin`, and nothing remembers whether that was recorded.
-      throw new InvalidDefinition({ reason: `${name} is forgetful, which the runtime does not support with a clock` })
+      throw invalid(`${name} is forgetful, which the runtime does not support with a clock`)
     }
     this.#dueInputs = inputs
     this.#arguments = new Map(all.map(([input, { parameters }]) => [input, knownArguments(name, input, parameters)]))
@@ -234,7 +197,7 @@ export class Instances {
 
   /** Whether an instance is one that the runtime need not store. */
   #isBlank({ state }: Instance): boolean {
-    return this.isForgetful && state.life !== "open"
+    return this.isForgetful && state["life"] !== "open"
   }
 
   /** Applies an event to an instance of a forgetful process, and removes the instance afterwards unless it is open. */
@@ -244,11 +207,11 @@ export class Instances {
       return apply(instance)
     } finally {
       if (this.#isBlank(instance)) this.end(name)
-      if (instance.state.life === "forgotten") this.#world.forgotten(name)
+      if (instance.state["life"] === "forgotten") this.#world.forgotten(name)
     }
   }
 
-  #repaired(state: unknown): any {
+  #repaired(state: LocalState): LocalState {
     const { replacedAt } = this.#world
     return replacedAt === undefined ? state : this.#process.afterDataLoss?.(state, replacedAt) ?? state
   }
@@ -280,13 +243,8 @@ export class Instances {
     const stored = recovered(this.#process, { ...Struct.omit(this.#process.start.state, absent), ...log })
     const state = this.#repaired(stored)
     // Format 1 stored an instance as one entry, so such an instance must be rewritten in full.
-    const instance: Instance = {
-      state,
-      persisted: entries.size > 1 ? log : undefined,
-      timers: new Map(),
-      waiting,
-      requested: new Set(),
-    }
+    const persisted = entries.size > 1 ? log : undefined
+    const instance: Instance = { state, persisted, timers: new Map(), waiting, requested: new Set() }
     this.#known.set(name, instance)
     this.#recover(name, instance)
   }
@@ -345,7 +303,7 @@ export class Instances {
       return void this.#transiently(name, (instance) => this.#deliver(name, instance, message))
     }
     if (!this.#known.has(name)) this.begin(name)
-    const instance = this.#known.get(name) as Instance
+    const instance = this.#known.get(name)!
     const isHeldUp = this.#isOrdered && instance.waiting.some(({ from }) => from === message.from)
     if (!isHeldUp && this.#deliver(name, instance, message)) return
     instance.waiting = [...instance.waiting, message]
@@ -383,7 +341,7 @@ export class Instances {
     const hint = known === undefined
       ? `expected one of: ${[...this.#arguments.keys()].join(", ") || "none"}`
       : `valid arguments are, for example, ${show(known.listed[0])}`
-    throw new InvalidDefinition({ reason: `${this.#name} has no input ${input} with ${show(args)}; ${hint}` })
+    throw invalid(`${this.#name} has no input ${input} with ${show(args)}; ${hint}`)
   }
 
   /** Applies an input from the application. Returns whether the process took a step. */
@@ -428,7 +386,7 @@ export class Instances {
   }
 
   /** @param now - the clock reading, which is constant throughout a step. */
-  #reaction({ state, timers }: Instance, event: Event, from: string, now = this.#world.now()): Reaction<any> {
+  #reaction({ state, timers }: Instance, event: Event, from: string, now = this.#world.now()): Reaction<LocalState> {
     const read = () => this.#isTimed ? now : rejectClockRead(this.#name, event, this.#clock !== undefined)
     const context: MessageContext = {
       from,
@@ -446,7 +404,7 @@ export class Instances {
     event: Event,
     from = this.#name,
     received: Pick<RecordedEvent, "receives" | "waited"> = {},
-  ): Reaction<any>["_tag"] {
+  ): Reaction<LocalState>["_tag"] {
     const before = instance.state
     const now = this.#world.now()
     const reaction = this.#reaction(instance, event, from, now)
@@ -496,7 +454,7 @@ export class Instances {
       return {
         ...loggedAction(this.#definition.network, this.#name, known, from),
         // Only the model knows whether a missing instance is unopened or forgotten, so its state is omitted.
-        ...!(this.isForgetful && state.life === "unopened") &&
+        ...!(this.isForgetful && state["life"] === "unopened") &&
           { state: { state: { [this.#name]: this.#log.state(state) } } },
         ...sends.length > 0 && { sends },
         ...also,

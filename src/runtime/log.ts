@@ -5,8 +5,16 @@
  * @module
  */
 import { Data, Option, Schema } from "effect"
-import { type AnyProcess, type Fields, fieldsOf, isOptionalField, type Tagged } from "../system/process/process.ts"
+import {
+  type AnyProcess,
+  type Fields,
+  fieldsOf,
+  isOptionalField,
+  type LocalState,
+  type Tagged,
+} from "../system/process/process.ts"
 import { losslessCodec, messagesOf, STRICT } from "./codec.ts"
+import type { Changes } from "./ports.ts"
 
 /**
  * A store belongs to another process or another version of it, or has lost data.
@@ -34,7 +42,7 @@ export interface DeferredMessage {
 
 /** The part of an instance that survives a crash. */
 export interface PersistedInstance {
-  readonly log: { readonly [field: string]: unknown }
+  readonly log: LocalState
   /** The optional fields that the state lacked. Any other field that `log` lacks is newer than the log. */
   readonly absent: ReadonlyArray<string>
   readonly waiting: ReadonlyArray<DeferredMessage>
@@ -64,6 +72,65 @@ const elementKey = (field: string, index: number): string => `${field}/${String(
 
 const Waiting = Schema.Array(Schema.Struct({ from: Schema.String, id: Schema.String, message: Schema.Unknown }))
 
+/** How one persisted field is stored. For a list, `read` and `write` convert one element. */
+const storedField = (name: string, schema: Schema.Top) => ({
+  name,
+  key: encodeURIComponent(name),
+  isList: elementOf(schema) !== undefined,
+  isOptional: isOptionalField(schema),
+  ...losslessCodec(`the field ${name} cannot be stored`, elementOf(schema) ?? schema),
+  /** Decodes a struct that may lack the field. It applies a decoding default, and rejects a missing required field. */
+  readStruct: Schema.decodeUnknownSync(jsonOf({ [name]: schema }), STRICT),
+})
+
+type StoredField = ReturnType<typeof storedField>
+
+/** Adds the entries of a field that differ between two states to `changes`. */
+const writeField = (
+  { isList, key, name, write }: StoredField,
+  before: LocalState | undefined,
+  after: LocalState | undefined,
+  changes: Map<string, string | null>,
+): void => {
+  const [was, is] = [before?.[name], after?.[name]]
+  if (Object.is(was, is) && has(before, name) === has(after, name)) return
+  // An entry is also removed when the process drops an optional field.
+  if (!isList) return void changes.set(key, has(after, name) ? write(is) : null)
+  const [old, list] = [was, is].map((value) => (value ?? []) as ReadonlyArray<unknown>)
+  for (let index = 0; index < list.length; index++) {
+    if (index >= old.length || !Object.is(old[index], list[index])) {
+      changes.set(elementKey(key, index), write(list[index]))
+    }
+  }
+  for (let index = list.length; index < old.length; index++) changes.set(elementKey(key, index), null)
+}
+
+/** The entry `""` of an instance. */
+interface Header {
+  /** In format 1, all fields. */
+  readonly log?: LocalState
+  /** Since format 3, whether each optional field is present. */
+  readonly present?: { readonly [field: string]: boolean }
+  readonly waiting: unknown
+}
+
+/** The stored value of a field, in a struct that is empty if the field is absent. */
+const readField = (
+  { isList, isOptional, key, name, read, readStruct }: StoredField,
+  entries: StoredEntries,
+  { log = {}, present }: Header,
+): LocalState => {
+  const whole = entries.get(key)
+  if (whole !== undefined) return isList ? readStruct({ [name]: JSON.parse(whole) }) : { [name]: read(whole) }
+  if (has(log, name)) return readStruct({ [name]: log[name] })
+  if (isOptional && present?.[name] === false) return {}
+  if (!isList) return readStruct({})
+  const elements = [...entries].filter(([other]) => other.startsWith(`${key}/`)).map(([, text]) => text)
+  // Format 2 does not distinguish an absent list from an empty one, and has always been read as empty.
+  const isNewField = isOptional && elements.length === 0 && present !== undefined && !has(present, name)
+  return isNewField ? {} : { [name]: elements.map(read) }
+}
+
 /** The codec for the instances of one process. */
 export const logOf = (process: AnyProcess) => {
   const messages = messagesOf(process)
@@ -72,15 +139,8 @@ export const logOf = (process: AnyProcess) => {
       ...one,
       message: Option.getOrThrowWith(messages.read(one.message), () => new Error(`the message ${one.id} is invalid`)),
     }))
-  const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced }).map(([name, schema]) => ({
-    name,
-    place: encodeURIComponent(name),
-    isList: elementOf(schema) !== undefined,
-    isOptional: isOptionalField(schema),
-    ...losslessCodec(`the field ${name} cannot be stored`, elementOf(schema) ?? schema),
-    /** Decodes a struct that may lack the field. It applies a decoding default, and rejects a missing required field. */
-    readStruct: Schema.decodeUnknownSync(jsonOf({ [name]: schema }), STRICT),
-  }))
+  const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced })
+    .map(([name, schema]) => storedField(name, schema))
   const optional = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name)
   const headerOf = (state: object, waiting: ReadonlyArray<DeferredMessage>): string =>
     JSON.stringify({
@@ -95,47 +155,28 @@ export const logOf = (process: AnyProcess) => {
      * @param before - the stored state, if any.
      * @param after - the new state; `undefined` if the instance has ended.
      */
-    changes: (before: any, after: any, waiting: ReadonlyArray<DeferredMessage>): ReadonlyMap<string, string | null> => {
+    changes: (
+      before: LocalState | undefined,
+      after: LocalState | undefined,
+      waiting: ReadonlyArray<DeferredMessage>,
+    ): Changes => {
       const changes = new Map<string, string | null>([["", after === undefined ? null : headerOf(after, waiting)]])
-      for (const { isList, name, place, write } of fields) {
-        const [was, is] = [before?.[name], after?.[name]]
-        if (Object.is(was, is) && has(before, name) === has(after, name)) continue
-        if (!isList) {
-          // An entry is also removed when the process drops an optional field.
-          changes.set(place, has(after, name) ? write(is) : null)
-          continue
-        }
-        const [old, list]: ReadonlyArray<ReadonlyArray<unknown>> = [was ?? [], is ?? []]
-        for (let index = 0; index < list.length; index++) {
-          const element = list[index]
-          if (index < old.length && Object.is(old[index], element)) continue
-          changes.set(elementKey(place, index), write(element))
-        }
-        for (let index = list.length; index < old.length; index++) changes.set(elementKey(place, index), null)
-      }
+      for (const field of fields) writeField(field, before, after, changes)
       return changes
     },
     /** @throws {@link StoreMismatch} */
     read: (instance: string, entries: StoredEntries): PersistedInstance => {
       try {
-        const { log: inline = {}, present, waiting } = JSON.parse(entries.get("") ?? "{}")
-        const other = [...entries.keys(), ...Object.keys(inline).map(encodeURIComponent)].find((key) =>
-          key !== "" && !fields.some(({ place }) => place === key.split("/")[0])
-        )
-        if (other !== undefined) throw new Error(`it has no field ${other}`)
-        const absent = optional.filter((name) => present?.[name] === false)
-        const parts = fields.map(({ isList, isOptional, name, place, read, readStruct }) => {
-          const own = entries.get(place)
-          if (own !== undefined) return isList ? readStruct({ [name]: JSON.parse(own) }) : { [name]: read(own) }
-          if (has(inline, name)) return readStruct({ [name]: inline[name] })
-          if (absent.includes(name)) return {}
-          if (!isList) return readStruct({})
-          const texts = [...entries].filter(([key]) => key.startsWith(`${place}/`)).map(([, text]) => text)
-          // Format 2 does not distinguish an absent list from an empty one, and has always been read as empty.
-          const isNewField = isOptional && texts.length === 0 && present !== undefined && !has(present, name)
-          return isNewField ? {} : { [name]: texts.map(read) }
-        })
-        return { log: Object.assign({}, ...parts), absent, waiting: readWaiting(waiting) }
+        const header: Header = JSON.parse(entries.get("") ?? "{}")
+        const { log = {}, present, waiting } = header
+        const unknown = [...entries.keys(), ...Object.keys(log).map(encodeURIComponent)]
+          .find((stored) => stored !== "" && !fields.some(({ key }) => key === stored.split("/")[0]))
+        if (unknown !== undefined) throw new Error(`it has no field ${unknown}`)
+        return {
+          log: Object.assign({}, ...fields.map((field) => readField(field, entries, header))),
+          absent: optional.filter((name) => present?.[name] === false),
+          waiting: readWaiting(waiting),
+        }
       } catch (cause) {
         const reason = `does not fit the process; was it written by another version? ${String(cause)}`
         throw new StoreMismatch({ instance, reason })

@@ -12,7 +12,7 @@ import type { InvalidDefinition } from "../model/errors.ts"
 import { describeRules, hasReducedProfile } from "../model/shipped-rules.ts"
 import { showThrown } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
-import type { ReplyOf, StateOf } from "../system/process/process.ts"
+import type { AnyProcess, ReplyOf, StateOf } from "../system/process/process.ts"
 import { rulesOf } from "../system/rebuild/system-rules.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { type Callbacks, callbacksOf } from "./callbacks.ts"
@@ -35,6 +35,16 @@ import { worldOf } from "./world.ts"
 
 /** How often a node looks for further events before an fsync. The limit keeps a steady stream from delaying it. */
 const GROUP_COMMIT_ROUNDS = 4
+
+/** The settings of a process that are probably wrong for a deployment. */
+const warningsAbout = (
+  name: string,
+  process: AnyProcess,
+  { messageBytes }: Transport["Service"],
+): ReadonlyArray<string> => {
+  const rules = rulesOf([{ name, process }]).filter(hasReducedProfile)
+  return [batchWarning(name, process, messageBytes) ?? [], describeRules({ rules })].flat()
+}
 
 /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
 const runUntilFailure = (
@@ -99,6 +109,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   const runnable = yield* attempt<InvalidDefinition>()(() => runnableProcess(definition, options))
   const timing = yield* attempt<InvalidDefinition>()(() => timingOf(definition, runnable, options))
   const tolerance = toleranceOf(definition, options, isTraced)
+  const peers = definition.processes.map(({ name }) => name).filter((peer) => peer !== name)
   const store = yield* Store
   const transport = yield* Transport
   const environment = yield* Environment
@@ -119,13 +130,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
         ? JSON.stringify(timing.published ?? {})
         : answerPeers(stamps)(from, request) ?? listInstances(from, request),
   )
-  yield* verifyTiming(definition, name, timing, transport)
-  const oversizedBatches = batchWarning(name, runnable, transport.messageBytes)
-  if (oversizedBatches !== undefined) yield* Effect.logWarning(oversizedBatches)
-  const rules = rulesOf(definition.processes.filter((one) => one.name === name)).filter(hasReducedProfile)
-  for (const line of describeRules({ rules })) yield* Effect.logWarning(line)
-  const journal = yield* openJournal(header, tolerance, askPeers(definition, name, transport))
-  if (tolerance.acceptsLoss && !definition.processes.some((one) => one.name === name && one.process.afterDataLoss)) {
+  yield* verifyTiming(name, peers, timing, transport)
+  for (const warning of warningsAbout(name, runnable, transport)) yield* Effect.logWarning(warning)
+  const journal = yield* openJournal(header, tolerance, askPeers(name, peers, transport))
+  if (tolerance.acceptsLoss && runnable.afterDataLoss === undefined) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
   }
   const parts: NodeParts = {
@@ -147,13 +155,12 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     new Instances(definition, name, environment.inputs, world)
   )
   const node: StartedNode = { ...parts, instances }
-  const peers = definition.processes.map(({ name }) => name).filter((peer) => peer !== name)
   const recovery = new PeerRecovery(node, transport, peers)
   const receive: Receive = receiverOf(node, recovery)
 
   yield* Deferred.succeed(ready, undefined)
-  for (const [instance, places] of stored) {
-    yield* attempt<StoreMismatch>()(() => instances.restart(instance, places))
+  for (const [instance, entries] of stored) {
+    yield* attempt<StoreMismatch>()(() => instances.restart(instance, entries))
   }
   isRestored = true
   if (tolerance.recoversFromPeers) {

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../model/errors.ts"
-import { withKnownKeys } from "../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../model/validation/definition.ts"
 import { validateFlags } from "../model/validation/flags.ts"
 import type { Named, Processes, SystemDefinition } from "../system/blueprint.ts"
 import type { AnyProcess } from "../system/process/process.ts"
@@ -69,7 +68,6 @@ export const runnableProcess = (
   options: NodeOptions,
 ): AnyProcess => {
   const { name } = withKnownKeys("the options of a node", options, NODE_OPTIONS)
-  const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
   validateFlags(options, ["acceptDataLoss"])
   validateFlags(options, ["trace"], "warn")
   const process = processes.find((one) => one.name === name)?.process

@@ -4,7 +4,8 @@
  * @module
  */
 import { Deferred, Effect } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
+import type { InvalidDefinition } from "../model/errors.ts"
+import { invalid } from "../model/validation/definition.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show, showThrown } from "../model/values/show.ts"
 import type { NodeStopped } from "./event-queue.ts"
@@ -72,18 +73,16 @@ export interface ProcessNode<S = any, R = any> {
 
 const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => {
   const reason = invalidName(instance)
-  return reason === undefined ? Effect.void : new InvalidDefinition({ reason })
+  return reason === undefined ? Effect.void : invalid(reason)
 }
 
 const validateInput = ({ instances, name }: StartedNode, input: string, args: unknown, instance: string) =>
   attempt<InvalidDefinition>()(() => {
     if (!instances.isForgetful && !instances.has(instance)) {
-      throw new InvalidDefinition({
-        reason: `${name} has no instance ${instance}; call begin first, unless it has ended`,
-      })
+      throw invalid(`${name} has no instance ${instance}; call begin first, unless it has ended`)
     }
     const reason = invalidName(instance)
-    if (reason !== undefined) throw new InvalidDefinition({ reason })
+    if (reason !== undefined) throw invalid(reason)
     return instances.argumentsOf(input, args)
   })
 
@@ -98,14 +97,14 @@ const applyInput = <E>(
     if (instances.isForgetful && input === "open" && !instances.has(instance) && instances.size >= maxInstances) {
       const reason =
         `${name} has ${maxInstances} open instances, and cannot start ${instance}; raise the option instances`
-      return void journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
+      return void journal.afterwards(Deferred.fail(done, invalid(reason)))
     }
     return instances.choose(instance, input, args)
   } catch (cause) {
     const reason = cause instanceof MessageTooLarge
       ? `${name} rejects the input ${input}: ${cause.message}`
       : `${name} threw on the input ${input} with ${show(args)}: ${showThrown(cause)}`
-    journal.afterwards(Deferred.fail(done, new InvalidDefinition({ reason })))
+    journal.afterwards(Deferred.fail(done, invalid(reason)))
     return undefined
   }
 }
@@ -148,7 +147,7 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
     trace: (instance = MAIN) =>
       isTraced
         ? Effect.provideService(recordedTrace(instance), Store, store)
-        : new InvalidDefinition({ reason: `${name} records no trace; run it with trace: true` }),
+        : invalid(`${name} records no trace; run it with trace: true`),
     end: (instance = MAIN) =>
       // A malformed name cannot be encoded as a key, and no instance has one.
       !String(instance).isWellFormed() ? Effect.void : Effect.andThen(

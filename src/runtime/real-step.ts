@@ -8,11 +8,11 @@ import { marksOf } from "../model/values/exact-json.ts"
 import { isPlain } from "../model/values/plain.ts"
 import { effectsOf } from "../system/compile/effects.ts"
 import type { Envelope } from "../system/environment/network.ts"
-import type { AnyProcess, Fields, Next, SendReply } from "../system/process/process.ts"
+import type { AnyProcess, Fields, LocalState, Next, SendReply } from "../system/process/process.ts"
 
 /** The outcome of a step. */
 export interface RealStep {
-  readonly state: any
+  readonly state: LocalState
   readonly sent: ReadonlyArray<Envelope>
   /** Per timer: the ticks until it is due, or `null` when it is cancelled. */
   readonly timers: ReadonlyMap<string, number | null>
@@ -40,7 +40,7 @@ const isSame = (one: unknown, other: unknown): boolean => {
 }
 
 /** Whether one of these fields has another value. */
-export const hasChanged = (fields: Fields, before: any, after: any): boolean =>
+export const hasChanged = (fields: Fields, before: LocalState, after: LocalState): boolean =>
   Object.keys(fields).some((field) =>
     !isSame(before[field], after[field]) || Object.hasOwn(before, field) !== Object.hasOwn(after, field)
   )
@@ -54,10 +54,10 @@ export const hasChanged = (fields: Fields, before: any, after: any): boolean =>
 export const realStep = (
   processes: ReadonlyMap<string, AnyProcess>,
   name: string,
-  before: any,
-  { commands, state }: Next<any>,
+  before: LocalState,
+  { commands, state }: Next<LocalState>,
 ): RealStep => {
-  const { durable, unforced } = processes.get(name) as AnyProcess
+  const { durable, unforced } = processes.get(name)!
   const { sent, timers } = effectsOf(processes, name, commands)
   const isForced = hasChanged(durable, before, state)
   return {

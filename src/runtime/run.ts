@@ -15,8 +15,7 @@ import { start } from "./node.ts"
 import { NODE_OPTIONS, type NodeOptions, type ProcessNamed, type RunnableSystem } from "./options.ts"
 import type { ProcessNode } from "./process-node.ts"
 import { sqliteStore } from "./sqlite.ts"
-import { type TcpOptions, tcpTransport } from "./tcp.ts"
-import { SECURITY_OPTIONS } from "./tls.ts"
+import { TCP_OPTIONS, type TcpOptions, tcpTransport } from "./tcp.ts"
 
 /**
  * The options of {@link run}: those of the node and of TCP, and the application's callbacks.
@@ -30,7 +29,6 @@ export interface RunOptions<N extends string = string, S = any, R = any>
   readonly directory: string
 }
 
-const TCP_OPTIONS = ["peers", "listen", "messageBytes", "connections", "peerTimeout", ...SECURITY_OPTIONS] as const
 const APPLICATION_OPTIONS = ["inputs", "reply", "changed"] as const
 
 /**

@@ -8,14 +8,14 @@
  * @module
  */
 import { Effect, FiberSet, Layer } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
+import { invalid } from "../model/validation/definition.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { show } from "../model/values/show.ts"
 import { ListenFailed, Transport } from "./ports.ts"
-import { type Address, type Ending, openConnection, Sender } from "./tcp/client.ts"
+import { type Address, exchange, Sender } from "./tcp/client.ts"
 import { HEARTBEAT, writeGreeting } from "./tcp/handshake.ts"
 import { serve } from "./tcp/server.ts"
-import { exposureWarning, type SecurityOptions, tlsSettings } from "./tls.ts"
+import { exposureWarning, SECURITY_OPTIONS, type SecurityOptions, tlsSettings } from "./tls.ts"
 
 /**
  * The addresses of processes, their authentication, and the limits of connections.
@@ -43,15 +43,29 @@ export interface TcpOptions extends SecurityOptions {
   readonly peerTimeout?: number | undefined
 }
 
+/** The names of the {@link TcpOptions}, except for `system`. */
+export const TCP_OPTIONS = [
+  "peers",
+  "listen",
+  "messageBytes",
+  "connections",
+  "peerTimeout",
+  ...SECURITY_OPTIONS,
+] as const
+
 /** This many messages of the largest size may wait to be sent to a peer; further ones are dropped. */
 const MAX_BUFFERED = 16
-/** Milliseconds to wait for the answer to a question. A paused peer delays the start of a process by this much. */
-const RESPONSE_TIMEOUT = 1_000
+
+const peerTimeoutOf = ({ peerTimeout = 10_000 }: TcpOptions): number => {
+  // One late heartbeat must not end a connection, and Node's timers overflow at 2^31.
+  if (Number.isInteger(peerTimeout) && peerTimeout >= 2 * HEARTBEAT && peerTimeout < 2 ** 31) return peerTimeout
+  throw invalid(`peerTimeout is ${show(peerTimeout)}; give whole milliseconds, from ${2 * HEARTBEAT} to 2^31 - 1`)
+}
 
 const addressOf = (process: string, address: string): Address => {
   const [, host = "", port = ""] = /^\[?([^\]]+)\]?:(\d+)$/.exec(address) ?? []
   if (host !== "" && Number(port) > 0 && Number(port) < 65_536) return { host, port: Number(port) }
-  throw new InvalidDefinition({ reason: `the address of ${process} is ${show(address)}; give host:port` })
+  throw invalid(`the address of ${process} is ${show(address)}; give host:port`)
 }
 
 /**
@@ -77,17 +91,9 @@ const addressOf = (process: string, address: string): Address => {
  * ```
  */
 export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
-  knownOptions(
-    "tcpTransport",
-    options,
-    ["system", "peers", "listen", "messageBytes", "connections", "peerTimeout", "secret", "secretFile", "tls"],
-  )
+  knownOptions("tcpTransport", options, ["system", ...TCP_OPTIONS])
   const { connections = 100, listen: host = "127.0.0.1", messageBytes = 2 ** 20, peers, system } = options
-  const { peerTimeout: timeout = 10_000 } = options
-  if (!Number.isInteger(timeout) || timeout < 2 * HEARTBEAT || timeout >= 2 ** 31) {
-    const reason = `peerTimeout is ${show(timeout)}; give whole milliseconds, from ${2 * HEARTBEAT} to 2^31 - 1`
-    throw new InvalidDefinition({ reason })
-  }
+  const timeout = peerTimeoutOf(options)
   const addresses = new Map(Object.entries(peers).map(([name, address]) => [name, addressOf(name, address)]))
   const tls = tlsSettings("runtime", options)
   const unreachable = (from: string, to: string, reason: string) =>
@@ -108,18 +114,8 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
   const ask: Transport["Service"]["ask"] = Effect.fnUntraced(function*(from, to, question) {
     const address = addresses.get(to)
     if (address === undefined) return undefined
-    const { answer, failure = "", isRejection } = yield* Effect.callback<Ending>((resume) => {
-      const socket = openConnection({ address, tls, timeout }, writeGreeting({ system, from, to, question }), {
-        ended: (ending) => {
-          clearInterval(countdown)
-          resume(Effect.succeed(ending))
-        },
-      })
-      // Counted in steps, so that a stall of this process itself uses up only one.
-      let steps = 20
-      const countdown = setInterval(() => --steps === 0 && socket.destroy(), RESPONSE_TIMEOUT / steps)
-      return Effect.sync(() => void socket.destroy())
-    })
+    const greeting = writeGreeting({ system, from, to, question })
+    const { answer, failure = "", isRejection } = yield* exchange({ address, tls, timeout }, greeting)
     // At startup it is normal for a peer to be down, so only a rejection is logged.
     if (isRejection === true) yield* unreachable(from, to, failure)
     return answer
@@ -147,6 +143,7 @@ export const tcpTransport = (options: TcpOptions): Layer.Layer<Transport> => {
       usesSockets: true,
       send: (from, to, text) =>
         Effect.sync(() => {
+          // The length keeps the key unambiguous, whatever the names contain.
           const key = `${from.length} ${from}${to}`
           if (!senders.has(key)) senders.set(key, newSender(from, to))
           senders.get(key)?.send(text)

@@ -7,8 +7,8 @@
  * @module
  */
 import { Effect, Option, Random, Schema } from "effect"
-import { InvalidDefinition } from "../model/errors.ts"
-import { withKnownKeys } from "../model/validation/definition.ts"
+import type { InvalidDefinition } from "../model/errors.ts"
+import { invalid, withKnownKeys } from "../model/validation/definition.ts"
 import { show } from "../model/values/show.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import type { AnyProcess } from "../system/process/process.ts"
@@ -41,8 +41,6 @@ export interface Timing {
   /** Why a peer's durations are unsafe together with these, if they are. */
   readonly conflict: (peer: string, published: typeof Published.Type) => string | undefined
 }
-
-const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
 const isDuration = (value: unknown): value is number => Number.isFinite(value) && value as number >= 0
 
@@ -134,8 +132,8 @@ export const timingOf = (
 
 /** Logs the warnings of a starting node, and compares its durations with those of the peers that are up. */
 export const verifyTiming = Effect.fnUntraced(function*(
-  { processes }: RunnableSystem["definition"],
   name: string,
+  peers: ReadonlyArray<string>,
   { conflict, published, warnings }: Timing,
   transport: Transport["Service"],
 ): Effect.fn.Return<void, InvalidDefinition> {
@@ -146,6 +144,5 @@ export const verifyTiming = Effect.fnUntraced(function*(
       const reason = conflict(peer, Option.getOrElse(readPublished(response), () => ({})))
       return reason === undefined ? Effect.void : invalid(reason)
     })
-  const peers = processes.map(({ name }) => name).filter((peer) => peer !== name)
   yield* Effect.forEach(peers, compare, { concurrency: "unbounded" })
 })

@@ -11,7 +11,7 @@ import { hkdfSync, X509Certificate } from "node:crypto"
 import { readFileSync } from "node:fs"
 import { BlockList, isIP } from "node:net"
 import { type ConnectionOptions, createSecureContext, type TlsOptions, type TLSSocket } from "node:tls"
-import { InvalidDefinition } from "../model/errors.ts"
+import { invalid } from "../model/validation/definition.ts"
 
 /**
  * The PEM texts (not the file names) for mutual TLS.
@@ -54,8 +54,6 @@ export interface TlsSettings {
 
 /** An eavesdropper can test guesses against a recorded handshake, so a short secret protects nothing. */
 const MIN_SECRET_LENGTH = 16
-
-const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
 const messageOf = (cause: unknown): string => cause instanceof Error ? cause.message : String(cause)
 

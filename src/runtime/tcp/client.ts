@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Effect } from "effect"
 import { connect, isIP, type Socket } from "node:net"
 import { connect as connectTls } from "node:tls"
 import { handshakeFailure, type TlsSettings } from "../tls.ts"
@@ -37,13 +38,15 @@ export const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitial
 
 /** Milliseconds until a peer that could not be reached is tried again. */
 const BACK_OFF = 100
+/** Milliseconds to wait for the answer to a question. A paused peer delays the start of a process by this much. */
+const RESPONSE_TIMEOUT = 1_000
 /** The maximum length of a line from a server, in bytes. */
 const MAX_LINE_BYTES = 2 ** 16
 /** The length from which pending lines are written without waiting for more. */
 const MAX_COALESCED = 2 ** 16
 
 /** Opens a connection and sends its greeting. `ended` is called exactly once. */
-export const openConnection = (
+const openConnection = (
   { address, timeout, tls }: Route,
   greeting: string,
   on: { readonly heartbeat?: () => void; readonly ended: (ending: Ending) => void },
@@ -113,6 +116,21 @@ export const openConnection = (
   socket.write(greeting)
   return socket
 }
+
+/** Opens a connection for one question, which its greeting has, and waits briefly for the server to end it. */
+export const exchange = (route: Route, greeting: string): Effect.Effect<Ending> =>
+  Effect.callback<Ending>((resume) => {
+    const socket = openConnection(route, greeting, {
+      ended: (ending) => {
+        clearInterval(countdown)
+        resume(Effect.succeed(ending))
+      },
+    })
+    // Counted in steps, so that a stall of this process itself uses up only one.
+    let steps = 20
+    const countdown = setInterval(() => --steps === 0 && socket.destroy(), RESPONSE_TIMEOUT / steps)
+    return Effect.sync(() => void socket.destroy())
+  })
 
 /** The callbacks of a {@link Sender}. Each failure is reported once, not for every attempt. */
 export interface Reachability {
