@@ -7,7 +7,8 @@ import { suites } from "../../../model-check/suites/index.ts"
 import { proofs } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
-import { all, models, replay } from "../../support/replay.ts"
+import { reaching } from "../../support/reaching.ts"
+import { all, replay } from "../../support/replay.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
 import { resultOf } from "./solver.ts"
 
@@ -151,15 +152,19 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       filesOf(proof).flatMap((path) => mutantsOf(program.getSourceFile(root + path)!, program.getTypeChecker(), path))
         .map((mutant) => ({ proof, mutant }))
     )
-    const count = Math.min(mutants.length, models(1_000))
-    const some = fc.shuffledSubarray(mutants, { minLength: count, maxLength: count })
+    // Each mutant is tried at most once, and a wrong verdict does not end the run.
+    const untried =
+      fc.sample(fc.shuffledSubarray(mutants, { minLength: mutants.length }), { seed: replay.seed, numRuns: 1 })[0]
     const verdicts: Array<readonly [mutant: string, verdict: string]> = []
-    for (const { mutant: { file, name, text }, proof } of fc.sample(some, { seed: replay.seed, numRuns: 1 })[0]) {
+    const triesNext = fc.asyncProperty(fc.constant(undefined), async () => {
+      const next = untried.pop()
+      if (next === undefined) return
+      const { mutant: { file, name, text }, proof } = next
       const mutated = await withText(proof, filesOf(proof), file, text).catch(() => undefined)
-      if (mutated === undefined || !isRejected(mutated)) continue
+      if (mutated === undefined || !isRejected(mutated)) return
       verdicts.push([`${file}: ${name}`, (await resultOf(mutated, { maxStates: 1 })).verdict])
-    }
+    })
+    await fc.assert(triesNext, reaching(1_000, { rejected: 20 }, () => ({ rejected: verdicts.length })))
     expect(verdicts.filter(([, verdict]) => verdict === "proved")).toEqual([])
-    expect(verdicts.length).toBeGreaterThan(count / 50)
   })
 })
