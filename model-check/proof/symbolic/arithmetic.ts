@@ -39,6 +39,14 @@ const divisorOf = (value: unknown): Formula => {
     : refuse("dividing by a number that may not be positive", "divide by a constant, or by any.integer(name, 1)")
 }
 
+/**
+ * Notes a fact that needs a positive divisor. A fact is assumed on every path of its handler, and a divisor such as
+ * `index + 1` is positive only on the paths that compute it. Without the premise, the other paths would become
+ * impossible.
+ */
+const noteIfPositive = (divisor: Formula, fact: Formula): void =>
+  noteFact(isNameCount(divisor) ? fact : implies(less(ZERO, divisor), fact))
+
 const add = (one: unknown, other: unknown): object => {
   const [left, right] = [operandOf(one), operandOf(other)]
   // All lengths have the same text, so a sum with one must not be simplified.
@@ -62,7 +70,7 @@ const multiply = (one: unknown, other: unknown): object => {
     if (symbolic?.kind === "quotient" && symbolic.isRoundedUp && integerOf(factor).text === symbolic.divisor.text) {
       const [dividend, { divisor }] = [integerOf(integer(symbolic.dividend)), symbolic]
       const multiple = apply("roundUp", dividend, divisor)
-      noteFact(within(multiple, dividend, apply("+", dividend, divisor)))
+      noteIfPositive(divisor, within(multiple, dividend, apply("+", dividend, divisor)))
       return term(INT, multiple)
     }
   }
@@ -72,7 +80,7 @@ const multiply = (one: unknown, other: unknown): object => {
 /** The remainder by an unknown divisor, with the linear facts that a step around a ring needs. */
 const uninterpretedRemainder = (dividend: Formula, divisor: Formula): Formula => {
   const result = apply("remainder", dividend, divisor)
-  noteFact(or(less(dividend, ZERO), within(result, ZERO, divisor)))
+  noteIfPositive(divisor, or(less(dividend, ZERO), within(result, ZERO, divisor)))
   for (const candidate of [dividend, apply("-", dividend, divisor)]) {
     noteFact(implies(within(candidate, ZERO, divisor), equal(result, candidate)))
   }

@@ -21,13 +21,12 @@ import { withSettings } from "../../../src/system/process/with-settings.ts"
 import { profileFor } from "../../../src/system/rules/profile.ts"
 import { resolveSettings } from "../../../src/system/rules/settings.ts"
 import { round } from "./arithmetic.ts"
-import { isEqual, isSameData, isTruthy } from "./comparison.ts"
+import { isEqual, isSameData, isTruthy, requireSearchable } from "./comparison.ts"
 import { callOnList } from "./list-methods.ts"
 import { type Callback, concatenate, flatten, includes, interval, isList, list, map, partsOf } from "./list.ts"
 import { entriesOf, fromEntries, hasKey, keyText, normalKey } from "./object.ts"
 import { operate } from "./operators.ts"
 import { extreme } from "./order.ts"
-import { fail } from "./paths.ts"
 import { here, refuse } from "./refusal.ts"
 import {
   guessFor,
@@ -84,10 +83,10 @@ const ARRAY_METHODS: { readonly [method: string]: Builtin } = {
   at: (array, args) => args.every(isPrimitive) ? array.at(...args) : callOnList(partsOf(array), "at", args),
   slice: (array, args) => args.every(isPrimitive) ? array.slice(...args) : callOnList(partsOf(array), "slice", args),
   toReversed: (array) => array.toReversed(),
-  includes: (array, [sought, ...rest]) =>
-    Number.isNaN(sought)
-      ? fail("it searches for NaN")
-      : array.some((element: unknown) => isEqual(element, sought), ...noMore("includes", rest)),
+  includes: (array, [sought, ...rest]) => {
+    requireSearchable(sought)
+    return array.some((element: unknown) => isEqual(element, sought), ...noMore("includes", rest))
+  },
   indexOf: (array, [sought, ...rest]) =>
     array.findIndex((element: unknown) => isEqual(element, sought), ...noMore("indexOf", rest)),
   toSorted: (array, args) =>
@@ -96,7 +95,8 @@ const ARRAY_METHODS: { readonly [method: string]: Builtin } = {
 
 const numeric = (native: Function, symbolic: (value: unknown) => unknown): readonly [Function, Builtin] => [
   native,
-  (_, [value]) => isPrimitive(value) ? native(value) : orArbitrary(() => symbolic(value)),
+  // The arguments are passed on as they are: `Number()` is 0, and `Number(undefined)` is NaN.
+  (_, args) => isPrimitive(args[0]) ? native(...args) : orArbitrary(() => symbolic(args[0])),
 ]
 
 const isCode = (value: unknown): boolean =>

@@ -6,7 +6,7 @@
 import { equal, less } from "../logic/formula.ts"
 import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
 import { guess } from "./nondeterminism.ts"
-import { branch } from "./paths.ts"
+import { branch, fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import {
   describe,
@@ -54,6 +54,11 @@ export const isEqual = (one: unknown, other: unknown): boolean => {
     : one === other
 }
 
+/** Fails the path that searches for NaN: `includes`, Sets and Maps find it, and `===` does not. */
+export const requireSearchable = (sought: unknown): void => {
+  if (Number.isNaN(sought)) fail("it searches for NaN")
+}
+
 /** `one < other`, of which at least one is symbolic. */
 export const isLess = (one: unknown, other: unknown): boolean => {
   const [first, second] = [termOf(one), termOf(other)]
@@ -91,5 +96,7 @@ export const isSameData = (one: unknown, other: unknown): boolean | undefined =>
   }
   const keys = Object.keys(one)
   if (keys.length !== Object.keys(other).length || !keys.every((key) => Object.hasOwn(other, key))) return false
-  return keys.reduce<boolean | undefined>((isSame, key) => isSame && isSameData(one[key], other[key]), true)
+  // `isSameValue` compares the encodings of objects, in which NaN equals itself.
+  const isSameField = (key: string) => [one[key], other[key]].every(Number.isNaN) || isSameData(one[key], other[key])
+  return keys.reduce<boolean | undefined>((isSame, key) => isSame && isSameField(key), true)
 }

@@ -5,6 +5,7 @@
  */
 import { groupBy } from "../../../src/model/validation/runtime-support.ts"
 import { argumentList, call, callMethod, replacements, trust, trustAll, unspread } from "./calls.ts"
+import { requireSearchable } from "./comparison.ts"
 import { flat, list, map, nameSortOf, partsOf, sampleOf, shuffled, some, subset } from "./list.ts"
 import { operate } from "./operators.ts"
 import { Failure } from "./paths.ts"
@@ -35,7 +36,10 @@ export const atReaction = <A>(reaction: unknown, body: () => A): A => {
 /** `Map.groupBy`. `get` returns a group in an unknown order. */
 const grouped = (items?: unknown, keyOf?: unknown): object => {
   const pairs = map(partsOf(items), (item, index) => [call(keyOf, [item, index]), item])
-  const has = (key: unknown): boolean => guessFor(key) ?? some(pairs, (pair: any) => operate("===", pair[0], key))
+  const has = (key: unknown): boolean => {
+    requireSearchable(key)
+    return guessFor(key) ?? some(pairs, (pair: any) => operate("===", pair[0], key))
+  }
   const get = (key: unknown): unknown => {
     if (isArbitrary(key)) return UNTRACKED
     return !has(key) ? undefined : list(

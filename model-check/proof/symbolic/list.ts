@@ -21,7 +21,7 @@ import {
   within,
 } from "../logic/formula.ts"
 import { INT, isNameCount, isNameSort, type NameSort, type Sort } from "../logic/vocabulary.ts"
-import { isEqual, isLess, isTruthy } from "./comparison.ts"
+import { isEqual, isLess, isTruthy, requireSearchable } from "./comparison.ts"
 import { oneOf } from "./nondeterminism.ts"
 import { branch, deferred, fail, merge, noteFact, quantify, unreachable } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
@@ -404,8 +404,10 @@ export const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object =
   return filter(parts, (_, position) => !isBelow(position, start) && isBelow(position, end))
 }
 
-export const includes = (parts: Parts, sought: unknown): boolean =>
-  Number.isNaN(sought) ? fail("it searches for NaN") : some(parts, (element) => isEqual(element, sought))
+export const includes = (parts: Parts, sought: unknown): boolean => {
+  requireSearchable(sought)
+  return some(parts, (element) => isEqual(element, sought))
+}
 
 /** The formula "the terms are pairwise equal". */
 export const allEqual = (some: ReadonlyArray<Formula>, others: ReadonlyArray<Formula>): Formula =>

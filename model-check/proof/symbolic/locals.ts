@@ -196,11 +196,14 @@ export class Locals {
     const leaks = (change: AnyNode): boolean =>
       CHAINABLE.has(methodOf(change)) && this.#parents.get(change)!.type !== "ExpressionStatement" &&
       (change.end < end || this.ancestors(change).some((outer) => isLoop(outer) || changes.includes(outer)))
+    // The methods of an object are the user's, whatever their names, and can pass `this` on.
+    const init = unwrapped(declaration.init)
+    const hasBuiltinMethods = init.type !== "ObjectExpression" && methodOf(init) !== "fromEntries"
     const isRead = (use: AnyNode): boolean => {
       const [parent, outer] = this.ancestors(use) as readonly [AnyNode, AnyNode]
       const isCall = outer.type === "CallExpression" && outer.callee === parent
       const reads = parent.type === "MemberExpression"
-        ? outer.type !== "ParenthesizedExpression" && (!isCall || READERS.has(methodOf(outer)))
+        ? outer.type !== "ParenthesizedExpression" && (!isCall || (hasBuiltinMethods && READERS.has(methodOf(outer))))
         : parent.type === "SpreadElement" || parent.type === "BinaryExpression"
       return reads && !changes.some((change) => contains(isCall ? outer : parent, change))
     }

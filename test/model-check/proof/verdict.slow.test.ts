@@ -267,6 +267,28 @@ describe("the model check before the verdict proved", () => {
   })
 })
 
+describe("a violation that is too deep for the model check", () => {
+  const afterLookUp = (element: string): string => `(list.map((_, i) => ${element})[1000 - s.n], s.n > 1001)`
+  it.each([
+    [afterLookUp("7 % (i + 1)"), "not-inductive"],
+    [afterLookUp("Math.ceil(7 / (i + 1)) * (i + 1)"), "not-inductive"],
+    ["s.n > 1001 && Number() === 0", "not-inductive"],
+    ["s.n > 1001 && isSameValue({ a: NaN }, { a: NaN })", "not-inductive"],
+    ["s.n > 1001 && Map.groupBy([1], () => NaN).has(NaN)", "not-inductive"],
+    ["{ const o = { b: false, at() { return this } }, alias = o.at(); o.b = s.n > 1001; return alias.b }", "refused"],
+  ])("is not proved away: %s", async (isBad, verdict) => {
+    const text = `
+      const { input, next, process } = machine({ durable: { n: Schema.Int, bad: Schema.Boolean }, messages: Schema.Never })
+      const isBad = (s, list) => ${isBad}
+      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+        const k = any.integer("k", 1), up = input((s) => next({ n: s.n + 1, bad: isBad(s, range(0, k)) }))
+        const { always } = any.system({ processes: [named("a", process({ initial: { n: 0, bad: false }, inputs: { up } }))] })
+        return { claim: always("", (v) => !v.state("a").bad) }
+      })`
+    expect(await resultFor(text)).toMatchObject({ verdict })
+  })
+})
+
 describe("a focus", () => {
   const focused = (handler: string, more = ""): string =>
     `const digest = (xs) => xs.join().length\n` +
