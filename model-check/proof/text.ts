@@ -104,15 +104,16 @@ const counterexampleLines = (
     ? (before === undefined ? "in the initial state" : "for a step that changes nothing")
     : `after "${handler}"`
   const failing = statement === undefined ? `"${handler}" fails` : `${statement} fails ${where}`
+  const [title, state] = before === undefined
+    ? ["The initial state", after]
+    : ["A state in which all invariants hold", before]
   return [
     ...paragraph(
       `not-inductive: ${failure === undefined ? `${statement} is false ${where}` : `${failing}: ${failure.reason}`}`,
     ),
     ...indented([
       ...sourceLines(failure?.source),
-      ...before === undefined
-        ? after === undefined ? [] : [`The initial state${instanceText(values)}:`, ...indented(rowsOf(after, true))]
-        : [`A state in which all invariants hold${instanceText(values)}:`, ...indented(rowsOf(before, true))],
+      ...state === undefined ? [] : [`${title}${instanceText(values)}:`, ...indented(rowsOf(state, true))],
       ...step === undefined ? [] : [`The step: ${stepText(step)}.`],
       ...step && before && after ? ["It changes:", ...indented(changeLines(before, after))] : [],
       ...reachability === undefined ? [] : reachabilityLines(statement!, reachability),

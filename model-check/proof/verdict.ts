@@ -107,6 +107,7 @@ const judge = async (
       counterexample: await counterexampleOf(proof, outcome.counterexample, prover, options.maxStates),
     }
   }
+  // The solver has accepted the formulas. All that follows tests whether they mean the real code.
   const explorations = await exploreSmallest(proof, options.maxStates)
   const { reachability, violated } = explorations.at(-1)!
   if (violated !== undefined) {

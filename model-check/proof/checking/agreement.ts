@@ -106,36 +106,39 @@ export class Agreement {
   #checkStep(before: Snapshot, occurrence: Occurrence, after: Snapshot, isDense: boolean): readonly [Transition, Path] {
     const structure = this.#structure(before, after, isDense, occurrence.event)
     const when = `after ${JSON.stringify(occurrence)} in the state ${JSON.stringify(before.state[occurrence.process])}`
-    const load = loaderOf(structure)
     let mismatch = new Mismatch(`${when}: no transition has this event`)
-    for (const transition of this.#translation.transitions) {
-      const { guard, parameters, paths } = transition
-      const matching = candidates(parameters, guard, structure)
-        .filter((values) =>
-          covers(transition.occurrence(values, load), occurrence) && evaluate(guard, structure, values)
-        )
-      for (const values of matching) {
-        const possible = paths.filter(({ when }) => evaluate(when, structure, values))
-        mismatch = new Mismatch(`${when}, the formulas do not select one path`)
-        if (possible.length > 1 && this.#translation.space.focus === undefined) throw mismatch
-        // With a focus several paths are possible. A failure counts only if no other explains the step.
-        for (const path of possible.filter(({ failure }) => failure === undefined)) {
-          try {
-            this.#requireResult(after, stepAlong(transition, paths), structure, {
-              ...values,
-              [PATH.text]: paths.indexOf(path),
-            }, when)
-            return [transition, path]
-          } catch (error) {
-            if (!(error instanceof Mismatch)) throw error
-            mismatch = error
-          }
+    for (const [transition, values] of this.#transitionsFor(occurrence, structure)) {
+      const { paths } = transition
+      const possible = paths.filter(({ when }) => evaluate(when, structure, values))
+      mismatch = new Mismatch(`${when}, the formulas do not select one path`)
+      if (possible.length > 1 && this.#translation.space.focus === undefined) throw mismatch
+      // With a focus several paths are possible. A failure counts only if no other explains the step.
+      for (const path of possible.filter(({ failure }) => failure === undefined)) {
+        const constants = { ...values, [PATH.text]: paths.indexOf(path) }
+        try {
+          this.#requireResult(after, stepAlong(transition, paths), structure, constants, when)
+          return [transition, path]
+        } catch (error) {
+          if (!(error instanceof Mismatch)) throw error
+          mismatch = error
         }
-        const failing = possible.find(({ failure }) => failure !== undefined)
-        if (failing !== undefined) return [transition, failing]
       }
+      const failing = possible.find(({ failure }) => failure !== undefined)
+      if (failing !== undefined) return [transition, failing]
     }
     throw mismatch
+  }
+
+  /** The enabled transitions that have this event, each with the values of its parameters. */
+  *#transitionsFor(occurrence: Occurrence, structure: Structure): Generator<readonly [Transition, Environment]> {
+    const load = loaderOf(structure)
+    for (const transition of this.#translation.transitions) {
+      const { guard, parameters } = transition
+      for (const values of candidates(parameters, guard, structure)) {
+        if (!covers(transition.occurrence(values, load), occurrence)) continue
+        if (evaluate(guard, structure, values)) yield [transition, values]
+      }
+    }
   }
 
   /** Whether a statement counts two elements for one name in a state, or in a pair of states. */

@@ -79,7 +79,8 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
       // Backwards, so that the rank is that of the first occurrence.
       for (const [index, element] of [...(value as ReadonlyArray<unknown>).entries()].toReversed()) {
         const [{ cell }, tuple] = add(layout.members, key, element)
-        if (space.ranks.has(cell)) put(space.ranks.get(cell)!, tuple, index)
+        const rank = space.ranks.get(cell)
+        if (rank !== undefined) put(rank, tuple, index)
       }
     }
     if (layout.kind === "record" || layout.kind === "sequence") {
@@ -107,6 +108,7 @@ export const encodeSnapshot = ({ space }: Translation, snapshot: Snapshot, table
     for (const { from, message, to } of snapshot.messages) {
       if (from === process && space.focus?.messages.includes(message._tag) !== false) add(routes, key, { message, to })
     }
+    // With a focus, timers have no cells.
     if (space.focus !== undefined) continue
     for (const { isDue, timer } of snapshot.timers.filter((timer) => timer.process === process)) {
       const [{ due }, tuple] = add(space.timersOf(role), key, timer)
@@ -140,7 +142,8 @@ export const structureOf = ({ space }: Translation, values: Values, tables: Tabl
       if (symbol === "remainder" || symbol === "roundUp") {
         return NONLINEAR[symbol].meaning(args[0] as number, args[1] as number)
       }
-      if (witnesses.has(symbol)) return search(witnesses.get(symbol)!, args)
+      const witness = witnesses.get(symbol)
+      if (witness !== undefined) return search(witness, args)
       const cell = cells.get(symbol)
       return cell === undefined ? rigid.get(symbol)!.meaning(values, args) : tables.get(symbol, args) ?? anyValue(cell)
     },
@@ -198,9 +201,10 @@ export const decodeSnapshot = ({ hasClock, space }: Translation, structure: Stru
         return new Set(layout.members.flatMap((members) => membersOf(members, key)))
       case "list": {
         const elements = layout.members.flatMap((members) => membersOf(members, key))
-        const ranks = layout.members.flatMap(({ cell }) =>
-          space.ranks.has(cell) ? tuplesOf(cell, key).map((tuple) => value(space.ranks.get(cell)!.name, tuple)) : []
-        )
+        const ranks = layout.members.flatMap(({ cell }) => {
+          const rank = space.ranks.get(cell)
+          return rank === undefined ? [] : tuplesOf(cell, key).map((tuple) => value(rank.name, tuple))
+        })
         const rankOf = (element: unknown): number => Number(ranks[elements.indexOf(element)] ?? 0)
         return asSet(elements).toSorted((one, other) => rankOf(one) - rankOf(other))
       }

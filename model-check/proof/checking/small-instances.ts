@@ -51,8 +51,9 @@ export const exploreInstance = async (
  */
 const isOutOfScope = ({ reason }: CheckFailed, hasFocus: boolean): boolean => {
   if (reason._tag !== "FunctionThrew") return reason._tag === "OrderDependent"
-  const { asked, cause } = reason
-  return cause instanceof InvalidReaction || cause instanceof InvalidGhost || (hasFocus && asked.kind === "action")
+  const { cause } = reason
+  return cause instanceof InvalidReaction || cause instanceof InvalidGhost ||
+    (hasFocus && reason.asked.kind === "action")
 }
 
 /**

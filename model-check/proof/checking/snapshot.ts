@@ -16,7 +16,7 @@ import type { Occurrence, Snapshot } from "../result.ts"
 /** The distinct elements, in a canonical order. */
 export const asSet = <A>(elements: ReadonlyArray<A>): ReadonlyArray<A> => {
   const byText = new Map(elements.map((element) => [encode(element), element]))
-  return [...byText.keys()].toSorted().map((text) => byText.get(text)!)
+  return [...byText].toSorted(([one], [other]) => one < other ? -1 : 1).map(([, element]) => element)
 }
 
 const processesOf = ({ system }: ProofInstance) => new Map(system.processes.map(({ name, process }) => [name, process]))

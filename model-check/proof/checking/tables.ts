@@ -17,6 +17,7 @@ import { asSet } from "./snapshot.ts"
 export const abstracted = (value: unknown): unknown => {
   if (Array.isArray(value)) return asSet(value.map(abstracted))
   if (value instanceof Set) return { Set: abstracted([...value]) }
+  // The integers of the formulas have no -0.
   if (!isPlainObject(value)) return value === 0 ? 0 : value
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, abstracted(field)]))
 }
@@ -82,8 +83,9 @@ export class Tables {
 
   #addressOf(heap: Heap, contents: unknown): number {
     const [addresses, text] = [this.#addresses.get(heap) ?? new Map<string, number>(), encode(contents)]
-    this.#addresses.set(heap, addresses.set(text, addresses.get(text) ?? addresses.size + 1))
-    return addresses.get(text)!
+    const address = addresses.get(text) ?? addresses.size + 1
+    this.#addresses.set(heap, addresses.set(text, address))
+    return address
   }
 
   #allocate(heap: CollectionHeap, collection: unknown): Tuple | undefined {
@@ -131,6 +133,7 @@ export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
     )
     if (kind === "list") return asSet(entries.map(({ key }) => key))
     if (kind === "set") return new Set(entries.map(({ key }) => key))
+    // A solver's model may put one key into several columns. As in `CollectionHeap.at`, the first counts.
     const first = entries.filter((entry) => entry === entries.find(({ key }) => key === entry.key))
     return Object.fromEntries(first.map((entry) => [entry.key, entry.value]))
   }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../../engine/assert-invariant.ts"
 
 /** A variable with the name of its sort. */
 export interface Variable {
@@ -157,18 +158,19 @@ export const rebuild = (formula: Formula, operands: ReadonlyArray<Formula>): For
 export const substitute = (formula: Formula, variable: string, term: Formula): Formula => {
   if (formula.operator === variable) return term
   if (formula.bound.some(({ name }) => name === variable) || occurrences(formula, variable) === 0) return formula
-  // Variables are named by their nesting depth, which rules this out.
-  if (formula.bound.some(({ name }) => occurrences(term, name) > 0)) {
-    throw new Error(`substituting ${term.text} into ${formula.text} would capture a variable`)
-  }
+  // Variables are named by their nesting depth, which rules out a capture.
+  assertInvariant(
+    formula.bound.every(({ name }) => occurrences(term, name) === 0),
+    "a substitution captures no variable",
+  )
   return rebuild(formula, formula.operands.map((operand) => substitute(operand, variable, term)))
 }
 
 /** The other side of an equation that determines a variable. */
 export const solvedFor = (variable: string, { operands: [left, right], operator }: Formula): Formula | undefined => {
   if (operator !== "=") return undefined
-  const other = left.text === variable ? right : right.text === variable ? left : undefined
-  return other !== undefined && occurrences(other, variable) === 0 ? other : undefined
+  const [own, other] = left.text === variable ? [left, right] : [right, left]
+  return own.text === variable && occurrences(other, variable) === 0 ? other : undefined
 }
 
 /** Quantifies. `∃x. x = t ∧ φ` becomes `φ[t]`, and an unused variable is dropped, since no sort is empty. */

@@ -159,7 +159,9 @@ export class Vocabulary {
       forall(over("i"), within(index(i), numeral(0), count)),
       forall(over("i", "j"), implies(equal(index(i), index(j)), equal(i, j))),
     ])
+    // It has no axiom, which is sound. `elementAt` notes for each use that it inverts `index`.
     const member = structural("member", [INT], sort, (values, [at]) => elements(values)[at as number] ?? `${prefix}1`)
+    // Any total order, unrelated to the positions: `p10` precedes `p2`.
     const precedes = structural("precedes", [sort, sort], BOOL, (_, [one, other]) => one < other, (precedes) => [
       forall(over("i"), not(precedes(i, i))),
       forall(over("i", "j"), or(precedes(i, j), equal(i, j), precedes(j, i))),

@@ -47,10 +47,10 @@ const violation = (
   agreement: Agreement,
   candidate: Refutation & { readonly after: Snapshot },
 ): Refutation | undefined => {
-  const { after, before = after, obligation } = candidate
-  const goal = obligation.goal!
+  const { after, before = after, obligation: { goal } } = candidate
+  if (goal === undefined) return undefined
   const first = goal.kind === "step" ? before : after
-  if (agreement.miscounts(goal, first, after)) return { ...candidate, failure: goal.miscount!.failure }
+  if (goal.miscount && agreement.miscounts(goal, first, after)) return { ...candidate, failure: goal.miscount.failure }
   return agreement.holds(goal, first, after) ? undefined : candidate
 }
 
@@ -62,22 +62,24 @@ const confirm = (
   before: Snapshot,
   occurrence: Occurrence | undefined,
 ): Refutation | undefined => {
-  const { goal, paths: [path] } = obligation
   const agreement = new Agreement(translation, instance)
   const found = { obligation, instance, before }
-  if (!translation.goals.every((other) => other.kind === "step" || agreement.holds(other, before))) return undefined
+  if (!translation.goals.every((goal) => goal.kind === "step" || agreement.holds(goal, before))) return undefined
   if (occurrence === undefined) return violation(agreement, { ...found, after: before })
   const after = orNothing(() => advance(instance, before, occurrence))
-  if (goal !== undefined && after === undefined) return undefined
-  // Untracked values allow paths that the real ones do not take.
-  if (goal === undefined && after !== undefined && path?.failure instanceof Thrown) return undefined
   // This also confirms that the event is enabled. It throws if the real handler disagrees with its formulas.
   const pathTo = (result: Snapshot): Path => agreement.checkStep(before, occurrence, result)[1]
+  const { failure } = obligation.paths[0]
+  if (failure === undefined) {
+    return after && pathTo(after).failure === undefined
+      ? violation(agreement, { ...found, occurrence, after })
+      : undefined
+  }
+  // Untracked values allow paths that the real ones do not take.
+  if (after !== undefined && failure instanceof Thrown) return undefined
   // The result of a failing path may have no encoding.
-  const taken = goal === undefined ? orNothing(() => pathTo(after!)) ?? orNothing(() => pathTo(before)) : pathTo(after!)
-  if (taken === undefined) return undefined
-  if (goal === undefined) return taken === path ? { ...found, occurrence, failure: path.failure! } : undefined
-  return taken.failure === undefined ? violation(agreement, { ...found, occurrence, after: after! }) : undefined
+  const taken = orNothing(() => after && pathTo(after)) ?? orNothing(() => pathTo(before))
+  return taken === obligation.paths[0] ? { ...found, occurrence, failure } : undefined
 }
 
 /** The states that have one message, timer or changed field less. */

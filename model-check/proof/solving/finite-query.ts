@@ -129,6 +129,7 @@ export class FiniteQuery {
         this.#ground(formula)
       ),
       ...assumptions.map((formula, index) => `(! ${this.#ground(formula)} :named ${assumptionName(index)})`),
+      // Quantifiers are written out over the range only, so every stored integer must lie in it.
       ...[...numbers, ...constants.map(({ name }) => name)].map((term) => this.#isInRange(term)),
       ...isExact ? this.#meanings() : [],
     ]

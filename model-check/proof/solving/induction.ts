@@ -6,6 +6,7 @@
  * @module
  */
 import { range } from "../../../src/model/variables/domain.ts"
+import { assertInvariant } from "../../engine/assert-invariant.ts"
 import type { Formula } from "../logic/formula.ts"
 import type { Goal } from "../translation/statement.ts"
 import { stepAlong, STUTTER } from "../translation/step.ts"
@@ -82,8 +83,12 @@ interface Open {
   cases: ReadonlyArray<Condition>
 }
 
-const casesOf = ({ condition, paths, transition }: Obligation): ReadonlyArray<Condition> =>
-  transition === undefined ? [condition] : paths.map((path) => ({ ...condition, step: stepAlong(transition, [path]) }))
+const casesOf = ({ condition, paths, transition }: Obligation): ReadonlyArray<Condition> => {
+  if (transition === undefined) return [condition]
+  // An obligation counts as proved when no case is left.
+  assertInvariant(paths.length > 0, "the obligation of a handler has a path")
+  return paths.map((path) => ({ ...condition, step: stepAlong(transition, [path]) }))
+}
 
 /** The assumptions that an obligation needs at one size; nothing if it does not hold there. */
 const neededAt = (prover: Prover, { condition, goal }: Obligation, size: number): ReadonlyArray<Formula> | undefined =>
@@ -93,12 +98,15 @@ const neededAt = (prover: Prover, { condition, goal }: Obligation, size: number)
     (answer, session) => {
       if (answer !== "unsat") return undefined
       const core = session.core()
+      // Any subset is sound, since only the query for any size proves. That one usually needs the goal's own induction
+      // hypothesis, even if this size does not.
       return condition.assumptions.filter((formula, index) =>
         formula === goal?.before || core.includes(assumptionName(index))
       )
     },
   )
 
+/** Removes the cases that the solver now proves. */
 const retry = (
   prover: Prover,
   open: Open,
@@ -119,6 +127,7 @@ export type Outcome<C> =
 /** Looks for a counterexample of at most this size, or at `Infinity` for one with any integers. */
 type Refuter<C> = (obligation: Obligation, size: number) => C | undefined
 
+/** Proves or refutes obligations. One is proved only by `prover.proves`, as a whole or case by case. */
 const discharge = <C>(prover: Prover, obligations: ReadonlyArray<Obligation>, refute: Refuter<C>): Outcome<C> => {
   let remaining: ReadonlyArray<Open> = obligations
     .filter(({ condition }) => !prover.proves(condition, WORK.quick))
@@ -131,6 +140,7 @@ const discharge = <C>(prover: Prover, obligations: ReadonlyArray<Obligation>, re
       const counterexample = assumptions === undefined ? refute(open.obligation, size) : undefined
       if (counterexample !== undefined) return { kind: "refuted", counterexample }
     }
+    // Attempts at a proof are costly, and wasted if another obligation is false, so they come last.
     for (const [open, assumptions] of needed) retry(prover, open, assumptions, attempts)
     remaining = remaining.filter(({ cases }) => cases.length > 0)
   }
@@ -157,10 +167,11 @@ const discharge = <C>(prover: Prover, obligations: ReadonlyArray<Obligation>, re
 /** Proves the goals by induction. */
 export const proveInductive = <C>(prover: Prover, refute: Refuter<C>): Outcome<C> => {
   let goals: ReadonlyArray<Goal> = prover.translation.goals
-  for (const claim of goals.filter(({ kind }) => kind === "always")) {
+  for (const claim of prover.translation.goals) {
+    if (claim.kind !== "always" || claim.before === undefined) continue
     // A claim that follows from the goals that remain needs no induction. Removing it keeps the argument from circling.
     const others = goals.filter((goal) => goal !== claim)
-    const condition = { step: STUTTER, assumptions: invariantsOf(others), conclusion: claim.before! }
+    const condition = { step: STUTTER, assumptions: invariantsOf(others), conclusion: claim.before }
     const consequence = { goal: claim, transition: undefined, paths: [], condition }
     if (discharge(prover, [consequence], () => "needs induction").kind === "proved") goals = others
   }

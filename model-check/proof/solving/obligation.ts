@@ -45,13 +45,15 @@ export const obligationsOf = (translation: Translation, goals: ReadonlyArray<Goa
     goal,
     transition: undefined,
     paths: [],
+    // No invariant holds before the start.
     condition: { step, assumptions: step.isInitial ? [] : assumptions, conclusion: goal.after },
   })
   const preserving = (goal: Goal): ReadonlyArray<Obligation> => {
     const symbols = symbolsOf([goal.after])
     const cells = space.cells.filter((cell) => symbols.has(primed(cell)))
     return transitions.flatMap((transition) => {
-      // To the goal, a path that changes none of its cells is the step that changes nothing.
+      // To the goal, a path that changes none of its cells is the step that changes nothing: that preserves an
+      // invariant, and a claim about steps has an obligation for it. Failing paths are among these.
       const paths = transition.paths.filter((path) =>
         cells.some((cell) => stepAlong(transition, [path]).next(cell) !== undefined)
       )

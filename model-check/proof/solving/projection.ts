@@ -30,11 +30,11 @@ interface Projection {
   readonly name: string
   readonly cell: Cell
   /** For each parameter of the cell, whether the projection has it. */
-  readonly kept: ReadonlyArray<boolean>
+  readonly mask: ReadonlyArray<boolean>
 }
 
-const select = <A>({ kept }: Projection, all: ReadonlyArray<A>): ReadonlyArray<A> =>
-  all.filter((_, index) => kept[index])
+const select = <A>({ mask }: Projection, all: ReadonlyArray<A>): ReadonlyArray<A> =>
+  all.filter((_, index) => mask[index])
 
 const atomOf = (projection: Projection): Formula =>
   apply(projection.name, ...termsOf(select(projection, parametersOf(projection.cell))))
@@ -53,14 +53,15 @@ export class Projections {
     const operands = formula.operands.map((operand) => this.apply(operand))
     if (formula.operator !== "exists") return rebuild(formula, operands)
     const body = operands[0]
+    // `∃x. R(x, t) ∧ φ` means `(∃x. R(x, t)) ∧ φ` only if `x` occurs nowhere else.
     const isLoose = ({ text }: Formula): boolean =>
       formula.bound.some(({ name }) => name === text) && occurrences(body, text) === 1
     const conjuncts = partsOf("and", body).map((atom) => {
       const cell = this.#relations.get(atom.operator)
       if (cell === undefined || !atom.operands.some(isLoose)) return atom
-      const kept = atom.operands.map((operand) => !isLoose(operand))
-      const name = `${cell.name}/${kept.map(Number).join("")}`
-      const projection = { name, cell, kept }
+      const mask = atom.operands.map((operand) => !isLoose(operand))
+      const name = `${cell.name}/${mask.map(Number).join("")}`
+      const projection = { name, cell, mask }
       this.#used.set(name, projection)
       return apply(atom.operator === cell.name ? name : `${name}@`, ...select(projection, atom.operands))
     })
@@ -71,19 +72,21 @@ export class Projections {
   declarations(step: Step): ReadonlyArray<string> {
     const used = [...this.#used.values()]
     const symbols = used.flatMap((projection) => {
-      const { cell, kept, name } = projection
+      const { cell, mask, name } = projection
       const own = select(projection, parametersOf(cell))
-      const added = exists(parametersOf(cell).filter((_, index) => !kept[index]), step.added(cell))
+      const added = exists(parametersOf(cell).filter((_, index) => !mask[index]), step.added(cell))
       return [
         `(declare-fun ${name} (${own.map(({ sort }) => sort).join(" ")}) Bool)`,
         `(define-fun ${name}@ ${binders(own)} Bool ${or(step.isInitial ? FALSE : atomOf(projection), added).text})`,
       ]
     })
+    // The converse, that a projection has a witness, is left out: it is the axiom that the solver would circle on.
     const inclusions = used.flatMap((coarse) => {
       const { cell } = coarse
       const isFiner = (fine: Projection): boolean =>
-        fine !== coarse && fine.cell === cell && coarse.kept.every((isKept, index) => !isKept || fine.kept[index])
-      return [{ name: cell.name, cell, kept: coarse.kept.map(() => true) }, ...used].filter(isFiner)
+        fine !== coarse && fine.cell === cell &&
+        coarse.mask.every((isIncluded, index) => !isIncluded || fine.mask[index])
+      return [{ name: cell.name, cell, mask: coarse.mask.map(() => true) }, ...used].filter(isFiner)
         .map((fine) => forall(select(fine, parametersOf(cell)), implies(atomOf(fine), atomOf(coarse))))
     })
     return [...symbols, ...inclusions.map(({ text }) => `(assert ${text})`)]

@@ -44,6 +44,7 @@ export const unboundedQuery = (
   projects: boolean,
 ): string => {
   const { mayDuplicate, rigid, space, witnesses } = translation
+  // Without duplication a delivery removes its message, and projections need relations that only grow.
   const projections = new Projections(
     projects && mayDuplicate ? Array.from(space.routes.values(), ({ cell }) => cell) : [],
   )

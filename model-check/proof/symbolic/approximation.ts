@@ -66,6 +66,7 @@ const joinLists = (one: any, other: any, widens: boolean): unknown => {
 const joinObjects = (one: object, other: object, widens: boolean): unknown => {
   const changes: { [field: string]: unknown } = {}
   for (const name of new Set([...Object.keys(one), ...Object.keys(other)])) {
+    // Both are the same unread field of the state. Reading it would fork the path.
     if (originOf(one, name) !== undefined && originOf(one, name) === originOf(other, name)) continue
     const own = Reflect.get(one, name)
     const both = Object.hasOwn(one, name) && Object.hasOwn(other, name)
@@ -86,6 +87,7 @@ const joinObjects = (one: object, other: object, widens: boolean): unknown => {
 const join = (one: unknown, other: unknown, widens: boolean): unknown => {
   if (Object.is(one, other)) return one
   if (isArbitrary(one) || isArbitrary(other)) {
+    // Only a trusted result may be called, so it does not cover another value.
     return [one, other].find((value) => isArbitrary(value) && value !== TRUSTED_RESULT) ?? UNTRACKED
   }
   if (termOf(one) !== undefined && termOf(one)!.formula.text === termOf(other)?.formula.text) return one
@@ -151,6 +153,7 @@ export const approximateMethod = (self: unknown, method: string, args: Values, r
     const step = (value: unknown): unknown => (callback as Callback)(value, oneOf(samples), unknown, self)
     return samples.length === 0 ? initial : oneOf(memoized(() => afterAnySteps(initial, step)))
   }
+  // Even where its results are not used, the callback runs, so that its failures and refusals are found.
   const results = typeof callback !== "function" ?
     [] :
     samples.flatMap((sample) =>

@@ -29,15 +29,13 @@ const negated = (value: Formula): Formula => apply("-", value)
 /** Whether a term is a natural number, written out. */
 export const isNumeral = ({ text }: Formula): boolean => /^\d+$/.test(text)
 
-const leastOf = (value: unknown): number | undefined => typeof value === "number" ? value : termOf(value)?.least
+const lowerBoundOf = (value: unknown): number | undefined => typeof value === "number" ? value : termOf(value)?.min
 
 /** A divisor of 0 would give NaN, which no integer can stand for. */
-const divisorOf = (value: unknown): Formula => {
-  const least = leastOf(value)
-  return least !== undefined && least > 0
+const divisorOf = (value: unknown): Formula =>
+  (lowerBoundOf(value) ?? 0) > 0
     ? integerOf(value)
     : refuse("dividing by a number that may not be positive", "divide by a constant, or by any.integer(name, 1)")
-}
 
 /**
  * Notes a fact that needs a positive divisor. A fact is assumed on every path of its handler, and a divisor such as
@@ -51,13 +49,14 @@ const add = (one: unknown, other: unknown): object => {
   const [left, right] = [operandOf(one), operandOf(other)]
   // All lengths have the same text, so a sum with one must not be simplified.
   const sum = [left, right].flatMap(lengthsIn).length > 0 ? apply("+", left, right) : plus(left, right)
+  // A ballot is a multiple of n plus its owner's number, which the remainder gives back.
   for (const [offset, multiple] of [[left, right], [right, left]] as const) {
     if (multiple.operator !== "roundUp" || lengthsIn(offset).length > 0) continue
     const divisor = multiple.operands[1]
     const isResidue = and(within(offset, ZERO, divisor), not(less(sum, ZERO)))
     noteFact(implies(isResidue, equal(apply("remainder", sum, divisor), offset)))
   }
-  const [first, second] = [leastOf(one), leastOf(other)]
+  const [first, second] = [lowerBoundOf(one), lowerBoundOf(other)]
   return integer(sum, first === undefined || second === undefined ? undefined : first + second)
 }
 
@@ -68,6 +67,7 @@ const multiply = (one: unknown, other: unknown): object => {
       return integer(apply("*", integerOf(factor), operandOf(value)))
     }
     if (symbolic?.kind === "quotient" && symbolic.isRoundedUp && integerOf(factor).text === symbolic.divisor.text) {
+      // `Math.ceil(x / n) * n`.
       const [dividend, { divisor }] = [integerOf(integer(symbolic.dividend)), symbolic]
       const multiple = apply("roundUp", dividend, divisor)
       noteIfPositive(divisor, within(multiple, dividend, apply("+", dividend, divisor)))
@@ -128,6 +128,7 @@ export const round = (direction: "floor" | "ceil", value: unknown): object => {
   if (quotient?.kind !== "quotient" || quotient.isRoundedUp) return integer(operandOf(value))
   const { dividend, divisor } = quotient
   if (isNumeral(divisor)) {
+    // For a positive divisor, `div` of SMT-LIB rounds down.
     const down = (value: Formula): Formula => apply("div", value, divisor)
     return integer(direction === "floor" ? down(dividend) : negated(down(negated(dividend))))
   }

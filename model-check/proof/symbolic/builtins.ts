@@ -175,12 +175,14 @@ const BUILTINS: ReadonlyMap<unknown, Builtin> = new Map<unknown, Builtin>([
         : fromEntries(partsOf(entries)),
   ],
   [isSameValue, (_, [one, other]) => isSameData(one, other) ?? refuse("isSameValue of collections", "use every")],
+  // These attach data for the runtime and for reports, and change no handler.
   [withAliases, (_, [process]) => process],
   [withBatchSize, (_, [process]) => process],
   [withSettings, (_, [process]) => process],
   [withTimerRules, (_, [process]) => process],
   [profileFor, (_, [budgets]) => profileFor(budgets.map(resolved))],
   [resolveSettings, (_, [of, options, budgets]) => resolveSettings(of, options, budgets?.map(resolved))],
+  // Validation is left to the finite instances, which run the real functions.
   [validateFlags, () => {}],
   [withKnownKeys, (_, [, object]) => object],
   [named, (_, [name, process]) => ({ name, process })],

@@ -73,32 +73,41 @@ const OPAQUE_NATIVES: ReadonlySet<unknown> = new Set(
   [JSON.parse, JSON.stringify, WeakMap.prototype.get, WeakMap.prototype.has, WeakMap.prototype.set],
 )
 
+const hasNoCallback = (args: Args): boolean => args.every((arg) => typeof arg !== "function")
+
 /** Calls a function. */
 export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
   if (!isSymbolic()) return Reflect.apply(callee as Function, self, args)
   const tracking = currentTracking()
-  if (callee === TRUSTED_RESULT && args.every((arg) => typeof arg !== "function")) return callee
+  // A callback that is not run could hide a side effect.
+  if (callee === TRUSTED_RESULT && hasNoCallback(args)) return callee
   requireKnown(callee)
   if (typeof callee !== "function") return fail("it calls something that is not a function")
   if (tracking?.results.has(callee)) return tracking.results.get(callee)
-  if (tracking !== undefined && OPAQUE_NATIVES.has(callee) && args.every((arg) => typeof arg !== "function")) {
-    return UNTRACKED
-  }
-  if (replacements.has(callee)) return replacements.get(callee)!(...args)
-  if (isRewritten(callee)) {
-    if (tracking !== undefined && sourceOf(callee).includes(DEFAULT_MARK)) {
-      refuse("with a focus, a default value that calls a function or assigns", "use ??")
-    }
-    const run = (): unknown => Reflect.apply(callee, self, unspread(args))
-    return tracking === undefined
-      ? run()
-      : oneOf(memoized(() => joined(alternatives(run, !sourceOf(callee).includes(ASSIGNMENT_MARK)))))
-  }
+  if (tracking !== undefined && OPAQUE_NATIVES.has(callee) && hasNoCallback(args)) return UNTRACKED
+  const replacement = replacements.get(callee)
+  if (replacement !== undefined) return replacement(...args)
+  return isRewritten(callee) ? callRewritten(callee, args, self) : callBuiltin(callee, args, self)
+}
+
+/** With a focus, the guesses inside a call are joined at its end, so that those of several calls do not multiply. */
+const callRewritten = (callee: Function, args: Args, self: unknown): unknown => {
+  const run = (): unknown => Reflect.apply(callee, self, unspread(args))
+  if (currentTracking() === undefined) return run()
+  const source = sourceOf(callee)
+  if (source.includes(DEFAULT_MARK)) refuse("with a focus, a default value that calls a function or assigns", "use ??")
+  return oneOf(memoized(() => joined(alternatives(run, !source.includes(ASSIGNMENT_MARK)))))
+}
+
+const callBuiltin = (callee: Function, args: Args, self: unknown): unknown => {
   const builtin = builtinFor(callee) ?? refuse(
     `the call of ${callee.name || "an anonymous function"}`,
     rewriteOf(callee.name) ?? "write a pure function in one of your own ES modules, or take the value from an input",
   )
-  if (tracking !== undefined && self === Object && isArbitrary(args[0]) && callee !== Object.hasOwn) return UNTRACKED
+  // `Object.hasOwn` must return a boolean, which it guesses.
+  if (currentTracking() !== undefined && self === Object && isArbitrary(args[0]) && callee !== Object.hasOwn) {
+    return UNTRACKED
+  }
   const given = guarded(callee.name, args.map(resolved))
   return exactOr(
     () => builtin(self, given),

@@ -26,12 +26,13 @@ const isObject = (value: unknown): boolean =>
 
 const termEquals = (one: Term, other: unknown): boolean => {
   const second = termOf(other)
+  // Values of different sorts differ: no name is a number, and the prefixes of names consist of letters.
   if (second !== undefined) return second.sort === one.sort && branch(equal(one.formula, second.formula))
   if (isNameSort(one.sort)) {
     const isMember = typeof other === "string" && mayBeMember(one.sort, other)
     return isMember && refuse(`comparing an unknown name with ${other}`, "treat all names of a list alike")
   }
-  if (typeof other !== "number" || !Number.isFinite(other) || other < (one.least ?? -Infinity)) return false
+  if (typeof other !== "number" || !Number.isFinite(other) || other < (one.min ?? -Infinity)) return false
   return branch(equal(one.formula, integerOf(other)))
 }
 
@@ -67,11 +68,12 @@ export const isLess = (one: unknown, other: unknown): boolean => {
       ? branch(first.sort.precedes(first.formula, second.formula))
       : refuse("ordering an unknown name and a value from another list", "order only the names of one list")
   }
+  // An infinite number has no term, and a lower bound saves a fork.
   if (first !== undefined && typeof other === "number") {
-    if (other === Infinity || other <= (first.least ?? -Infinity)) return other === Infinity
+    if (other === Infinity || other <= (first.min ?? -Infinity)) return other === Infinity
   }
   if (second !== undefined && typeof one === "number") {
-    if (Math.abs(one) === Infinity || one < (second.least ?? -Infinity)) return one !== Infinity
+    if (Math.abs(one) === Infinity || one < (second.min ?? -Infinity)) return one !== Infinity
   }
   return branch(less(integerOf(one), integerOf(other)))
 }

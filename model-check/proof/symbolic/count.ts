@@ -2,8 +2,8 @@
  * Counting. First-order logic cannot count, but it can express the comparisons that protocols make: of a length with
  * a small constant, or with a number near that of all names or of a majority of them.
  *
- * A majority is a member of a sort whose only axiom is that any two
- * intersect. The list must have no duplicates, which becomes part of the proof.
+ * A majority is a member of a sort whose only axiom is that any two intersect. That is sound because the real
+ * majorities are one interpretation of the sort. The list must have no duplicates, which becomes part of the proof.
  *
  * @module
  */
@@ -73,8 +73,11 @@ const reachesShare = (
   odd: number,
 ): Formula | undefined => {
   const lacks: Contains = (name) => not(contains(name))
+  // The bound is n + even, so at most -even names may be missing.
   if (slope === 2 && odd === even + 1) return not(hasAtLeast([subset(sort, (name) => lacks([name]))], 1 - even))
+  // The smallest majority has ⌊n / 2⌋ + 1 names.
   if (slope === 1 && odd === even) return exceedsMajority(sort, contains, even - 1)
+  // The bound is ⌈n / 2⌉ + even, so at most ⌊n / 2⌋ - even names may be missing.
   return slope === 1 && odd === even + 1 ? not(exceedsMajority(sort, lacks, -even)) : undefined
 }
 
@@ -86,6 +89,7 @@ const linear = (formula: Formula, parity: number): Linear => {
   if (isNameCount(formula)) return [0, 2, parity]
   if (isNumeral(formula)) return [0, 0, Number(formula.text)]
   const operands = formula.operands.map((operand) => linear(operand, parity))
+  // The left operand of a negation is 0.
   const [[a, b, c], [d, e, f]] = [operands.at(-2) ?? [0, 0, 0], operands.at(-1) ?? [0, 0, 0]]
   const { operator } = formula
   if (operator === "+") return [a + d, b + e, c + f]
@@ -104,19 +108,23 @@ const isPositive = (value: Formula): Formula | undefined => {
   const { exact, parts } = lengthsIn(value)[0]
   const [[factor, half, whenEven], [, , whenOdd]] = [linear(value, 0), linear(value, 1)]
   if (factor < 0) {
+    // For integers, `value > 0` is the negation of `1 - value > 0`.
     const opposite = isPositive(apply("-", numeral(1), value))
     return opposite && not(opposite)
   }
   // The comparison is: length ≥ slope · ⌊n / 2⌋ + (n is even ? even : odd).
   const [slope, even, odd] = [-half / factor, Math.floor(-whenEven / factor) + 1, Math.floor(-whenOdd / factor) + 1]
+  // Written so that NaN, from a term that is not linear, is rejected too.
   if (!(Math.abs(even) <= MAX_DISTANCE)) return undefined
   const [size, ...others] = nameCountsIn(value)
+  // Duplicates do not change whether a list is empty.
   if (size === undefined && even <= 1) return hasAtLeast(parts, even)
   const byRepeats = repeatsIn(parts)?.suffice(value) ?? FALSE
   if (size === undefined) {
     parts.forEach(({ requireDistinct }) => requireDistinct?.())
     return or(hasAtLeast(parts, even), byRepeats)
   }
+  // A list that is always empty has no element from which a name could be taken.
   if (hasAtLeast(parts, 1).text === FALSE.text) return less(numeral(0), mapLengths(value, () => numeral(0)))
   const sort = size.counts
   // The sizes of different lists of names can only be compared as integers.
@@ -134,5 +142,6 @@ export const compareCounts = (one: Formula, relation: Relation, other: Formula):
   // Positions would make this length an integer, but the solver could not relate that to a set of names.
   const [{ exact, parts }] = lengthsIn(difference)
   if (above === undefined && nameCountsIn(given).length > 0 && !exact()) unknownLength(parts)
+  // Two integers are equal if neither is above the other.
   return above && below && (branch(above) || branch(below)) !== (relation === "===")
 }

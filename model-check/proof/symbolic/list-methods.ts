@@ -115,6 +115,7 @@ export const withElement = (parts: Parts, index: unknown, value: unknown): objec
     Number.isSafeInteger(number) ? number : term(INT, integerOf(number))
   )
   if (operate("===", position, length)) return concatenate([list(parts), [value]])
+  // JavaScript would leave holes, or set a property.
   if (operate("<", position, 0) || operate(">", position, length)) fail("it assigns to a position outside of a list")
   return list(map(parts, (element, own) => operate("===", own, position) ? value : element))
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../../engine/assert-invariant.ts"
 import {
   and,
   apply,
@@ -55,15 +56,17 @@ export const extentOf = (parts: Parts): Formula | undefined =>
 
 /** A lower bound on the number of elements: a sort of names is never empty. */
 const minimalLength = (parts: Parts): number =>
-  parts.filter(({ extent }) => extent === 1 || isNameCount(extent!.count)).length
+  parts.filter(({ extent }) => extent === 1 || (extent !== undefined && isNameCount(extent.count))).length
 
 /** The length of a list that has all names but one, such as the peers of a process. */
 const lengthOfPeers = ([part, ...others]: Parts): Formula | undefined => {
   const [sort, ...more] = part?.sorts ?? []
+  // A stored list may repeat a name, and then has more elements than names.
   if (others.length + more.length > 0 || sort === undefined || !isNameSort(sort) || part.requireDistinct) {
     return undefined
   }
   const [[name], isMissing] = merge([sort], (variables) => truth(part.pick(variables) === ABSENT))
+  // If "is missing" has the form `name = t`, exactly one name is.
   return solvedFor(name.name, isMissing) && apply("-", sort.count, numeral(1))
 }
 
@@ -279,6 +282,7 @@ export const flat = (parts: Parts): Parts =>
       const inner = (variables: ReadonlyArray<Formula>): Part | undefined => {
         const element = outer.pick(variables.slice(0, length))
         const found = innerParts(element === ABSENT ? [] : element)
+        // Elements in a part that the first run did not see would be lost.
         if (found.keys().some((other) => !shapes.has(other))) {
           refuse("code that behaves differently when it is run again")
         }
@@ -311,47 +315,45 @@ export const filter = (parts: Parts, test: Callback): object =>
       const element = part.pick(variables)
       return element !== ABSENT && isTruthy(visit(element, variables)) ? element : ABSENT
     }
-    const kept: Part = { ...part, extent: undefined, requirePositions: undefined, pick }
-    someIn(kept, () => FALSE)
-    return kept
+    const filtered: Part = { ...part, extent: undefined, requirePositions: undefined, pick }
+    someIn(filtered, () => FALSE)
+    return filtered
   }))
 
-const requirePositions = (parts: Parts, operation: string): void => {
+/** The extents of the parts. Throws if one is unknown. */
+const requirePositions = (parts: Parts, operation: string): ReadonlyArray<1 | Extent> => {
   demandPositions(parts)
-  if (extentOf(parts) === undefined) {
-    refuse(
+  return parts.map(({ extent }) =>
+    extent ?? refuse(
       `${operation} on a list whose order is unknown`,
       "use find, some or filter, or store the position in the element",
     )
-  }
+  )
 }
 
-/** The element at a position that is known to exist. */
-const elementIn = (parts: Parts, index: unknown): unknown => elementAt(parts, index, unreachable)
+/** The value of a part's variable at a position within the part. */
+const memberAt = ({ count, index, member }: Extent, position: Formula): Formula => {
+  const name = member(position)
+  // Only for names is `member` uninterpreted. As an axiom, this fact would make the solver circle with `index`.
+  if (isNameCount(count)) {
+    noteFact(or(less(position, numeral(0)), less(count, plus(numeral(1), position)), equal(index(name), position)))
+  }
+  return name
+}
 
 /** `list[index]`. */
 export const elementAt = (parts: Parts, index: unknown, otherwise = (): unknown => undefined): unknown => {
-  requirePositions(parts, "indexing")
+  const extents = requirePositions(parts, "indexing")
   const position = integerOf(index)
-  for (const [number, { extent, pick }] of parts.entries()) {
-    const offset = extentOf(parts.slice(0, number))!
-    if (extent === 1) {
-      if (branch(equal(position, offset))) return pick([])
-    } else if (branch(within(position, offset, plus(offset, extent!.count)))) {
-      const inPart = minus(position, offset)
-      const name = extent!.member(inPart)
-      if (isNameCount(extent!.count)) {
-        noteFact(
-          or(
-            less(inPart, numeral(0)),
-            less(extent!.count, plus(numeral(1), inPart)),
-            equal(extent!.index(name), inPart),
-          ),
-        )
-      }
-      const element = pick([name])
+  let offset = numeral(0)
+  for (const [number, extent] of extents.entries()) {
+    const end = plus(offset, sizeOf(extent))
+    if (branch(extent === 1 ? equal(position, offset) : within(position, offset, end))) {
+      const element = parts[number].pick(extent === 1 ? [] : [memberAt(extent, minus(position, offset))])
+      // A part with an extent has an element at each of its positions.
       return element === ABSENT ? unreachable() : element
     }
+    offset = end
   }
   return otherwise()
 }
@@ -390,14 +392,16 @@ export const slice = (parts: Parts, ...bounds: ReadonlyArray<unknown>): object =
   const [start = 0, end = Infinity] = bounds
   const isBelow = (one: unknown, other: unknown): boolean =>
     typeof one === "number" && typeof other === "number" ? one < other : isLess(one, other)
+  // Rejects a bound that is not an integer.
   for (const bound of [start, end]) if (bound !== Infinity) integerOf(bound)
   if (isBelow(start, 0) || isBelow(end, 0)) fail("it calls slice with a negative position")
+  // A slice of a log or a range keeps its positions, so that it can be stored or indexed.
   if (minimalLength(parts) < parts.length) {
     const length = lengthOf(parts)
     return list(
       map(
         partsOf(interval(start, isBelow(end, length) ? end : length)),
-        (index) => isArbitrary(index) ? index : elementIn(parts, index),
+        (index) => isArbitrary(index) ? index : elementAt(parts, index, unreachable),
       ),
     )
   }
@@ -410,5 +414,7 @@ export const includes = (parts: Parts, sought: unknown): boolean => {
 }
 
 /** The formula "the terms are pairwise equal". */
-export const allEqual = (some: ReadonlyArray<Formula>, others: ReadonlyArray<Formula>): Formula =>
-  and(...some.map((one, index) => equal(one, others[index])))
+export const allEqual = (some: ReadonlyArray<Formula>, others: ReadonlyArray<Formula>): Formula => {
+  assertInvariant(some.length === others.length, "compared tuples have the same length")
+  return and(...some.map((one, index) => equal(one, others[index])))
+}

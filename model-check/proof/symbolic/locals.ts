@@ -75,10 +75,10 @@ const declarationIn = (scope: AnyNode, name: string): AnyNode | undefined => {
   if (scope.type === "CatchClause" && scope.param && namesIn(scope.param).includes(name)) return scope.param
   if (scope.type === "SwitchCase") return undefined
   return (scope.type === "SwitchStatement" ? scope.cases.flatMap(childrenOf) : childrenOf(scope))
-    .flatMap((child): ReadonlyArray<AnyNode> =>
-      child.type === "VariableDeclaration" ? child.declarations : child.type.endsWith("Declaration") ? [child] : []
+    .flatMap((child): ReadonlyArray<AnyNode> => child.type === "VariableDeclaration" ? child.declarations : [child])
+    .find((child) =>
+      /Declarat(?:ion|or)$/.test(child.type) && "id" in child && child.id && namesIn(child.id).includes(name)
     )
-    .find((child) => "id" in child && child.id && namesIn(child.id).includes(name))
 }
 
 /** A variable of a function, with the nodes that assign to it or change its value in place. */
@@ -125,6 +125,7 @@ export class Locals {
 
   #record(change: AnyNode, name: string): void {
     const around = this.ancestors(change)
+    // The search ends at the innermost function: a callback may run many times, or later than it is written.
     for (const scope of around.slice(0, around.findIndex(isFunction) + 1)) {
       const declaration = declarationIn(scope, name)
       if (declaration === undefined) continue
@@ -140,9 +141,9 @@ export class Locals {
     const isConstant = statement.type === "VariableDeclaration" && statement.kind === "const"
     const assignments = binding.changes.filter((change) => targetOf(change)!.type === "Identifier")
     const isOwned = assignments.length === 0 && this.#isUnshared(declaration, binding)
-    const changes = (isOwned ? binding.changes : isConstant ? [] : assignments).filter((change) =>
-      !this.#isOptional(change)
-    )
+    // A change that is left out here is refused when it runs. An assignment to a constant must not start to work.
+    const allowed = isConstant ? [] : assignments
+    const changes = (isOwned ? binding.changes : allowed).filter((change) => !this.#isOptional(change))
     if (isOwned && isConstant) this.reassigned.add(statement)
     for (const change of changes) this.changes.set(change, binding.name)
     const own = this.ancestors(declaration).find(isFunction)
@@ -177,6 +178,7 @@ export class Locals {
       if (parent.type === "VariableDeclarator" && parent.id === node) return false
       if (parent.type === "MemberExpression" && parent.property === node && !parent.computed) return false
       if (parent.type === "Property" && parent.key === node && !parent.computed && !parent.shorthand) return false
+      // A function declaration is hoisted, so it may run before its position.
       return node.start < end ||
         around.slice(0, around.indexOf(scope)).some(({ type }) => type === "FunctionDeclaration")
     })
@@ -193,6 +195,7 @@ export class Locals {
     if (!declaration.init || !isFresh(declaration.init)) return false
     const { changes, scope } = binding
     const end = Math.max(...changes.map((change) => this.#lastPosition(change, scope)))
+    // `sort` and `add` return their receiver, which is a second reference if a change can follow.
     const leaks = (change: AnyNode): boolean =>
       CHAINABLE.has(methodOf(change)) && this.#parents.get(change)!.type !== "ExpressionStatement" &&
       (change.end < end || this.ancestors(change).some((outer) => isLoop(outer) || changes.includes(outer)))
@@ -205,6 +208,7 @@ export class Locals {
       const reads = parent.type === "MemberExpression"
         ? outer.type !== "ParenthesizedExpression" && (!isCall || (hasBuiltinMethods && READERS.has(methodOf(outer))))
         : parent.type === "SpreadElement" || parent.type === "BinaryExpression"
+      // In `list.includes(list.pop())` the receiver is evaluated before the change, and would miss it.
       return reads && !changes.some((change) => contains(isCall ? outer : parent, change))
     }
     return !changes.some(leaks) && this.#usesBefore(binding, end).every(isRead)

@@ -63,9 +63,8 @@ export const loopOver = (
   variables: ReadonlyArray<LoopVariable>,
 ): Exit | undefined => {
   const iterate = iterationOf(body, variables)
-  const start = variables.map(({ accumulates, get }) =>
-    accumulates === undefined ? get() : accumulates === "count" ? 0 : []
-  )
+  // An accumulator starts empty, so that its value after an iteration is what that iteration adds.
+  const start = variables.map(({ accumulates, get }) => accumulates ? { count: 0, elements: [] }[accumulates] : get())
   const plain = (values: ReadonlyArray<unknown>) => values.filter((_, index) => !variables[index].accumulates)
   const hasEffect = (from: ReadonlyArray<unknown>, { exit, values }: Iteration): boolean =>
     exit !== undefined || !isSame(plain(from), plain(values))
@@ -82,6 +81,7 @@ export const loopOver = (
 
   const possible = effects(start)
   if (variables.some(({ accumulates }) => accumulates)) {
+    // An exit or an assignment would make the additions depend on the order of the elements.
     if (possible.length > 0) unsupported()
     for (const [index, variable] of variables.entries()) {
       if (variable.accumulates === undefined) continue
@@ -118,6 +118,7 @@ export const countUp = (counter: Local, test: () => boolean): void => {
   const iterate = iterationOf(() => test() ? undefined : {}, [counter])
   const stopsAt = (value: unknown): boolean => iterate([value], undefined).exit !== undefined
   const start = term(INT, integerOf(counter.get()))
+  // The smallest value from the start on at which the loop stops.
   const [end] = witness([INT], ([value]) => {
     const end = term(INT, value)
     return truth(!isLess(end, start) && stopsAt(end) && !some(partsOf(interval(start, end)), stopsAt))

@@ -57,6 +57,7 @@ export const membersOf = (part: Part, isCounted: boolean, heaps?: Heaps): Readon
   const placements = new Set(found.map(({ positions, template }) => `${keyOf(template)} ${positions.join()}`))
   // An element determines its variables only if all paths put them into the same holes.
   const mayCollide = placements.size > templates.size || found.some(({ positions }) => positions.includes(-1))
+  // A relation holds each tuple once, so it would be smaller than the list.
   if (isCounted && mayCollide && branch(hasCollision(part, heaps))) {
     fail("it maps two elements of a list to the same value, which is then counted or sent twice")
   }

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { currentRun, type Knowledge } from "./paths.ts"
+import { assertInvariant } from "../../engine/assert-invariant.ts"
+import { activeRun, currentRun, type Knowledge } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
 
 /** The parts of a system that a proof tracks, as far as symbolic execution needs to know. */
@@ -40,6 +41,7 @@ export const currentTracking = (): Tracking | undefined => tracking
 
 /** Runs `body` with a focus. */
 export const withTracking = <A>(given: Tracking | undefined, body: () => A): A => {
+  assertInvariant(tracking === undefined, "one handler is translated at a time")
   tracking = given
   try {
     return body()
@@ -56,8 +58,10 @@ export const guess = (refusal: () => Refusal): boolean => {
 }
 
 /** One of some values; there must be at least one. */
-export const oneOf = <A>(options: ReadonlyArray<A>): A =>
-  options[options.findIndex((_, index) => index === options.length - 1 || guess(untrackedRefusal))]
+export const oneOf = <A>(options: ReadonlyArray<A>): A => {
+  assertInvariant(options.length > 0, "a choice has an option")
+  return options[options.findIndex((_, index) => index === options.length - 1 || guess(untrackedRefusal))]
+}
 
 /**
  * The results of `body` for all guesses. It must have no side effects.
@@ -66,7 +70,7 @@ export const oneOf = <A>(options: ReadonlyArray<A>): A =>
  *   variables of an earlier execution, so it must not assign to these.
  */
 export const alternatives = <A>(body: () => A, isMemoized = false): ReadonlyArray<A> => {
-  const [outer, run] = [frame, currentRun()!]
+  const [outer, run] = [frame, activeRun()]
   const { known } = run
   let learned = known
   const results: Array<A> = []
@@ -78,6 +82,7 @@ export const alternatives = <A>(body: () => A, isMemoized = false): ReadonlyArra
         refuse("a function with this many tests of untracked values", "split it")
       }
       learned = learned === known ? run.known : new Map([...learned, ...run.known])
+      // Depth first: the next execution repeats the guesses before the last `true`, and negates that one.
       const last = guesses.lastIndexOf(true)
       // With more knowledge an approximated operation could be exact, which would change the sequence of guesses.
       run.known = last < 0 ? learned : known
@@ -98,10 +103,11 @@ export const alternatives = <A>(body: () => A, isMemoized = false): ReadonlyArra
 /** The results of a call. Computing them again for each later guess would take time exponential in the call depth. */
 export const memoized = (results: () => ReadonlyArray<unknown>): ReadonlyArray<unknown> => {
   if (frame?.calls === undefined || frame.run !== currentRun()) return results()
-  const own = frame
+  const { calls, used } = frame
+  const run = activeRun()
   // The calls that `results` makes itself are not repeated, so they must not be counted.
-  const [, values, known] = own.calls![own.called++] ??= [own.used, alternatives(results).flat(), currentRun()!.known]
-  currentRun()!.known = known
+  const [, values, known] = calls[frame.called++] ??= [used, alternatives(results).flat(), run.known]
+  run.known = known
   return values
 }
 

@@ -103,6 +103,7 @@ export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
   let object = {}
   for (const [index, source] of sources.entries()) {
     const symbolic = symbolicOf(source)
+    // An arbitrary source may add or overwrite any field.
     if (symbolic?.kind === "arbitrary") return source as object
     if (symbolic?.kind === "dictionary") {
       layers = [...layers ?? [], ...layersOf(object), ...symbolic.parts]
@@ -117,12 +118,10 @@ export const objectLiteral = (sources: ReadonlyArray<unknown>): object => {
 }
 
 /** `{ [key]: value }`. */
-export const singleton = (key: any, value: unknown): object =>
-  isArbitrary(key)
-    ? key
-    : symbolicOf(key) === undefined
-    ? { [key]: value }
-    : dictionary(partsOf([[normalKey(key), value]]))
+export const singleton = (key: any, value: unknown): object => {
+  if (isArbitrary(key)) return key
+  return symbolicOf(key) === undefined ? { [key]: value } : dictionary(partsOf([[normalKey(key), value]]))
+}
 
 /** `Object.fromEntries` of a list. */
 export const fromEntries = (given: ReadonlyArray<Part>): object => {
@@ -135,6 +134,7 @@ export const fromEntries = (given: ReadonlyArray<Part>): object => {
   )
   const keyOf = (entry: unknown): unknown => (entry as Entry)[0]
   for (const [index, part] of parts.entries()) {
+    // `lookUp` finds an entry by passing the key as the variable of its part, so the two must be the same.
     const isOther = someIn(
       part,
       (entry, [variable, ...more]) =>
@@ -147,6 +147,7 @@ export const fromEntries = (given: ReadonlyArray<Part>): object => {
       )
     }
     const earlier = dictionary(parts.slice(0, index).filter(({ isInterleaved }) => isInterleaved))
+    // The last entry of a key wins, and which one is last is unknown.
     if (part.isInterleaved && some([part], (entry) => hasKey(earlier, keyOf(entry)))) {
       fail("it gives Object.fromEntries one key twice, in an unknown order")
     }
@@ -168,7 +169,7 @@ export const lookUp = (container: object, given: unknown): unknown => {
       isEqual(term(sort, FALSE), key)
       continue
     }
-    const entry = pick(sort === undefined ? [] : [name!.formula]) as Entry | typeof ABSENT
+    const entry = pick(sort && name ? [name.formula] : []) as Entry | typeof ABSENT
     if (entry !== ABSENT && isEqual(entry[0], key)) return entry[1]
   }
   return ABSENT
@@ -186,6 +187,7 @@ export const hasKey = (record: any, key: any): boolean => {
 export const propertyOf = (record: object, key: unknown): unknown => {
   const found = lookUp(record, key)
   if (found !== ABSENT) return found
+  // An inherited property, such as `toString`. An unknown key is a name or an integer, and never one of these.
   return typeof key === "string" ? Reflect.get({}, key) : undefined
 }
 

@@ -58,6 +58,7 @@ const compare = (one: unknown, relation: Relation, other: unknown): boolean => {
   if (second?.kind === "quotient" && !second.isRoundedUp) return compareWithQuotient(one, relation, second)
   if (first?.kind === "quotient" && !first.isRoundedUp) return compareWithQuotient(other, MIRRORED[relation], first)
   if (first?.kind === "count" || second?.kind === "count") {
+    // A length has no term in general, but it equals itself, and it is finite.
     if (one === other) return relation === "==="
     const [left, right] = [one, other].map((value) => symbolicOf(value) === undefined ? value : 0)
     if ([left, right].some((value) => value === Infinity || value === -Infinity)) {
@@ -84,13 +85,21 @@ export const operate = (operator: string, left: unknown, right: unknown): unknow
   const [one, other] = [resolved(left), resolved(right)]
   if (!isSymbolic() || (isPrimitive(one) && isPrimitive(other))) return NATIVE[operator](one, other)
   if (isArbitrary(one) || isArbitrary(other)) {
+    // Booleans are never symbolic, so a test must be guessed. Any other result is arbitrary.
     return /^(?:[<>]=?|[=!]==?|in|instanceof)$/.test(operator) ? guessFor(one, other) : [one, other].find(isArbitrary)
   }
   const isNullish = [one, other].some((value) => value === null || value === undefined)
   const equals = (): boolean => isNullish ? isEqual(one, other) : compare(one, "===", other)
+  // `null == undefined` was decided above, so `== null` is strict here. Any other `==` may convert its operands.
   if (operator === "===" || (operator === "==" && isNullish)) return equals()
   if (operator === "!==" || (operator === "!=" && isNullish)) return !equals()
   if (operator === "in" && isRecord(other)) return hasKey(other, one) || (typeof one === "string" && one in {})
+  return operateOnScalars(operator, one, other)
+}
+
+/** An order or an arithmetic operator. One operand is symbolic, and neither is arbitrary. */
+const operateOnScalars = (operator: string, one: unknown, other: unknown): unknown => {
+  // JavaScript would convert the object, perhaps to a string.
   if ([one, other].some((value) => !isPrimitive(value) && symbolicOf(value) === undefined)) {
     refuse(`the operator ${operator} on an object`, "compare its fields")
   }

@@ -33,7 +33,9 @@ const isLower = (one: ReadonlyArray<unknown>, other: ReadonlyArray<unknown>): bo
 /** The part and the variables of an element that satisfies `test`. There must be one. */
 const choose = (parts: Parts, test: (part: Part, own: Variables) => Formula): readonly [Part, Variables] => {
   const isSought = (part: Part) => (own: Variables): Formula => part.pick(own) === ABSENT ? FALSE : test(part, own)
-  const part = parts.find((part) => part === parts.at(-1) || branch(quantify(part.sorts, isSought(part))))!
+  // Some part has such an element, so the last needs no test.
+  const part = parts.slice(0, -1).find((part) => branch(quantify(part.sorts, isSought(part)))) ??
+    parts[parts.length - 1]
   return [part, witness(part.sorts, isSought(part))]
 }
 
@@ -48,6 +50,7 @@ const locate = (parts: Parts, end: End): readonly [Part, Variables] | undefined 
   // A rank is that of the first occurrence.
   if (end === "last") parts.forEach(({ requireDistinct }) => requireDistinct?.())
   if (isEmpty(parts)) return undefined
+  // Whether another element is nearer to the end (`false`), or may be (`undefined`).
   const hasRival = (part: Part, own: Variables, outcome: false | undefined): Formula =>
     or(...parts.map((other) =>
       someIn(other, (element, variables) => {
@@ -73,14 +76,15 @@ export const elementAtEnd = (parts: Parts, end: End): unknown => {
 /** The list without `count` elements at one end. */
 export const drop = (parts: Parts, end: End, count: number): Parts => {
   if (count === 0) return parts
+  // Removing a value of the variables would remove all copies of a repeated element.
   parts.forEach(({ requireDistinct }) => requireDistinct?.())
-  const [found, own] = locate(parts, end) ?? []
+  const [found, own = []] = locate(parts, end) ?? []
   const rest = parts.map((part): Part =>
     part !== found ? part : {
       ...part,
       extent: undefined,
       requirePositions: undefined,
-      pick: (variables) => branch(allEqual(own!, variables)) ? ABSENT : part.pick(variables),
+      pick: (variables) => branch(allEqual(own, variables)) ? ABSENT : part.pick(variables),
     }
   )
   return drop(rest, end, count - 1)
@@ -89,6 +93,7 @@ export const drop = (parts: Parts, end: End, count: number): Parts => {
 /** The sort key of a comparator of the form `key(a) - key(b)` or its reverse. Any other gives an unknown order. */
 const sortKeyOf = (parts: Parts, compare: Callback): (element: unknown) => unknown => {
   const difference = (one: unknown, other: unknown): Formula | undefined => termOf(compare(one, other))?.formula
+  // The left side of `compare(a, a)` is only a candidate. It counts if the comparator has this form for all pairs.
   const keyOf = (element: unknown): Formula => difference(element, element)?.operands[0] ?? FALSE
   const sign = [1, -1].find((sign) =>
     product([parts, parts]).map(([first, second]) =>
@@ -120,6 +125,7 @@ export const extreme = (operator: "<" | ">", numbers: unknown): unknown => {
   if (Array.isArray(numbers)) {
     if (numbers.every(isPrimitive)) return native(...numbers)
     if (numbers.some(isArbitrary)) return numbers.find(isArbitrary)
+    // `Math.max` converts its arguments, and `>` would compare two names as strings.
     for (const number of numbers) if (number !== Infinity && number !== -Infinity) operandOf(number)
     return numbers.reduce((best, value) => operate(operator, value, best) ? value : best)
   }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { assertInvariant } from "../../engine/assert-invariant.ts"
 import {
   and,
   canonical,
@@ -66,11 +67,19 @@ export const isSymbolic = (): boolean => run !== undefined
 /** The innermost run. It may forget answers: asked again, it gives the same ones. */
 export const currentRun = (): Pick<Run, "known"> | undefined => run
 
+/** The innermost run, for code that only runs symbolically. */
+export const activeRun = (): Run => {
+  assertInvariant(run !== undefined, "a symbolic run is in progress")
+  return run!
+}
+
 const keys = new WeakMap<Formula, string>()
 
 const keyOf = (condition: Formula): string => {
   if (!["exists", "and", "or"].includes(condition.operator)) return condition.text
-  return keys.get(condition) ?? keys.set(condition, canonical(condition.text)).get(condition)!
+  const key = keys.get(condition) ?? canonical(condition.text)
+  keys.set(condition, key)
+  return key
 }
 
 /** The value of a condition on this path, if it is known. */
@@ -85,6 +94,7 @@ export const branch = (condition: Formula): boolean => {
   const known = decided(condition)
   if (known !== undefined) return known
   if (run === undefined) return refuse("a symbolic value outside of a proof")
+  // `alternatives` may have made the run forget a decision, which must then be repeated.
   const { answer } = run.decisions.find((earlier) => keyOf(earlier.condition) === keyOf(condition)) ??
     decide(run, condition)
   run.known = new Map(run.known).set(keyOf(condition), answer)
@@ -99,6 +109,7 @@ const decide = (run: Run, condition: Formula): Decision => {
     )
   }
   const { answer, condition: expected } = run.script[run.decisions.length] ?? { condition, answer: true }
+  // The tree of decisions covers all executions only if each run repeats the conditions of its script.
   if (expected.text !== condition.text) return refuse("code that behaves differently when it is run again")
   run.decisions.push({ condition, answer })
   return { condition, answer }
@@ -171,6 +182,8 @@ export const attempt = <A>(body: () => A): A | Failure => {
     return body()
   } catch (error) {
     if (error instanceof Failure) return error
+    // These are the errors that the language itself throws. Mistaking one of the prover's for them only adds an
+    // obligation.
     if (!(error instanceof TypeError || error instanceof ReferenceError || error instanceof RangeError)) throw error
     return Object.assign(new Thrown(`it throws ${String(error)}`), { place: placeIn(error) })
   }
@@ -201,7 +214,7 @@ export const assume = (condition: Formula): void => {
 }
 
 /** The conjunction of the assumptions of this run. */
-export const assumed = (): Formula => run!.assumptions.length === 0 ? TRUE : and(...run!.assumptions)
+export const assumed = (): Formula => and(...activeRun().assumptions)
 
 /**
  * A predicate as one formula in new variables: its paths are merged instead of forking the caller. If it fails for some
@@ -220,6 +233,7 @@ export const merge = (sorts: ReadonlyArray<Sort>, test: Predicate): readonly [Re
     return [variables, merged] as const
   })
   assume(forall(variables, given))
+  // Real code may stop before the failing element, as `some` does. Failing for any element only adds an obligation.
   if (branch(exists(variables, fails))) throw failure
   return [variables, holds]
 }
@@ -255,13 +269,17 @@ export const deferred = <Args extends ReadonlyArray<unknown>, A>(
   }
 }
 
-/** Tells the solver something that is true in every state. Facts about bound variables are dropped, which is sound. */
+/**
+ * Tells the solver something that is true in every state and on every path, since all paths of the handler assume it.
+ * Facts about bound variables are dropped, which is sound.
+ */
 export const noteFact = (fact: Formula): void => {
   if (!symbolsOf([fact]).values().some((symbol) => /^x\d+$/.test(symbol))) facts?.set(fact.text, fact)
 }
 
 /** Runs `body`, and collects the facts that it notes. */
 export const withFacts = <A>(body: () => A): readonly [result: A, facts: ReadonlyArray<Formula>] => {
+  assertInvariant(facts === undefined, "one handler is translated at a time")
   const noted = facts = new Map()
   try {
     return [body(), [...noted.values()]]

@@ -10,9 +10,12 @@ import {
   type ArrayExpression,
   type CallExpression,
   type ForOfStatement,
+  type LogicalExpression,
+  type MemberExpression,
   type NewExpression,
   type ObjectExpression,
   parse,
+  type UnaryExpression,
   type VariableDeclarator,
   type WhileStatement,
 } from "acorn"
@@ -262,6 +265,7 @@ class Rewriter {
 
   #children(node: AnyNode): void {
     for (const child of childrenOf(node)) {
+      // The key and the value of a shorthand property are one token.
       if (child.start < this.#cursor) continue
       this.#copyTo(child.start)
       const interceptor = interceptorOf(node, child)
@@ -286,11 +290,7 @@ class Rewriter {
     if (this.#locals.captured.has(name)) this.#write(` ${ASSIGNMENT_MARK}`)
     const [local, target] = [accessor(name), targetOf(node)!]
     if (target.type === "MemberExpression" && isExoticChain(target)) return false
-    const key = target.type !== "MemberExpression"
-      ? []
-      : target.computed
-      ? ["(", target.property, ")"]
-      : [this.#quoted(target.property)]
+    const key = target.type === "MemberExpression" ? this.#key(target) : []
     const place = key.length === 0 ? [local] : [`${RUNTIME}.field(${local}, `, ...key, ")"]
     if (node.type === "CallExpression") {
       this.#replace(node, "pass", `${RUNTIME}.mutator(${local}, `, ...key, ")", () => this.#arguments(node))
@@ -303,6 +303,11 @@ class Rewriter {
       this.#replace(node, "remove", `${local}, `, ...key)
     }
     return true
+  }
+
+  /** The pieces of the key of an access, as an expression. */
+  #key({ computed, property }: MemberExpression): ReadonlyArray<string | AnyNode> {
+    return computed ? ["(", property, ")"] : [this.#quoted(property)]
   }
 
   /** The text of a key that is not computed, as an expression. */
@@ -390,9 +395,8 @@ class Rewriter {
     if (isStuck || (id.type === "ObjectPattern" && !hasRest && !properties.some(isComputed))) return false
     this.#write("[")
     for (const piece of pieces) {
-      if (piece !== null) {
-        this.#operand(piece.type === "RestElement" ? piece.argument : piece.type === "Property" ? piece.value : piece)
-      }
+      if (piece?.type === "RestElement") this.#operand(piece.argument)
+      else if (piece !== null) this.#operand(piece.type === "Property" ? piece.value : piece)
       this.#write(", ")
     }
     this.#write("] =")
@@ -412,55 +416,76 @@ class Rewriter {
 
   /** Writes a node that the runtime evaluates, and returns whether it is one. */
   #intercepted(node: AnyNode): boolean {
-    const held = `${RUNTIME}.held()`
-    if (node.type === "BinaryExpression") {
-      this.#replace(node, "operate", `"${node.operator}", `, node.left, ", ", node.right)
-    } else if (node.type === "LogicalExpression" && node.operator !== "??") {
-      const branches = node.operator === "&&" ? [node.right, ` : ${held}`] : [`${held} : `, node.right]
-      this.#replace(node, "pass", `${RUNTIME}.test(`, node.left, ") ? ", ...branches)
-    } else if (node.type === "LogicalExpression" && mayHaveEffects(node.right)) {
-      this.#replace(node, "pass", `${RUNTIME}.mayBeNullish(`, node.left, ") ? ", node.right, ` : ${held}`)
-    } else if (node.type === "UnaryExpression" && node.operator === "-") {
-      this.#replace(node, "negate", node.argument)
-    } else if (node.type === "UnaryExpression" && node.operator === "typeof") {
-      // `typeof` does not throw for an undeclared variable.
-      const operand = unwrapped(node.argument)
-      const guard = operand.type === "Identifier" ? `typeof ${operand.name} === "undefined" ? undefined : ` : ""
-      this.#replace(node, "typeOf", guard, node.argument)
-    } else if (node.type === "ArrayExpression" && node.elements.some((element) => element?.type === "SpreadElement")) {
-      this.#array(node)
-    } else if (
-      node.type === "ObjectExpression" &&
-      node.properties.some((part) => part.type === "SpreadElement" || isComputed(part))
-    ) {
-      this.#object(node)
-    } else if (node.type === "NewExpression" && node.callee.type === "Identifier" && node.callee.name === "Set") {
-      this.#replace(node, "pass", `${RUNTIME}.set(Set)`, () => this.#arguments(node))
-    } else if (["ChainExpression", "CallExpression", "MemberExpression"].includes(node.type)) {
-      const { head, links } = this.#linksOf(node.type === "ChainExpression" ? node.expression : node)
-      this.#replace(node, "pass", () => this.#chain(() => this.#operand(head), links))
-    } else {
-      return false
+    switch (node.type) {
+      case "BinaryExpression":
+        this.#replace(node, "operate", `"${node.operator}", `, node.left, ", ", node.right)
+        return true
+      case "LogicalExpression":
+        return this.#logical(node)
+      case "UnaryExpression":
+        return this.#unary(node)
+      case "ArrayExpression":
+        return this.#array(node)
+      case "ObjectExpression":
+        return this.#object(node)
+      case "NewExpression":
+        if (node.callee.type !== "Identifier" || node.callee.name !== "Set") return false
+        this.#replace(node, "pass", `${RUNTIME}.set(Set)`, () => this.#arguments(node))
+        return true
+      case "ChainExpression":
+      case "CallExpression":
+      case "MemberExpression": {
+        const { head, links } = this.#linksOf(node.type === "ChainExpression" ? node.expression : node)
+        this.#replace(node, "pass", () => this.#chain(() => this.#operand(head), links))
+        return true
+      }
+      default:
+        return false
     }
+  }
+
+  #logical(node: LogicalExpression): boolean {
+    const { left, operator, right } = node
+    // No proxy is nullish, and an arbitrary value covers the right side, so `??` is only wrong about skipped effects.
+    if (operator === "??" && !mayHaveEffects(right)) return false
+    const held = `${RUNTIME}.held()`
+    const branches = operator === "||" ? [`${held} : `, right] : [right, ` : ${held}`]
+    this.#replace(node, "pass", `${RUNTIME}.${operator === "??" ? "mayBeNullish" : "test"}(`, left, ") ? ", ...branches)
     return true
   }
 
-  #array(node: ArrayExpression): void {
-    const pieces = node.elements.flatMap((element) =>
-      element!.type === "SpreadElement" ? [element.argument, ", "] : ["[", element!, "], "]
-    )
-    this.#replace(node, "array", ...pieces)
+  /** `!` has an interceptor. `+` and `~` convert their operand, which a proxy refuses. */
+  #unary(node: UnaryExpression): boolean {
+    if (node.operator !== "-" && node.operator !== "typeof") return false
+    const operand = unwrapped(node.argument)
+    // `typeof` does not throw for an undeclared variable.
+    const guard = operand.type === "Identifier" ? `typeof ${operand.name} === "undefined" ? undefined : ` : ""
+    if (node.operator === "-") this.#replace(node, "negate", node.argument)
+    else this.#replace(node, "typeOf", guard, node.argument)
+    return true
   }
 
-  #object(node: ObjectExpression): void {
-    const pieces = node.properties.flatMap((property): ReadonlyArray<string | AnyNode> =>
-      property.type === "SpreadElement"
-        ? ["}, ", property.argument, ", {"]
-        : isComputed(property)
+  #array(node: ArrayExpression): boolean {
+    // An array with holes is copied verbatim, and does not get here.
+    const elements = node.elements.filter((element) => element !== null)
+    if (!elements.some(({ type }) => type === "SpreadElement")) return false
+    const pieces = elements.flatMap((element) =>
+      element.type === "SpreadElement" ? [element.argument, ", "] : ["[", element, "], "]
+    )
+    this.#replace(node, "array", ...pieces)
+    return true
+  }
+
+  #object(node: ObjectExpression): boolean {
+    if (!node.properties.some((property) => property.type === "SpreadElement" || isComputed(property))) return false
+    const pieces = node.properties.flatMap((property): ReadonlyArray<string | AnyNode> => {
+      if (property.type === "SpreadElement") return ["}, ", property.argument, ", {"]
+      return isComputed(property)
         ? [`}, ${RUNTIME}.singleton(`, property.key, ", ", property.value, "), {"]
         : [property, ", "]
-    )
+    })
     this.#replace(node, "object", "{", ...pieces, "}")
+    return true
   }
 
   #linksOf(node: AnyNode): { readonly head: AnyNode; readonly links: ReadonlyArray<Link> } {

@@ -85,6 +85,7 @@ const mutator = (variable: Local, method: string) => (...args: Args): unknown =>
   const collection = isSymbolic() ? owned(variable) : variable.get()
   const invoke = (name: string): unknown => (boundMethod(collection, name) as Callback)(...args)
   if (!isSymbolic()) return invoke(method)
+  // An arbitrary value stays arbitrary. The comparator of `sort` must still run.
   if (isArbitrary(collection) && method !== "sort") return collection
   if (isRecord(collection)) return refuse(`the method ${method} of a local object`, "rename it")
   if (method === "sort") return assign(variable, invoke("toSorted"))
@@ -148,9 +149,11 @@ export const runtime = {
     if (symbolicOf(elements) !== undefined) {
       const [parts, start] = [partsOf(elements), variables.map(({ get }) => get())]
       return exactOr(() => {
+        // `loopOver` detects an effect by identity, and an arbitrary value looks unchanged when it is assigned another.
         if (currentTracking()) start.forEach(requireKnown)
         return loopOver(parts, body, variables)
       }, () => {
+        // The exact attempt may have assigned some variables before it was refused.
         variables.forEach((variable, index) => assign(variable, start[index]))
         return approximateLoop(joined(samplesOf(parts)), body, variables)
       })
@@ -169,6 +172,7 @@ export const runtime = {
       if (currentTracking() && variables.some(({ get }) => isArbitrary(get()))) {
         return approximateLoop([undefined], iteration, variables)
       }
+      // Unrolling would fork without end once the test depends on an unknown.
       if (isCounting && isSymbolic() && decided(quantify([], () => truth(holds()))) === undefined) {
         return void countUp(variables[0], holds)
       }
@@ -186,8 +190,8 @@ export const runtime = {
     if (operator === "") return store(place, value())
     const old = place.get()
     if (!["&&", "||", "??"].includes(operator)) return store(place, operate(operator, old, value()))
-    const isKept = operator === "??" ? operate("!=", old, null) : isTruthy(old) === (operator === "||")
-    return isKept ? old : store(place, value())
+    const isUnchanged = operator === "??" ? operate("!=", old, null) : isTruthy(old) === (operator === "||")
+    return isUnchanged ? old : store(place, value())
   },
   increment: (place: Target, operator: string, isPrefix: boolean): unknown => {
     const given = place.get()

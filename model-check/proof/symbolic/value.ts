@@ -16,8 +16,8 @@ export interface Term {
   readonly kind: "term"
   readonly sort: Sort
   readonly formula: Formula
-  /** A lower bound that an axiom guarantees. */
-  readonly least?: number | undefined
+  /** A lower bound. That of a position holds only on the paths on which its element exists. */
+  readonly min?: number | undefined
 }
 
 /** The result of `Part.pick` for variables that select no element. */
@@ -247,8 +247,7 @@ export const opaque = (content: Symbolic, property: Target["property"] = () => A
   return proxy
 }
 
-export const term = (sort: Sort, formula: Formula, least?: number): object =>
-  opaque({ kind: "term", sort, formula, least })
+export const term = (sort: Sort, formula: Formula, min?: number): object => opaque({ kind: "term", sort, formula, min })
 
 export const termOf = (value: unknown): Term | undefined => {
   const symbolic = symbolicOf(value)
@@ -297,16 +296,16 @@ export const lengthsIn = (formula: Formula): ReadonlyArray<Length> =>
   isLength(formula) ? [formula] : [...new Set(formula.operands.flatMap(lengthsIn))]
 
 /** Replaces the lengths in a term. */
-export const mapLengths = (formula: Formula, change: (length: Length) => Formula): Formula =>
-  isLength(formula)
-    ? change(formula)
-    : formula.operands.length === 0
-    ? formula
-    : apply(formula.operator, ...formula.operands.map((part) => mapLengths(part, change)))
+export const mapLengths = (formula: Formula, change: (length: Length) => Formula): Formula => {
+  if (isLength(formula)) return change(formula)
+  // A leaf is not copied, since the number of names carries its sort.
+  if (formula.operands.length === 0) return formula
+  return apply(formula.operator, ...formula.operands.map((part) => mapLengths(part, change)))
+}
 
 /** The integer with this term, which may contain lengths. */
-export const integer = (formula: Formula, least?: number): object =>
-  lengthsIn(formula).length === 0 ? term(INT, formula, least) : opaque({ kind: "count", formula })
+export const integer = (formula: Formula, min?: number): object =>
+  lengthsIn(formula).length === 0 ? term(INT, formula, min) : opaque({ kind: "count", formula })
 
 /** The term of an integer, symbolic or not. It may contain lengths. */
 export const operandOf = (value: unknown): Formula => {

@@ -18,8 +18,13 @@ import { type Sort, Vocabulary } from "../logic/vocabulary.ts"
 import { assume, boundVariables, merge } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 
+interface Handler {
+  readonly vocabulary: Vocabulary
+  readonly parameters: ReadonlyArray<Variable>
+}
+
 /** The handler that is being translated. */
-let handler: { readonly vocabulary: Vocabulary; readonly parameters: ReadonlyArray<Variable> } | undefined
+let handler: Handler | undefined
 
 /** Runs `body`, the exploration of a handler with these parameters. Only such code may use witnesses. */
 export const withWitnesses = <A>(vocabulary: Vocabulary, parameters: ReadonlyArray<Variable>, body: () => A): A => {
@@ -32,23 +37,21 @@ export const withWitnesses = <A>(vocabulary: Vocabulary, parameters: ReadonlyArr
 }
 
 /** Throws outside of a handler: the formula of a statement has no place for assumptions. */
-export const requireHandler = (): void => {
-  if (handler !== undefined) return
-  refuse(
+export const requireHandler = (): Handler =>
+  handler ?? refuse(
     "selecting an element of a list outside of a handler",
     "use some or every: list.every((x) => !matches(x) || …)",
   )
-}
 
 /** Values that satisfy `test`. For soundness some must exist on this path, and it must not matter which are taken. */
 export const witness = (
   sorts: ReadonlyArray<Sort>,
   test: (variables: ReadonlyArray<Formula>) => Formula,
 ): ReadonlyArray<Formula> => {
-  requireHandler()
-  const { parameters, vocabulary } = handler!
+  const { parameters, vocabulary } = requireHandler()
   const [variables, property] = merge(sorts, test)
   const free = [...parameters, ...boundVariables()].filter(({ name }) => occurrences(property, name) > 0)
+  // The same property gets the same symbol, so that a repeated run makes the same decisions.
   const text = canonical(`${binders(free)}${binders(variables)}${property.text}`)
   const terms = variables.map((variable, index) => {
     const key = `${index} ${text}`

@@ -83,6 +83,7 @@ export class Effects {
     /** The timers that commands of unknown relative order have changed, and how. */
     const interleaved = new Map<Cell, string>()
     for (const part of partsOf(commands)) {
+      // Commands that are all untracked change no cell, however many there are. Any other vague part is refused below.
       if (part.vagueness && currentTracking() && samplesOf([part]).every((sample) => sample === UNTRACKED_COMMAND)) {
         continue
       }

@@ -206,6 +206,7 @@ export class Handlers {
         (cell) => isInitial ? NOTHING : (tuple) => and(cellAt(cell, role, ...tuple), not(consumed(cell)(tuple))),
       )
     } else if (event?._tag === "Restart") {
+      // A restart that is ignored has still lost the volatile fields.
       writes.write(layout.state, before, path)
     }
     if (isInitial && this.#system.clock === true) writes.set(this.#space.clock(role), numeral(0))
@@ -243,6 +244,7 @@ export class Handlers {
     }
     const isDue = trust((name: unknown): boolean => {
       if (more.hasTimers === false) return false
+      // With a focus, timers have no cells.
       if (this.#system.focus !== undefined) return isTruthy(UNTRACKED)
       const { holes, template } = split(name)
       const { cell, due } = this.#space.timer(role, template)
@@ -271,6 +273,7 @@ export class Handlers {
         return this.#transition(role, handlerNames.input(role.name, input), trigger, (process, before) => {
           const args = argsWith((name, sort) => term(sort, apply(name)))
           const { on, parameters: domains } = process.inputs[input]
+          // A variable ranges over its whole sort, and a constant may come from a list that lacks it for some unknowns.
           const isOutside = (name: string): boolean =>
             (symbolicOf(domains[name]) ?? termOf(args[name])) !== undefined &&
             !callOnList(partsOf(domains[name]), "includes", [args[name]])
@@ -300,8 +303,9 @@ export class Handlers {
   /** With a focus, any untracked message of the Schema may arrive at any time. */
   #untrackedDeliveries(role: Role): ReadonlyArray<Transition> {
     const { focus } = this.#system
-    return role.handles.tags.filter((tag) => !focus!.messages.includes(tag)).flatMap((tag) =>
-      untrackedMessages(focus!, role.messages.ast, tag).map((template) => {
+    if (focus === undefined) return []
+    return role.handles.tags.filter((tag) => !focus.messages.includes(tag)).flatMap((tag) =>
+      untrackedMessages(focus, role.messages.ast, tag).map((template) => {
         const variables = variablesFor(holesOf(template))
         const eventOf = (message: unknown) => ({ _tag: "Message", message } as Event)
         const trigger: Trigger = {
@@ -385,6 +389,7 @@ export class Handlers {
     const all = variablesFor(cell.parameters).map((variable) =>
       variable.name === termOf(to)?.formula.text ? { ...variable, name: SELF.text } : variable
     )
+    // A route exists only if `Effects` has found the role of its receiver.
     const receiver = findRole(this.#space.roles, to)!
     const { from, message } = symbolic(all)
     const tuple = termsOf(all)

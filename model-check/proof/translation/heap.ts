@@ -88,7 +88,7 @@ export class CollectionHeap implements Heap {
       const [key, value] = (template as Extract<Template, { kind: "struct" }>).fields.map(([, field]) => field)
       const cell = (result: Sort, name: unknown): Cell =>
         this.#context.cell(`${this.name}.${keyOf(template)}.${name}`, [INT, ...holesOf(key)], result)
-      return { template, key: key, has: cell(BOOL, "has"), values: holesOf(value).map(cell) }
+      return { template, key, has: cell(BOOL, "has"), values: holesOf(value).map(cell) }
     })
     this.columns = [...Map.groupBy(columns, ({ key }) => keyOf(key)).values()]
     this.#isCounted = isCounted
@@ -121,6 +121,7 @@ export class CollectionHeap implements Heap {
     if (this.length === undefined) {
       return list(shuffled(parts).map((part) => ({ ...part, requirePositions: this.#context.noteIndexed })))
     }
+    // No axiom constrains the length, so every value must stand for some sequence.
     const count = nonNegative(apply(this.length.name, address))
     return list(parts.map(({ pick, sorts }) => ({
       sorts,
@@ -148,6 +149,7 @@ export class CollectionHeap implements Heap {
 
   addressOf(collection: unknown): Formula {
     const known = this.#addresses.get(collection as object)
+    // A collection that was read from this heap, and not changed.
     if (known !== undefined) return known
     const { heaps, noteStored } = this.#context
     const entries = this.#entries(collection)
@@ -159,6 +161,7 @@ export class CollectionHeap implements Heap {
           return keyOf(template) === keyOf(column.template) ? test(holes) : FALSE
         })
       ))
+    // Whether the collection at an address lacks one of the entries in this column, or has a further one.
     const differs = (address: Formula, column: Column): Formula => {
       const { has, values } = column
       const sorts = holesOf(column.key)
@@ -170,7 +173,11 @@ export class CollectionHeap implements Heap {
       })
       const exceeds = this.#isDefault(column) ? FALSE : bind(
         sorts,
-        (key) => and(apply(has.name, address, ...key), not(someEntry(column, (holes) => allEqual(key, holes)))),
+        (key) =>
+          and(
+            apply(has.name, address, ...key),
+            not(someEntry(column, (holes) => allEqual(key, holes.slice(0, sorts.length)))),
+          ),
       )
       return or(lacks, exceeds)
     }

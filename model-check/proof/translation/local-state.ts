@@ -118,6 +118,19 @@ const fits = (layout: Layout, value: unknown): boolean => {
 
 const outsideSchema = (path: string): never => fail(`it stores a value outside the Schema of ${showPath(path)}`)
 
+/** A value in the form in which a layout stores it. Throws if it has none. */
+const storable = (layout: Layout, given: unknown, path: string): unknown => {
+  const value = symbolicOf(given)?.kind === "count" ? term(INT, integerOf(given)) : resolved(given)
+  const symbolic = symbolicOf(value)
+  if (symbolic !== undefined && !["term", "list", "set", "dictionary"].includes(symbolic.kind)) {
+    refuse(`storing ${describe(symbolic)} in ${showPath(path)}`, "store an integer, a name or an array")
+  }
+  if (symbolic?.kind === "dictionary" && layout.kind === "struct") {
+    refuse(`storing an object with unknown keys in ${showPath(path)}`, "declare it with Schema.Record")
+  }
+  return fits(layout, value) ? value : outsideSchema(path)
+}
+
 /** The new values of cells of one process. A relation's value is a formula in its tuple variables. */
 export class Writes {
   readonly values = new Map<Cell, Formula>()
@@ -135,6 +148,7 @@ export class Writes {
   set(cell: Cell, value: Formula): void {
     const old = cellAt(cell, this.#at, ...tupleOf(cell))
     const known = decided(old)
+    // Leaving out a write that changes nothing lets paths merge, and saves obligations.
     const isSame = value.text === old.text || (known !== undefined && value.text === truth(known).text)
     if (isSame && !this.#isInitial) this.values.delete(cell)
     else this.values.set(cell, value)
@@ -142,15 +156,7 @@ export class Writes {
 
   write(layout: Layout, given: unknown, path: string): void {
     if (layout.kind === "untracked") return
-    const value = symbolicOf(given)?.kind === "count" ? term(INT, integerOf(given)) : resolved(given)
-    const symbolic = symbolicOf(value)
-    if (symbolic !== undefined && !["term", "list", "set", "dictionary"].includes(symbolic.kind)) {
-      refuse(`storing ${describe(symbolic)} in ${showPath(path)}`, "store an integer, a name or an array")
-    }
-    if (symbolic?.kind === "dictionary" && layout.kind === "struct") {
-      refuse(`storing an object with unknown keys in ${showPath(path)}`, "declare it with Schema.Record")
-    }
-    if (!fits(layout, value)) outsideSchema(path)
+    const value = storable(layout, given, path)
     switch (layout.kind) {
       case "constant":
         return
@@ -162,23 +168,28 @@ export class Writes {
       case "sequence":
         return this.set(layout.cell, layout.heap.addressOf(value))
       case "struct":
-        for (const [name, field] of layout.fields) {
-          if (originOf(value as object, name) === originAt(layout.path, name, this.#at)) continue
-          this.write(field, Reflect.get(value as object, name), fieldPath(layout.path, name))
-        }
-        return
+        return this.#writeFields(layout.path, layout.fields, value as object)
       case "set":
-      case "list": {
-        const all = membersOfAll(partsOf(value), this.#space.isCounted(layout.path), this.#space.heapsAt(layout.path))
-        for (const { template } of all.values()) this.#space.noteStored(layout.path, template)
-        for (const { cell, template } of layout.members) {
-          this.set(cell, all.get(keyOf(template))?.contains(tupleOf(cell)) ?? FALSE)
-        }
-        return
-      }
+      case "list":
+        return this.#writeMembers(layout.path, layout.members, value)
       case "union":
         return this.#writeVariant(layout, value)
     }
+  }
+
+  #writeFields(path: string, fields: ReadonlyArray<readonly [string, Layout]>, struct: object): void {
+    for (const [name, field] of fields) {
+      // A field that was copied from this very place, unread, is unchanged. Reading it would fork the path.
+      if (originOf(struct, name) === originAt(path, name, this.#at)) continue
+      this.write(field, Reflect.get(struct, name), fieldPath(path, name))
+    }
+  }
+
+  #writeMembers(path: string, members: ReadonlyArray<Relation>, collection: unknown): void {
+    const all = membersOfAll(partsOf(collection), this.#space.isCounted(path), this.#space.heapsAt(path))
+    // A template without a relation is not lost: it is a discovery, so the round is repeated.
+    for (const { template } of all.values()) this.#space.noteStored(path, template)
+    for (const { cell, template } of members) this.set(cell, all.get(keyOf(template))?.contains(tupleOf(cell)) ?? FALSE)
   }
 
   #writeVariant({ empty, flags, path, takesStrings, variants }: Union, value: unknown): void {
@@ -193,6 +204,7 @@ export class Writes {
     if (takesStrings && (typeof value === "string" || (sort !== undefined && isNameSort(sort)))) {
       return this.#space.noteStored(path, split(value).template)
     }
+    // Writing to a variant without values discovers its strings, which gives it some in the next round.
     const unused = empty.find((variant) => fits(variant, value))
     if (unused !== undefined) this.write(unused, value, path)
     outsideSchema(path)

@@ -9,7 +9,7 @@
  */
 import { apply, type Formula } from "../logic/formula.ts"
 import { occursWithPolarity } from "../logic/polarity.ts"
-import { currentRun } from "../symbolic/paths.ts"
+import { activeRun } from "../symbolic/paths.ts"
 import { Refusal } from "../symbolic/refusal.ts"
 import type { Repeats } from "../symbolic/value.ts"
 import type { Role } from "./role.ts"
@@ -38,7 +38,7 @@ export class MessageCounts {
       refusal: () => refusalFor(sender, tag),
       suffice: (comparison) => {
         // Each comparison on a path needs its own symbol, and the same one when the path is run again.
-        const { known } = currentRun()!
+        const { known } = activeRun()
         let symbol = `#repeats${JSON.stringify([tag, known.size, comparison.text])}`
         // An earlier comparison inside a quantifier may have had a path of the same length.
         while (known.keys().some((condition) => condition.includes(symbol))) symbol += "'"

@@ -142,6 +142,7 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
       }),
     (_, yes, no) => {
       if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
+      // One outline must fit every process of the role, since they share their cells and transitions.
       const isSame = textOf(yes.outline) === textOf(no.outline)
       return isSame ? yes : refuse("a process whose fields or inputs depend on an unknown")
     },

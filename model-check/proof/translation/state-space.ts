@@ -54,6 +54,7 @@ export class StateSpace {
   readonly #cells = new Map<string, Cell>()
   readonly #stored = new Map<string, Map<string, Template>>()
   readonly #counted = new Set<string>()
+  /** The heaps and the counted lists at the last `refresh`. An exploration must not see its own discoveries. */
   #knownHeaps: ReadonlySet<string> = new Set()
   #knownCounted: ReadonlySet<string> = new Set()
   #layouts = new Map<Role, RoleLayout>()
@@ -137,11 +138,9 @@ export class StateSpace {
 
   rank(relation: Cell): Cell {
     const role = this.roles.find(({ name }) => name === relation.owner)
-    this.ranks.set(
-      relation,
-      this.#cell(role, `rank.${relation.name}`, relation.parameters.slice(relation.keyLength), INT),
-    )
-    return this.ranks.get(relation)!
+    const rank = this.#cell(role, `rank.${relation.name}`, relation.parameters.slice(relation.keyLength), INT)
+    this.ranks.set(relation, rank)
+    return rank
   }
 
   layoutOf(role: Role): RoleLayout {
@@ -151,6 +150,7 @@ export class StateSpace {
   #discovered(template: Template, siblings: number): void {
     if (siblings >= MAX_TEMPLATES) refuse("a handler that computes ever new strings", "use integers")
     for (const leaf of leavesOf(template)) {
+      // The formulas take a constant to differ from every unknown name.
       const name = leaf.kind === "constant" && typeof leaf.value === "string" ? leaf.value : ""
       if (!this.vocabulary.nameSorts.some((sort) => mayBeMember(sort, name))) continue
       refuse(`the name ${name}, which singles out one member of a list,`, "treat all names of a list alike")
@@ -196,7 +196,7 @@ export class StateSpace {
     if (!this.timers.has(path)) {
       this.#discovered(template, this.timers.size / this.roles.length)
       const [cell, due] = [path, `${path}.due`].map((path) => this.#cell(role, path, holesOf(template), BOOL))
-      this.timers.set(path, { role, template, cell: cell, due: due })
+      this.timers.set(path, { role, template, cell, due })
     }
     return this.timers.get(path)!
   }

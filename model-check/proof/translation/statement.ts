@@ -129,6 +129,7 @@ const predicateOf = (run: () => unknown): Predicate =>
       throw new Refusal("a statement must return a boolean")
     }
     if (result instanceof Miscount) return { holds: FALSE, miscounts: TRUE, failure: result }
+    // Induction evaluates a statement in unreachable states too.
     throw new Refusal(`a statement must be defined in every state, but ${result.message}`, result.place)
   }, (condition, yes, no) => ({
     holds: cases(condition, yes.holds, no.holds),
@@ -154,6 +155,7 @@ export const goalOf = (
   const counts = new MessageCounts()
   // Without duplication `sent` has the messages in flight, and the proof shows that none is there twice.
   const withRepeats = translated(true, system.duplication === false ? undefined : counts)
+  // A lemma is only a means: it is proved, and used, about distinct messages.
   if (kind !== "lemma") counts.rejectUpperBounds(withRepeats.holds)
   const { failure, holds: after, miscounts } = counts.isEmpty ? withRepeats : translated(true)
   return {

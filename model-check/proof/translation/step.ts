@@ -58,6 +58,7 @@ export const STUTTER: Step = { constants: [], given: [], next: () => undefined, 
 /** The step along one of `paths`. */
 export const stepAlong = ({ facts, guard, parameters }: Transition, paths: ReadonlyArray<Path>): Step => {
   const isTaken = (index: number): Formula => paths.length === 1 ? TRUE : equal(PATH, numeral(index))
+  // A handler changes only the cells of its own process.
   const isOwn = ({ keyLength }: Cell): Formula => keyLength === 0 ? TRUE : equal(OWNER, SELF)
   const added = (cell: Cell): Formula =>
     and(isOwn(cell), or(...paths.map(({ sends }, index) => and(isTaken(index), sends.get(cell) ?? FALSE))))
@@ -79,6 +80,7 @@ export const stepAlong = ({ facts, guard, parameters }: Transition, paths: Reado
       )
       const written = ifThenElse(isOwn(cell), own, old)
       const [gained, lost] = [added(cell), consumed(cell)]
+      // A message that is consumed and sent again in one step stays in flight.
       const next = gained.text === FALSE.text && lost.text === FALSE.text
         ? written
         : or(and(written, not(lost)), gained)
@@ -101,6 +103,7 @@ export const initialStep = (starts: ReadonlyArray<Transition>): Step => {
     ),
     added,
     next: (cell) => {
+      // No step changes a heap.
       if (cell.owner === undefined) return undefined
       const paths = pathsOf(cell)
       const valueOn = ({ writes }: Path): Formula => writes.get(cell) ?? oldValue(cell)

@@ -65,6 +65,8 @@ export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths">
   const [paths, facts] = withFacts(() =>
     explore<ReadonlyMap<string, Path>>(
       () => {
+        // The alternatives share one run. Each may assume what the others do, since an assumption holds on its whole
+        // path.
         const outcomes = alternatives(() => attempt(run))
           .map((result) => result instanceof Failure ? { ...NO_EFFECT, failure: result } : result)
         return new Map(outcomes.map((outcome) => [signatureOf(outcome), { ...outcome, when: assumed() }]))

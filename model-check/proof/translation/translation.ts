@@ -5,6 +5,7 @@
  */
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
+import { assertInvariant } from "../../engine/assert-invariant.ts"
 import { type Formula, symbolsOf } from "../logic/formula.ts"
 import { type Rigid, Vocabulary, type Witness } from "../logic/vocabulary.ts"
 import { placeOf, Refusals, refuse } from "../symbolic/refusal.ts"
@@ -35,6 +36,13 @@ const formulasOf = ({ facts, guard, paths }: Transition): ReadonlyArray<Formula>
   ...paths.flatMap(({ sends, when, writes }) => [when, ...writes.values(), ...sends.values()]),
 ]
 
+/** A handler without paths would have no obligations, and `stepAlong` applies every write to the process `self`. */
+const assertWellFormed = ({ handler, paths, role }: Transition): void => {
+  const cells = paths.flatMap(({ sends, writes }) => [...sends.keys(), ...writes.keys()])
+  assertInvariant(paths.length > 0, `"${handler}" has a path`)
+  assertInvariant(cells.every(({ owner }) => owner === role.name), `"${handler}" changes only the cells of its role`)
+}
+
 const usedSymbols = (vocabulary: Vocabulary, formulas: ReadonlyArray<Formula>): ReadonlyArray<Rigid> => {
   const unknowns = [...vocabulary.rigid.values()].filter(({ isStructural }) => !isStructural)
   const used = new Set([...symbolsOf(formulas), ...unknowns.map(({ name }) => name)])
@@ -54,6 +62,7 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
   let sequences: ReadonlySet<string> = new Set()
   let space = new StateSpace(vocabulary, roles, system.focus, sequences)
   for (;;) {
+    // A list that has become a sequence changes the templates that contain it, so all discoveries start again.
     if (space.indexed.size > sequences.size) {
       sequences = space.indexed
       space = new StateSpace(vocabulary, roles, system.focus, sequences)
@@ -64,12 +73,15 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
     const { version } = space
     const [starts, transitions] = [handlers.starts(), handlers.steps()]
     if (space.version !== version) continue
+    // A statement can discover too: if it counts a list, every handler must be shown to add no duplicate.
     const goals = Object.entries(statements).flatMap((entry) =>
       refusals.collect(entry[0], placeOf(entry[1].holds), () => goalOf(space, system, tags, entry)) ?? []
     )
     if (space.version !== version) continue
     if (refusals.all.length > 0) throw refusals
-    const formulas = [...[...starts, ...transitions].flatMap(formulasOf), ...goals.map(({ after }) => after)]
+    const all = [...starts, ...transitions]
+    all.forEach(assertWellFormed)
+    const formulas = [...all.flatMap(formulasOf), ...goals.map(({ after }) => after)]
     const used = symbolsOf(formulas)
     return {
       space,

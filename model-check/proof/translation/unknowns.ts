@@ -4,16 +4,24 @@
  * @module
  */
 import { range } from "../../../src/model/variables/domain.ts"
-import type { Budget } from "../../../src/system/faults/budget.ts"
 import {
   type ProofDefinition,
   type ProofSystem,
   type Statement,
   statementConstructors,
 } from "../../../src/system/proof/language.ts"
-import { apply, forall, type Formula, less, not, numeral, termsOf, TRUE } from "../logic/formula.ts"
+import { forall, type Formula, less, not, numeral, termsOf, TRUE } from "../logic/formula.ts"
 import type { Structure, Tuple, Value } from "../logic/structure.ts"
-import { BOOL, INT, intersection, type NameSort, type Sort, type Values, Vocabulary } from "../logic/vocabulary.ts"
+import {
+  type Application,
+  BOOL,
+  INT,
+  intersection,
+  type NameSort,
+  type Sort,
+  type Values,
+  Vocabulary,
+} from "../logic/vocabulary.ts"
 import { call, trust, trustAll } from "../symbolic/calls.ts"
 import { allNames, interval, list, nameSortOf, subset } from "../symbolic/list.ts"
 import { attempt, branch, explore, Failure } from "../symbolic/paths.ts"
@@ -38,60 +46,72 @@ export const onEveryPath = <A>(what: string, body: () => A): A => {
   throw new Refusal(`${what} cannot be translated, since ${result.message}`, result.place)
 }
 
-const keyIn = (keys: NameSort, key: unknown, of: string): Formula => {
+/** The arguments of an unknown's symbol: the key, if it has keys. */
+const argumentsOf = (keys: NameSort | undefined, key: unknown, of: string): ReadonlyArray<Formula> => {
+  if (keys === undefined) return []
   const given = termOf(key)
-  return given?.sort === keys ? given.formula : refuse(`${of} of another name`)
+  return given?.sort === keys ? [given.formula] : refuse(`${of} of another name`)
 }
 
-const bounded = (value: Formula, least: number | undefined): Formula =>
-  least === undefined ? TRUE : not(less(value, numeral(least)))
+const atLeast = (min: number | undefined) => (value: Formula): Formula =>
+  min === undefined ? TRUE : not(less(value, numeral(min)))
 
-export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabulary): SymbolicDefinition => {
-  const readers = new Map<string, (model: Structure) => unknown>()
-  const systems: Array<ProofSystem> = []
+/** Declares the symbols for the unknowns. An unknown with `keys` has one value for each of these names. */
+class Declarations {
+  /** For each unknown, the function that reads its value from a model of the solver. */
+  readonly readers = new Map<string, (model: Structure) => unknown>()
+  readonly #vocabulary: Vocabulary
 
-  const table = (name: string, keys: NameSort, result: Sort, least?: number) => {
-    const symbol = vocabulary.declare(name, {
-      parameters: [keys],
-      result,
-      isStructural: false,
-      meaning: (values, [key]) => (values[name] as { readonly [key: string]: Value })[key as string],
-      axioms: (symbol) => [forall([{ name: "i", sort: keys.name }], bounded(symbol(apply("i")), least))],
-    })
-    readers.set(
-      name,
-      (model) =>
-        Object.fromEntries(model.elements(keys.name).map((key) => [key, model.value(symbol().operator, [key])])),
-    )
-    return trust((key: unknown) => term(result, symbol(keyIn(keys, key, name)), least))
+  constructor(vocabulary: Vocabulary) {
+    this.#vocabulary = vocabulary
   }
 
-  /** One budget, or one for each name of `keys`: a flag for `unbounded`, and otherwise a limit. */
-  const budgets = (name: string, keys?: NameSort) => {
+  /** @param select - the symbol's value, given that of the unknown `name`. */
+  #symbol(
+    hint: string,
+    name: string,
+    keys: NameSort | undefined,
+    result: Sort,
+    select: (given: Value) => Value,
+    axiom?: (value: Formula) => Formula,
+  ): Application {
     const parameters = keys === undefined ? [] : [keys]
     const variables = parameters.map((sort) => ({ name: "i", sort: sort.name }))
-    const given = (values: Values, [key]: Tuple): Budget =>
-      key === undefined ? values[name] as Budget : Reflect.get(values[name] as object, key as string)
-    const isUnbounded = vocabulary.declare(`${name}.unbounded`, {
+    return this.#vocabulary.declare(hint, {
       parameters,
-      result: BOOL,
+      result,
       isStructural: false,
-      meaning: (values, key) => given(values, key) === "unbounded",
+      meaning: (values, [key]) => select(keys ? Reflect.get(values[name] as object, key as string) : values[name]),
+      axioms: (symbol) => axiom ? [forall(variables, axiom(symbol(...termsOf(variables))))] : [],
     })
-    const limit = vocabulary.declare(name, {
-      parameters,
-      result: INT,
-      isStructural: false,
-      meaning: (values, key) => given(values, key) === "unbounded" ? 0 : given(values, key),
-      axioms: (limit) => [forall(variables, bounded(limit(...termsOf(variables)), 0))],
-    })
-    readers.set(name, (model) => {
-      const at = (...key: Tuple): Value =>
-        model.value(isUnbounded().operator, key) ? "unbounded" : model.value(limit().operator, key)
-      return keys === undefined ? at() : Object.fromEntries(model.elements(keys.name).map((key) => [key, at(key)]))
-    })
-    return trust((key?: unknown) => {
-      const at = parameters.map((sort) => keyIn(sort, key, name))
+  }
+
+  #addReader(name: string, keys: NameSort | undefined, at: (model: Structure, key: Tuple) => Value): void {
+    this.readers.set(
+      name,
+      (model) =>
+        keys ? Object.fromEntries(model.elements(keys.name).map((key) => [key, at(model, [key])])) : at(model, []),
+    )
+  }
+
+  /** An integer or a name. */
+  scalar(name: string, keys: NameSort | undefined, result: Sort, min?: number): (key?: unknown) => object {
+    const symbol = this.#symbol(name, name, keys, result, (given) => given, atLeast(min))
+    this.#addReader(name, keys, (model, key) => model.value(symbol().operator, key))
+    return trust((key) => term(result, symbol(...argumentsOf(keys, key, name)), min))
+  }
+
+  /** A flag for `unbounded`, and otherwise a limit. */
+  budget(name: string, keys?: NameSort): (key?: unknown) => object {
+    const isUnbounded = this.#symbol(`${name}.unbounded`, name, keys, BOOL, (given) => given === "unbounded")
+    const limit = this.#symbol(name, name, keys, INT, (given) => given === "unbounded" ? 0 : given, atLeast(0))
+    this.#addReader(
+      name,
+      keys,
+      (model, key) => model.value(isUnbounded().operator, key) ? "unbounded" : model.value(limit().operator, key),
+    )
+    return trust((key) => {
+      const at = argumentsOf(keys, key, name)
       return opaque({
         kind: "budget",
         resolve: () => branch(isUnbounded(...at)) ? "unbounded" : term(INT, limit(...at), 0),
@@ -99,13 +119,13 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
     })
   }
 
-  const quorums = (name: string, names: unknown) => {
-    const members = nameSortOf(names, "any.quorums")
+  /** For each phase, a sort of quorums with a relation of membership. The only axiom is that the phases intersect. */
+  quorums(name: string, members: NameSort): { readonly phase1: object; readonly phase2: object } {
     const phaseOf = (phase: "phase1" | "phase2") => {
       const given = (values: Values) =>
         (values[name] as { readonly [phase: string]: ReadonlyArray<Tuple> } | undefined)?.[phase]
       // While the solver still chooses the quorums, each phase has as many as there are members.
-      const sort = vocabulary.sort(
+      const sort = this.#vocabulary.sort(
         `${name}.${phase}`,
         (values) => range(0, (given(values) ?? members.elements(values)).length - 1),
       )
@@ -113,47 +133,48 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
       return { sort, signature: { parameters: [sort, members], result: BOOL, isStructural: false, meaning } }
     }
     const [first, second] = [phaseOf("phase1"), phaseOf("phase2")]
-    const isInFirst = vocabulary.declare(`in.${name}.phase1`, first.signature)
-    const isInSecond = vocabulary.declare(`in.${name}.phase2`, {
+    const isInFirst = this.#vocabulary.declare(`in.${name}.phase1`, first.signature)
+    const isInSecond = this.#vocabulary.declare(`in.${name}.phase2`, {
       ...second.signature,
       axioms: (isInSecond) => [intersection(members, [first.sort, isInFirst], [second.sort, isInSecond])],
     })
-    const phases = [[first.sort, isInFirst], [second.sort, isInSecond]] as const
-    readers.set(name, (model) => {
-      const [phase1, phase2] = phases.map(([sort, has]) =>
-        model.elements(sort.name).map((quorum) =>
-          model.elements(members.name).filter((member) => model.value(has().operator, [quorum, member]))
-        )
-      )
-      return { phase1, phase2 }
+    const byPhase = <A>(of: (sort: Sort, has: Application) => A) => ({
+      phase1: of(first.sort, isInFirst),
+      phase2: of(second.sort, isInSecond),
     })
-    const [phase1, phase2] = phases.map(([sort, has]) =>
+    this.readers.set(
+      name,
+      (model) =>
+        byPhase((sort, has) =>
+          model.elements(sort.name).map((quorum) =>
+            model.elements(members.name).filter((member) => model.value(has().operator, [quorum, member]))
+          )
+        ),
+    )
+    return byPhase((sort, has) =>
       list([{ sorts: [sort], pick: ([quorum]) => list([subset(members, (member) => has(quorum, member))]) }])
     )
-    return { members: names, phase1, phase2 }
   }
+}
 
+/** Runs the rewritten copy of a definition. */
+export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabulary): SymbolicDefinition => {
+  const declarations = new Declarations(vocabulary)
+  const systems: Array<ProofSystem> = []
   const any = trustAll({
     names: (prefix: string) => list([allNames(vocabulary.names(prefix))]),
-    integer: (name: string, least?: number) => {
-      const constant = vocabulary.declare(name, {
-        parameters: [],
-        result: INT,
-        isStructural: false,
-        meaning: (values) => values[name] as number,
-        axioms: (constant) => [bounded(constant(), least)],
-      })()
-      readers.set(name, (model) => model.value(constant.operator, []))
-      return term(INT, constant, least)
-    },
-    integers: (name: string, keys: unknown, least?: number) =>
-      table(name, nameSortOf(keys, "any.integers"), INT, least),
-    budget: (name: string) => budgets(name)(),
-    budgets: (name: string, keys: unknown) => budgets(name, nameSortOf(keys, "any.budgets")),
+    integer: (name: string, min?: number) => declarations.scalar(name, undefined, INT, min)(),
+    integers: (name: string, keys: unknown, min?: number) =>
+      declarations.scalar(name, nameSortOf(keys, "any.integers"), INT, min),
+    budget: (name: string) => declarations.budget(name)(),
+    budgets: (name: string, keys: unknown) => declarations.budget(name, nameSortOf(keys, "any.budgets")),
     fixed: (_: string, value: unknown) => value,
     choice: (name: string, keys: unknown, values: unknown) =>
-      table(name, nameSortOf(keys, "any.choice"), nameSortOf(values, "any.choice")),
-    quorums,
+      declarations.scalar(name, nameSortOf(keys, "any.choice"), nameSortOf(values, "any.choice")),
+    quorums: (name: string, members: unknown) => ({
+      members,
+      ...declarations.quorums(name, nameSortOf(members, "any.quorums")),
+    }),
     below: (limit: unknown) => interval(0, limit),
     system: (system: ProofSystem) => {
       systems.push(system)
@@ -164,6 +185,6 @@ export const evaluateDefinition = (define: ProofDefinition, vocabulary: Vocabula
   return {
     system: systems.length === 1 ? systems[0] : refuse("a definition that does not call system exactly once"),
     statements,
-    valuesIn: (model) => Object.fromEntries(Array.from(readers, ([name, read]) => [name, read(model)])),
+    valuesIn: (model) => Object.fromEntries(Array.from(declarations.readers, ([name, read]) => [name, read(model)])),
   }
 }
