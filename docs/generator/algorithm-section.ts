@@ -8,7 +8,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { EXTENSIONS } from "./algorithm/extensions.ts"
 import type { Role, Rule } from "./algorithm/roles.ts"
 import type { Field } from "./algorithm/schemas.ts"
-import { codeMarkup, counted, folded, inline } from "./markup.ts"
+import { code, codeMarkup, counted, folded, inline, type Section, section } from "./markup.ts"
 import { linked, type Links, pageOf, type Subject } from "./subject.ts"
 
 const STORAGE = {
@@ -41,8 +41,6 @@ rule, the start rule then runs again.`
 const MAX_UNGROUPED = 12
 
 const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[0].key)
-
-const code = (text: string): string => `<code>${escaped(text)}</code>`
 
 const eventWords = ({ events }: Rule): string =>
   Array.from(
@@ -160,8 +158,8 @@ const roleMarkup = (role: Role, links: Links, isOpen: boolean): string => {
 }
 
 /** The section on a subject's roles. Those that another protocol defines are links to its page. */
-export const algorithmSection = ({ roles = [] }: Subject, links: Links): string => {
-  if (roles.length === 0) return ""
+export const algorithmSection = ({ roles = [] }: Subject, links: Links): Section | undefined => {
+  if (roles.length === 0) return undefined
   const own = roles.filter(({ definedBy }) => definedBy === undefined)
   const anchors = roles.map(({ definedBy, ...role }) =>
     `<a href="${definedBy === undefined ? "" : `${pageOf({ name: definedBy })}.html`}#${idOf(role)}">${
@@ -170,9 +168,13 @@ export const algorithmSection = ({ roles = [] }: Subject, links: Links): string 
   )
   // Beside a server with extensions, a client is a detail.
   const isLarge = roles.some(({ name }) => Object.hasOwn(EXTENSIONS, name))
-  return `<section class="algorithm"><h2 id="algorithm">Algorithm</h2>
-${roles.length === 1 && own.length === 1 ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`}
-${own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : ""}
-${own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`}
-${own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n")}</section>`
+  const made = section(
+    "algorithm",
+    "Algorithm",
+    roles.length === 1 && own.length === 1 ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
+    own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : "",
+    own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
+    own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n"),
+  )
+  return { ...made, markup: `<section class="algorithm">${made.markup}</section>` }
 }

@@ -9,6 +9,7 @@ import {
   type CommentDisplayPart,
   Converter,
   type DeclarationReflection,
+  type ProjectReflection,
   ReferenceReflection,
   Reflection,
   ReflectionKind,
@@ -110,6 +111,85 @@ const isCurrent = (reflection: DeclarationReflection): boolean =>
 const categoryOf = (reflection: DeclarationReflection): string | undefined =>
   markdownOf(commentsOf(reflection).flatMap((comment) => comment.getTags("@category"))[0]?.content).trim() || undefined
 
+/** The information that TypeDoc has only while it converts. */
+interface Conversion {
+  readonly checker: ts.TypeChecker
+  readonly declarations: ReadonlyMap<Reflection, ReadonlyArray<ts.Declaration>>
+  readonly categories: ReadonlyMap<Reflection, string | undefined>
+  readonly descriptions: ReadonlyMap<Reflection, ApiModule["categories"]>
+}
+
+const descriptionsOf = ({ comment }: Reflection): ApiModule["categories"] =>
+  (comment?.getTags("@categoryDescription") ?? []).map(({ content }) => {
+    const [name = "", ...lines] = markdownOf(content).split("\n")
+    return [name.trim(), lines.join("\n")]
+  })
+
+const convert = async (application: Application): Promise<readonly [ProjectReflection, Conversion]> => {
+  const declarations = new Map<DeclarationReflection, ReadonlyArray<ts.Declaration>>()
+  const categories = new Map<Reflection, string | undefined>()
+  const descriptions = new Map<Reflection, ApiModule["categories"]>()
+  let checker: ts.TypeChecker | undefined
+  application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
+    checker = context.checker
+    declarations.set(reflection, context.getSymbolFromReflection(reflection)?.declarations ?? [])
+  })
+  // TypeDoc removes the category tags when it builds its own navigation.
+  application.converter.on(Converter.EVENT_RESOLVE_BEGIN, () => {
+    for (const reflection of declarations.keys()) {
+      categories.set(reflection, categoryOf(reflection))
+      descriptions.set(reflection, descriptionsOf(reflection))
+    }
+  })
+  const project = await application.convert()
+  if (project === undefined || checker === undefined) {
+    throw new Error("TypeDoc could not read the entry points; see its messages above")
+  }
+  return [project, { checker, declarations, categories, descriptions }]
+}
+
+/** A module's exports without the former names that its `deprecated.ts` keeps. */
+const currentExports = (
+  module: DeclarationReflection,
+  { checker, declarations }: Conversion,
+): ReadonlyArray<DeclarationReflection> => {
+  const { children = [] } = module
+  const former = new Set(
+    checker.getExportsOfModule(checker.getSymbolAtLocation(declarations.get(module)![0])!)
+      .filter((symbol) => symbol.declarations?.every((node) => node.getSourceFile().fileName.endsWith("deprecated.ts")))
+      .map(({ name }) => name),
+  )
+  // TypeDoc documents a declaration under the first name that it finds, which may be the former one.
+  for (const child of children.filter((child) => child instanceof ReferenceReflection)) {
+    const target = child.getTargetReflectionDeep()
+    if (former.has(target.name)) [target.name, child.name] = [child.name, target.name]
+  }
+  return children.filter((child) => !former.has(child.name) && isCurrent(child))
+}
+
+const memberOf = (reflection: DeclarationReflection, { categories, checker, declarations }: Conversion) => {
+  const { id, kind, name } = reflection
+  // A schema and its type share a name, and so a symbol.
+  const isType = kind === ReflectionKind.TypeAlias || kind === ReflectionKind.Interface
+  const node = declarations.get(reflection)?.find((node) =>
+    (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
+  )
+  const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker)
+  return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
+}
+
+const exportOf = (reflection: DeclarationReflection, conversion: Conversion): ApiExport => {
+  const isOurs = (member: Reflection) =>
+    conversion.declarations.get(member)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/"))
+  // The source of a type alias shows its members already.
+  const members = reflection.kind === ReflectionKind.TypeAlias ? [] : reflection.children ?? []
+  return {
+    ...memberOf(reflection, conversion),
+    kind: KINDS[reflection.kind] ?? (signaturesOf(reflection).length > 0 ? "function" : "constant"),
+    members: members.filter(isOurs).filter(isCurrent).map((member) => memberOf(member, conversion)),
+  }
+}
+
 /**
  * Reads the entry points of `typedoc.json`.
  *
@@ -121,80 +201,20 @@ export const readApi = async (
   options = "typedoc.json",
 ): Promise<ReadonlyArray<ApiModule>> => {
   const application = await Application.bootstrap({ options })
-  const declarations = new Map<Reflection, ReadonlyArray<ts.Declaration>>()
-  let checker: ts.TypeChecker
-  application.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, reflection) => {
-    checker = context.checker
-    declarations.set(reflection, context.getSymbolFromReflection(reflection)?.declarations ?? [])
-  })
-  // TypeDoc removes the category tags when it builds its own navigation.
-  const categories = new Map<Reflection, string | undefined>()
-  const descriptions = new Map<Reflection, ApiModule["categories"]>()
-  application.converter.on(Converter.EVENT_RESOLVE_BEGIN, () => {
-    for (const reflection of declarations.keys()) {
-      categories.set(reflection, categoryOf(reflection as DeclarationReflection))
-      descriptions.set(
-        reflection,
-        (reflection.comment?.getTags("@categoryDescription") ?? []).map(({ content }) => {
-          const [name = "", ...lines] = markdownOf(content).split("\n")
-          return [name.trim(), lines.join("\n")]
-        }),
-      )
-    }
-  })
-  const project = await application.convert()
+  const [project, conversion] = await convert(application)
   const { logger } = application
   logger.resetWarnings()
-  if (project === undefined) throw new Error("TypeDoc could not read the entry points; see its messages above")
   application.validate(project)
   if (logger.hasErrors() || logger.hasWarnings()) {
     onProblem("the doc comments have errors; see TypeDoc's messages above")
   }
-
-  /** A module's exports without the former names that its `deprecated.ts` keeps. */
-  const currentExports = (module: DeclarationReflection): ReadonlyArray<DeclarationReflection> => {
-    const { children = [] } = module
-    const former = new Set(
-      checker.getExportsOfModule(checker.getSymbolAtLocation(declarations.get(module)![0])!)
-        .filter((symbol) =>
-          symbol.declarations?.every((node) => node.getSourceFile().fileName.endsWith("deprecated.ts"))
-        )
-        .map(({ name }) => name),
-    )
-    // TypeDoc documents a declaration under the first name that it finds, which may be the former one.
-    for (const child of children.filter((child) => child instanceof ReferenceReflection)) {
-      const target = child.getTargetReflectionDeep()
-      if (former.has(target.name)) [target.name, child.name] = [child.name, target.name]
-    }
-    return children.filter((child) => !former.has(child.name) && isCurrent(child))
-  }
-
-  const member = (reflection: DeclarationReflection) => {
-    const { id, kind, name } = reflection
-    // A schema and its type share a name, and so a symbol.
-    const isType = kind === ReflectionKind.TypeAlias || kind === ReflectionKind.Interface
-    const node = declarations.get(reflection)?.find((node) =>
-      (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
-    )
-    const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker)
-    return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
-  }
-  const isOurs = (reflection: Reflection): boolean =>
-    declarations.get(reflection)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/")) === true
   return (project.children ?? []).map((module): ApiModule => {
-    const children = currentExports(module)
+    const children = currentExports(module, conversion)
     return {
       name: module.name,
       markdown: markdownOf(module.comment?.summary),
-      categories: descriptions.get(module) ?? [],
-      exports: children.filter((child) => !(child instanceof ReferenceReflection)).map((child) => ({
-        ...member(child),
-        kind: KINDS[child.kind] ?? (signaturesOf(child).length > 0 ? "function" : "constant"),
-        // The source of a type alias shows its members already.
-        members: child.kind === ReflectionKind.TypeAlias
-          ? []
-          : (child.children ?? []).filter(isOurs).filter(isCurrent).map(member),
-      })),
+      categories: conversion.descriptions.get(module) ?? [],
+      exports: children.flatMap((child) => child instanceof ReferenceReflection ? [] : [exportOf(child, conversion)]),
       reexports: children.flatMap((child) =>
         child instanceof ReferenceReflection ? [child.getTargetReflectionDeep().id] : []
       ),

@@ -5,6 +5,7 @@
  * @module
  */
 import { ALGORITHMS, type Scenario } from "./browser/load-simulation.ts"
+import { type Section, section } from "./markup.ts"
 import type { Page } from "./site-page.ts"
 
 const MAX_BACKENDS = 8
@@ -52,19 +53,21 @@ const controls = (
 export const COMPARISON = "specifications/load-balancer-comparison.html"
 
 /** The load charts on the page of `balance/name`: its algorithm beside the usual alternatives. */
-export const loadSection = (name: string): string => {
+export const loadSection = (name: string): Section => {
   const own = Object.hasOwn(ALGORITHMS, name) ? [name] : []
   const rivals = name === "consistent-hashing" ? ["bounded-loads"] : []
   const selected = [...new Set([...own, ...rivals, "round-robin", "least-connections", "power-of-two-choices"])].slice(
     0,
     3,
   )
-  const isWeighted = /weighted|haproxy/.test(name)
-  const incident = isWeighted ? "none" : /health|fail|retry|eject|panic/.test(name) ? "failed" : "slow"
-  return `<h2 id="load">Load per backend</h2>
-${EXPLANATION}
-${controls(selected, incident, isWeighted ? [3, 2] : [])}
-<p><a href="../${COMPARISON}">Compare all algorithms</a></p>`
+  const incident = /health|fail|retry|eject|panic/.test(name) ? "failed" : "slow"
+  return section(
+    "load",
+    "Load per backend",
+    EXPLANATION,
+    /weighted|haproxy/.test(name) ? controls(selected, "none", [3, 2]) : controls(selected, incident, []),
+    `<p><a href="../${COMPARISON}">Compare all algorithms</a></p>`,
+  )
 }
 
 /** The comparison's first settings. With equal weights, weighted and unweighted algorithms draw the same chart. */

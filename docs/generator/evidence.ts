@@ -11,7 +11,7 @@ import type { Configuration, Suite } from "../../model-check/suite-definition/su
 import { violationsOf, violationsWithin } from "./large-enough.ts"
 import { counted, inline } from "./markup.ts"
 import { type Scope, scopeOf } from "./scope.ts"
-import { modelOf, pageOf, type Subject } from "./subject.ts"
+import { modelOf, pageOf, provedOf, type Subject } from "./subject.ts"
 
 /** A configuration that holds. */
 export interface Evidence extends Scope {
@@ -86,7 +86,7 @@ export const evidenceWords = ({ name, restrictions, states, words }: Evidence): 
 /** A summary of the evidence for a subject, as HTML. Empty if it has no suite. */
 export const evidenceLine = ({ name, proof, suite }: Subject): string => {
   if (suite === undefined) return ""
-  const proved = proof?.statements.filter(({ kind }) => kind !== "lemma") ?? []
+  const proved = provedOf({ proof })
   const holding = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
   const fuzzed = holding.filter(({ expected }) => isFuzzed(expected)).length
   const largest = strongest(suite, holding).find(({ isFuzzed }) => !isFuzzed)

@@ -7,7 +7,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { cellName, cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
 import { WITNESS } from "../../test/fault-matrix/declaration.ts"
 import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
-import { codeMarkup, counted, folded, inline, tableMarkup } from "./markup.ts"
+import { code, codeMarkup, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import type { Subject } from "./subject.ts"
 
 const FAULT_LABELS: { readonly [kind in RoleFault["kind"]]: string } = {
@@ -42,7 +42,7 @@ const letterOf = (assumption: number): string => String.fromCodePoint(65 + assum
 const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string => {
   const { faults, network } = cellNamed(cell)
   const where = `On <code>${network}</code> (${faults.map(labelOf).join("; ") || "no fault"})`
-  const name = `<code>${escaped(property)}</code>`
+  const name = code(property)
   if (kind === "rejected") return `<p>${where}, the constructor rejects the system: ${escaped(sentences[0])}.</p>`
   if (kind === "unreached") {
     return `<p>${where}, no run ${property === WITNESS ? "completed any work afterwards" : `reached ${name}`}.</p>`
@@ -91,7 +91,7 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
     inline(title),
     `${counted(all.length, "cell")}, with a broken assumption in ${breaking || "none"}.`,
     [
-      `<p>Properties: ${properties.map((name) => `<code>${escaped(name)}</code>`).join(", ")}.</p>`,
+      `<p>Properties: ${properties.map(code).join(", ")}.</p>`,
       table,
       all.every(({ record: [search] }) => search === "exhaustive")
         ? ""
@@ -106,14 +106,15 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
 }
 
 /** The section on the fault matrices of a protocol, if it has any. */
-export const faultMatrixSection = ({ name }: Pick<Subject, "name">): string => {
+export const faultMatrixSection = ({ name }: Pick<Subject, "name">): Section | undefined => {
   const records = recordsOf(name)
   const legend = Object.values(MARKS).map(({ mark, meaning }) => `${mark} ${meaning}`).join("; ")
-  return records.length === 0 ? "" : [
-    `<h2 id="fault-matrix">Fault matrix</h2>`,
+  return records.length === 0 ? undefined : section(
+    "fault-matrix",
+    "Fault matrix",
     `<p class="quiet">Every fault of every role is <a href="../guides/protocols.html#fault-matrices">checked</a> alone on each network, and with a second fault: column +1 adds the fault of row 1. A cell with ${legend}. A letter names the assumption that the faults break, and an empty cell cannot occur.</p>`,
     ...records.map(matrixMarkup),
     `<p class="after">To check the cells again, run this in a checkout:</p>`,
     codeMarkup(`npm run fault-matrix -- ${name} --pairs`, "sh"),
-  ].join("\n")
+  )
 }

@@ -1,6 +1,6 @@
 /**
- * Derives a formula in TLA+ notation from the source of a property's predicate, for properties that have no hand-written
- * one. Helper functions stay as named operators.
+ * Derives a formula in TLA+ notation from the source of a property's predicate, for properties whose doc comments give
+ * none. Helper functions stay as named operators.
  *
  * @module
  */
@@ -36,6 +36,11 @@ const MAX_LENGTH = 260
 const within = ([text, precedence]: Term, minPrecedence: number): string =>
   precedence >= minPrecedence ? text : `(${text})`
 
+const implication = (premise: Term, conclusion: Term): Term => [
+  `${within(premise, DISJUNCTION)} ⇒ ${within(conclusion, DISJUNCTION)}`,
+  IMPLICATION,
+]
+
 const bare = (node: ts.Expression): ts.Expression => ts.isParenthesizedExpression(node) ? bare(node.expression) : node
 
 const isNegation = (node: ts.Node): node is ts.PrefixUnaryExpression =>
@@ -51,80 +56,102 @@ interface Scope {
 const isShadowing = (name: string, { constants, states }: Scope): boolean =>
   states.has(name) || constants.has(name) || [...constants.values()].some(([text]) => text.split(/\W+/).includes(name))
 
+/** The prime of a state parameter, which is empty before a step; nothing for any other node. */
+const primeOf = (node: ts.Node, { states }: Scope): string | undefined =>
+  ts.isIdentifier(node) ? states.get(node.text) : undefined
+
+const atom = (node: ts.Expression, scope: Scope): string => within(translate(node, scope), ATOM)
+
+/** An expression in a place that delimits it. */
+const plain = (node: ts.Expression, scope: Scope): string => translate(node, scope)[0]
+
+const choice = (condition: Term, yes: Term, no: Term): Term => [
+  `IF ${condition[0]} THEN ${within(yes, IMPLICATION)} ELSE ${no[0]}`,
+  QUANTIFIER,
+]
+
+const access = (node: ts.PropertyAccessExpression | ts.ElementAccessExpression, scope: Scope): string => {
+  const prime = primeOf(node.expression, scope)
+  if (ts.isElementAccessExpression(node)) {
+    const key = node.argumentExpression
+    if (prime !== undefined && ts.isStringLiteral(key)) return key.text + prime
+    return `${atom(node.expression, scope)}[${plain(key, scope)}]`
+  }
+  const field = node.name.text
+  if (node.questionDotToken !== undefined) throw new Untranslatable()
+  if (prime !== undefined) return field + prime
+  const whole = atom(node.expression, scope)
+  return field === "length" || field === "size" ? `|${whole}|` : `${whole}.${field}`
+}
+
+const record = ({ properties }: ts.ObjectLiteralExpression, scope: Scope): string => {
+  const fields = properties.map((field) => {
+    if (!ts.isPropertyAssignment(field) && !ts.isShorthandPropertyAssignment(field)) throw new Untranslatable()
+    return `${field.name.getText()} ↦ ${plain(ts.isPropertyAssignment(field) ? field.initializer : field.name, scope)}`
+  })
+  return `[${fields.join(", ")}]`
+}
+
+const binary = (node: ts.BinaryExpression, scope: Scope): Term => {
+  const operator = node.operatorToken.getText()
+  if (!Object.hasOwn(OPERATORS, operator)) throw new Untranslatable()
+  const [[symbol, precedence], left, right] = [OPERATORS[operator], bare(node.left), translate(node.right, scope)]
+  if (symbol === "∨" && isNegation(left)) return implication(translate(left.operand, scope), right)
+  // As in TLA+, neither of ∧ and ∨ binds tighter than the other.
+  const operand = (side: Term, minPrecedence: number): string =>
+    symbol === "∨" && side[1] === CONJUNCTION ? `(${side[0]})` : within(side, minPrecedence)
+  // Relations do not associate; the other operators do so to the left.
+  const first = operand(translate(left, scope), precedence === RELATION ? SUM : precedence)
+  return [`${first} ${symbol} ${operand(right, precedence + 1)}`, precedence]
+}
+
+/** A method of a collection that has a notation: membership, a quantifier, or a subset. */
+const collectionMethod = (
+  { expression: collection, name: { text: method } }: ts.PropertyAccessExpression,
+  argument: ts.Expression,
+  scope: Scope,
+): Term | undefined => {
+  if (method === "has" || method === "includes") {
+    return [`${within(translate(argument, scope), SUM)} ∈ ${atom(collection, scope)}`, RELATION]
+  }
+  if (!ts.isArrowFunction(argument) || !["every", "some", "filter"].includes(method)) return undefined
+  const { body, parameters: [bound, ...others] } = argument
+  const isSimple = bound !== undefined && ts.isIdentifier(bound.name) && others.length === 0 &&
+    !isShadowing(bound.name.text, scope)
+  if (!isSimple || ts.isBlock(body)) throw new Untranslatable()
+  const range = `${bound.name.getText()} ∈ ${atom(collection, scope)} : ${plain(body, scope)}`
+  return method === "filter" ? [`{${range}}`, ATOM] : [`${method === "every" ? "∀" : "∃"} ${range}`, QUANTIFIER]
+}
+
+const call = ({ arguments: given, expression: callee }: ts.CallExpression, scope: Scope): Term => {
+  const method = ts.isPropertyAccessExpression(callee) && given.length === 1 &&
+    collectionMethod(callee, given[0], scope)
+  if (method) return method
+  // The state is an implicit argument of an operator.
+  const primes = given.flatMap((argument) => primeOf(argument, scope) ?? [])
+  const others = given.flatMap((argument) => primeOf(argument, scope) === undefined ? [plain(argument, scope)] : [])
+  const applied = others.length === 0 && primes.length > 0 ? "" : `(${others.join(", ")})`
+  return [`${atom(callee, scope)}${applied}${primes.length === 1 ? primes[0] : ""}`, ATOM]
+}
+
 const translate = (expression: ts.Expression, scope: Scope): Term => {
-  const { constants, states } = scope
-  const term = (node: ts.Expression): Term => translate(node, scope)
-  const primeOf = (node: ts.Node): string | undefined => ts.isIdentifier(node) ? states.get(node.text) : undefined
   const node = bare(expression)
   // Reflection, such as `Object.values`, says nothing about the protocol.
-  if (ts.isIdentifier(node) && primeOf(node) === undefined && node.text !== "Object") {
-    return constants.get(node.text) ?? [node.text, ATOM]
+  if (ts.isIdentifier(node) && !scope.states.has(node.text) && node.text !== "Object") {
+    return scope.constants.get(node.text) ?? [node.text, ATOM]
   }
   if (ts.isStringLiteral(node)) return [`“${node.text}”`, ATOM]
   if (ts.isNumericLiteral(node) || /^(true|false|null)$/.test(node.getText())) return [node.getText(), ATOM]
-  if (isNegation(node)) return [`¬${within(term(node.operand), ATOM)}`, ATOM]
-  if (ts.isPropertyAccessExpression(node) && node.questionDotToken === undefined) {
-    const [prime, field] = [primeOf(node.expression), node.name.text]
-    if (prime !== undefined) return [field + prime, ATOM]
-    const whole = within(term(node.expression), ATOM)
-    return [field === "length" || field === "size" ? `|${whole}|` : `${whole}.${field}`, ATOM]
+  if (isNegation(node)) return [`¬${atom(node.operand, scope)}`, ATOM]
+  if (ts.isPropertyAccessExpression(node) || ts.isElementAccessExpression(node)) return [access(node, scope), ATOM]
+  if (ts.isArrayLiteralExpression(node)) {
+    return [`{${node.elements.map((item) => plain(item, scope)).join(", ")}}`, ATOM]
   }
-  if (ts.isElementAccessExpression(node)) {
-    const [prime, key] = [primeOf(node.expression), node.argumentExpression]
-    if (prime !== undefined && ts.isStringLiteral(key)) return [key.text + prime, ATOM]
-    return [`${within(term(node.expression), ATOM)}[${term(key)[0]}]`, ATOM]
-  }
-  if (ts.isArrayLiteralExpression(node)) return [`{${node.elements.map((item) => term(item)[0]).join(", ")}}`, ATOM]
-  if (ts.isObjectLiteralExpression(node)) {
-    const fields = node.properties.map((field) => {
-      if (!ts.isPropertyAssignment(field) && !ts.isShorthandPropertyAssignment(field)) throw new Untranslatable()
-      return `${field.name.getText()} ↦ ${
-        ts.isPropertyAssignment(field) ? term(field.initializer)[0] : term(field.name)[0]
-      }`
-    })
-    return [`[${fields.join(", ")}]`, ATOM]
-  }
-  if (ts.isConditionalExpression(node)) {
-    return [
-      `IF ${term(node.condition)[0]} THEN ${within(term(node.whenTrue), IMPLICATION)} ELSE ${term(node.whenFalse)[0]}`,
-      QUANTIFIER,
-    ]
-  }
-  if (ts.isBinaryExpression(node) && Object.hasOwn(OPERATORS, node.operatorToken.getText())) {
-    const [symbol, precedence] = OPERATORS[node.operatorToken.getText()]
-    const left = bare(node.left)
-    if (symbol === "∨" && isNegation(left)) {
-      return [`${within(term(left.operand), DISJUNCTION)} ⇒ ${within(term(node.right), DISJUNCTION)}`, IMPLICATION]
-    }
-    // As in TLA+, neither of ∧ and ∨ binds tighter than the other.
-    const operand = (side: Term, minPrecedence: number): string =>
-      symbol === "∨" && side[1] === CONJUNCTION ? `(${side[0]})` : within(side, minPrecedence)
-    const leftLeast = precedence === RELATION ? SUM : precedence
-    return [`${operand(term(left), leftLeast)} ${symbol} ${operand(term(node.right), precedence + 1)}`, precedence]
-  }
-  if (ts.isCallExpression(node)) {
-    const { arguments: given, expression: callee } = node
-    const [first] = given
-    if (ts.isPropertyAccessExpression(callee) && first !== undefined && given.length === 1) {
-      const [method, whole] = [callee.name.text, () => within(term(callee.expression), ATOM)]
-      if (method === "has" || method === "includes") return [`${within(term(first), SUM)} ∈ ${whole()}`, RELATION]
-      if (ts.isArrowFunction(first)) {
-        const [bound, ...others] = first.parameters
-        const isSimple = bound !== undefined && ts.isIdentifier(bound.name) && others.length === 0 &&
-          !isShadowing(bound.name.text, scope)
-        if (!isSimple || ts.isBlock(first.body)) throw new Untranslatable()
-        const range = `${bound.name.getText()} ∈ ${whole()} : ${term(first.body)[0]}`
-        if (method === "every" || method === "some") return [`${method === "every" ? "∀" : "∃"} ${range}`, QUANTIFIER]
-        if (method === "filter") return [`{${range}}`, ATOM]
-      }
-    }
-    // The state is an implicit argument of an operator.
-    const primes = given.flatMap((argument) => primeOf(argument) ?? [])
-    const others = given.filter((argument) => primeOf(argument) === undefined).map((argument) => term(argument)[0])
-    const applied = others.length === 0 && primes.length > 0 ? "" : `(${others.join(", ")})`
-    return [`${within(term(callee), ATOM)}${applied}${primes.length === 1 ? primes[0] : ""}`, ATOM]
-  }
-  throw new Untranslatable()
+  if (ts.isObjectLiteralExpression(node)) return [record(node, scope), ATOM]
+  if (ts.isBinaryExpression(node)) return binary(node, scope)
+  if (ts.isCallExpression(node)) return call(node, scope)
+  if (!ts.isConditionalExpression(node)) throw new Untranslatable()
+  return choice(translate(node.condition, scope), translate(node.whenTrue, scope), translate(node.whenFalse, scope))
 }
 
 /** The constants that a declaration binds. */
@@ -142,7 +169,7 @@ const constantsOf = (
       throw new Untranslatable()
     }
     const bound = element.name.text
-    if (ts.isObjectBindingPattern(name)) return [bound, [`${within(translate(value, scope), ATOM)}.${bound}`, ATOM]]
+    if (ts.isObjectBindingPattern(name)) return [bound, [`${atom(value, scope)}.${bound}`, ATOM]]
     const item = ts.isArrayLiteralExpression(value) ? value.elements[index] : undefined
     if (item === undefined) throw new Untranslatable()
     return [bound, translate(item, scope)]
@@ -161,7 +188,7 @@ const translateBlock = ([first, ...rest]: ReadonlyArray<ts.Statement>, scope: Sc
   const [early, otherwise] = [translateBlock([first.thenStatement], scope), translateBlock(rest, scope)]
   return early[0] === "true"
     ? [`${within(condition, RELATION)} ∨ ${within(otherwise, RELATION)}`, DISJUNCTION]
-    : [`IF ${condition[0]} THEN ${within(early, IMPLICATION)} ELSE ${otherwise[0]}`, QUANTIFIER]
+    : choice(condition, early, otherwise)
 }
 
 /** A predicate over one state, or over the states before and after a step. */
@@ -171,8 +198,7 @@ const predicateTerm = (predicate: Function, stateCount: number): Term => {
     readonly [PREMISE]?: Function
   }
   if (premise !== undefined && conclusion !== undefined) {
-    const [left, right] = [premise, conclusion].map((side) => within(predicateTerm(side, stateCount), DISJUNCTION))
-    return [`${left} ⇒ ${right}`, IMPLICATION]
+    return implication(predicateTerm(premise, stateCount), predicateTerm(conclusion, stateCount))
   }
   const [statement] = ts.createSourceFile("predicate.ts", String(predicate), ts.ScriptTarget.Latest, true).statements
   const arrow = statement !== undefined && ts.isExpressionStatement(statement) ? statement.expression : undefined
@@ -190,7 +216,10 @@ const predicateTerm = (predicate: Function, stateCount: number): Term => {
 }
 
 const bodyOf = (property: Property): string => {
-  if (property.about === "ends") return `¬ENABLED Next ⇒ ${within(predicateTerm(property.mayEnd, 1), DISJUNCTION)}`
+  if (property.about === "ends") {
+    const mayEnd = predicateTerm(property.mayEnd, 1)
+    return mayEnd[0] === "false" ? "ENABLED Next" : implication(["¬ENABLED Next", ATOM], mayEnd)[0]
+  }
   if (property.about === "behaviours" || property.about === "graph") throw new Untranslatable()
   const holds = predicateTerm(property.holds, property.about === "steps" ? 2 : 1)
   if (property.about !== "cycles") return holds[0]
@@ -207,7 +236,7 @@ export const formulaOf = (property: Property): string | undefined => {
   try {
     const bound = "parameters" in property ? Object.keys(property.parameters) : []
     const quantifier = bound.length === 0 ? "" : `${property.sought === "example" ? "∃" : "∀"} ${bound.join(", ")} : `
-    const formula = quantifier + bodyOf(property).replace(/^¬ENABLED Next ⇒ false$/, "ENABLED Next")
+    const formula = quantifier + bodyOf(property)
     // Without an operator, it only names a helper function.
     return formula.length <= MAX_LENGTH && /[=≠<>≤≥∈∧∨¬⇒↝◇]|ENABLED/.test(formula) ? formula : undefined
   } catch (error) {

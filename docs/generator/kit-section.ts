@@ -4,7 +4,7 @@
  * @module
  */
 import { readdirSync, readFileSync } from "node:fs"
-import { codeMarkup, folded } from "./markup.ts"
+import { codeMarkup, folded, type Section, section } from "./markup.ts"
 import { guidePath } from "./navigation.ts"
 import type { Subject } from "./subject.ts"
 
@@ -51,17 +51,20 @@ export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
   const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading].includes(name))
   if (heading === undefined) return undefined
   const guide = GUIDES.find((path) => readFileSync(path, "utf8").includes(`\n## ${heading}\n`)) ?? GUIDES[0]
-  const section = readFileSync(guide, "utf8").split(/^## /m).find((text) => text.startsWith(`${heading}\n`))
-  const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(section ?? "") ?? []
+  const text = readFileSync(guide, "utf8").split(/^## /m).find((part) => part.startsWith(`${heading}\n`))
+  const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(text ?? "") ?? []
   const [kit] = /\bassert[A-Z]\w+/.exec(example) ?? []
   if (kit === undefined) throw new Error(`No guide has an example of a kit under the heading ${heading}`)
   return { name: kit, guide, anchor: heading.toLowerCase().replaceAll(" ", "-"), example }
 }
 
-/** Empty if no kit checks the subject's problem. */
-export const kitSection = (subject: Pick<Subject, "name">): string => {
+/** The section on the kit that checks the subject's problem, if there is one. */
+export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
   const kit = kitOf(subject)
-  return kit === undefined ? "" : `<h2 id="test">Test your implementation</h2>
-<p><a href="../${guidePath(kit.guide)}#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>
-${folded("A complete test", "", codeMarkup(kit.example))}`
+  return kit && section(
+    "test",
+    "Test your implementation",
+    `<p><a href="../${guidePath(kit.guide)}#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>`,
+    folded("A complete test", "", codeMarkup(kit.example)),
+  )
 }

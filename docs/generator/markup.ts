@@ -37,19 +37,28 @@ const typeScriptMarkup = (code: string, urlOf?: (name: string) => string | undef
   return markup + escaped(code.slice(done))
 }
 
-/** A block of code. */
-export const codeMarkup = (code: string, language = "ts", urlOf?: (name: string) => string | undefined): string => {
-  const text = code.replace(/^\n+/, "").trimEnd()
-  const plain = escaped(text)
-  const markup = ["ts", "js", "json"].includes(language)
-    ? typeScriptMarkup(text, urlOf)
-    : language === "diff"
-    ? plain.replaceAll(/^[+-].*/gm, (line) => `<span class="${line.startsWith("+") ? "s" : "wrong"}">${line}</span>`)
-    : language === "console" || language === "sh"
+const highlighted = (code: string, language: string, urlOf?: (name: string) => string | undefined): string => {
+  if (["ts", "js", "json"].includes(language)) return typeScriptMarkup(code, urlOf)
+  const plain = escaped(code)
+  if (language === "diff") {
+    return plain.replaceAll(
+      /^[+-].*/gm,
+      (line) => `<span class="${line.startsWith("+") ? "s" : "wrong"}">${line}</span>`,
+    )
+  }
+  return language === "console" || language === "sh"
     ? plain.replaceAll(/^\$ .*/gm, "<b>$&</b>").replaceAll(/(?<=^|\s)# .*/gm, `<span class="c">$&</span>`)
     : plain
+}
+
+/** A block of code. */
+export const codeMarkup = (code: string, language = "ts", urlOf?: (name: string) => string | undefined): string => {
+  const markup = highlighted(code.replace(/^\n+/, "").trimEnd(), language, urlOf)
   return `<pre tabindex="0"${language === "mermaid" ? ` class="mermaid"` : ""}><code>${markup}</code></pre>`
 }
+
+/** Code within a line. */
+export const code = (text: string): string => `<code>${escaped(text)}</code>`
 
 /** Lets a table scroll sideways if it is wider than the page. */
 const scrollable = (table: string, label: string): string =>
@@ -73,6 +82,22 @@ ${
 </tbody></table>`,
     label,
   )
+
+/** A part of a page that its outline lists. */
+export interface Section {
+  readonly id: string
+  /** Plain text. */
+  readonly title: string
+  /** The HTML, with the heading. */
+  readonly markup: string
+}
+
+/** A section with these lines of HTML under its heading. */
+export const section = (id: string, title: string, ...lines: ReadonlyArray<string>): Section => ({
+  id,
+  title,
+  markup: [`<h2 id="${id}">${escaped(title)}</h2>`, ...lines].join("\n"),
+})
 
 /** A collapsible section. */
 export const folded = (title: string, about: string, content: string, attributes = ""): string =>

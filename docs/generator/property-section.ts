@@ -11,10 +11,10 @@ import { type Evidence, evidenceFor, evidenceWords, RESTRICTED } from "./evidenc
 import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
 import { formulaOf } from "./formula.ts"
 import { violationsWithin } from "./large-enough.ts"
-import { counted, folded, inline } from "./markup.ts"
+import { counted, folded, inline, type Section, section } from "./markup.ts"
 import { scenarioOf } from "./result-section.ts"
 import { scopeOf } from "./scope.ts"
-import { linked, type Links, modelOf, type Subject } from "./subject.ts"
+import { linked, type Links, modelOf, provedOf, type Subject } from "./subject.ts"
 
 /** Further properties are collapsed. */
 const MAX_EXPANDED = 10
@@ -66,10 +66,6 @@ const sentence = (words: string): string =>
 const idOf = (property: string): string => `property-${property.replaceAll(/\W+/g, "-")}`
 
 const badge = (kind: string, text: string): string => `<span class="badge ${kind}">${text}</span>`
-
-/** A cell of a table is Markdown: a formula in backticks, possibly with words around it. */
-const formulaMarkup = (markdown: string): string =>
-  `<dd class="formula">${inline(markdown).replaceAll(/<\/?code>/g, "")}</dd>`
 
 /** The line that says what violates a property at the size of the cited configurations, or that nothing does. */
 const sensitivity = (suite: Suite, property: string, shown: ReadonlyArray<Evidence>): ReadonlyArray<string> => {
@@ -125,11 +121,70 @@ ${
   }`
 }
 
+/**
+ * The lines that cite some configurations. Each is described where it is first cited, and linked after that.
+ *
+ * @param described - the configurations that the page has described so far. This adds to it.
+ */
+const citations = (shown: ReadonlyArray<Evidence>, described: Set<string>): ReadonlyArray<string> =>
+  [...Map.groupBy(shown, ({ isFuzzed }) => isFuzzed)].flatMap(([isFuzzed, same]) => {
+    const label = isFuzzed
+      ? badge("fuzzed", same.length === shown.length ? "Only fuzzed" : "Fuzzed")
+      : badge("exhaustive", "Exhaustively checked")
+    const [earlier, fresh] = [true, false].map((is) => same.filter(({ name }) => described.has(name) === is))
+    for (const { name } of fresh) described.add(name)
+    const references = earlier.map(({ name }) => `<a href="#cited-${name}"><code>${name}</code></a>`)
+    return [
+      ...references.length === 0 ? [] : [`${label} ${references.join(", ")}`],
+      ...fresh.map((one) => `<span id="cited-${one.name}">${label}</span> ${evidenceWords(one)}`),
+    ]
+  })
+
+/** The line with the cases in which the correct protocol violates a property. */
+const limitations = (subject: Subject, { configurations, page }: Suite, property: string): ReadonlyArray<string> => {
+  const violated = configurations.filter(({ expected, name }) =>
+    expected.verdict === "violated" && expected.property === property && kindOf(page, name) === "limitation"
+  )
+  const cases = [...new Set(violated.map((configuration) => `${scenarioOf(subject, configuration)}.`))]
+  const label = `Violated in ${cases.length === 1 ? "this case" : "these cases"}`
+  return cases.length === 0 ? [] : [`<a class="badge limitation" href="#limitation">${label}</a> ${cases.join(" ")}`]
+}
+
+/** A property's meaning in Markdown, and its formula as HTML. The page takes precedence, then the doc comments. */
+const explanation = (subject: Subject, links: Links, name: string, property: Property | undefined) => {
+  const { claims, formulas } = subject.suite?.page ?? {}
+  const row = documented(subject, links, name) ?? timerRow(property)
+  // Some tables describe a property in words under the heading "formula".
+  const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
+  const written = formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
+  return {
+    meaning: claims?.[name] ?? row?.meaning ?? words,
+    // A cell of a table is Markdown: a formula in backticks, possibly with words around it.
+    formula: written === undefined
+      ? escaped((property && formulaOf(property)) ?? "")
+      : inline(written).replaceAll(/<\/?code>/g, ""),
+  }
+}
+
+/** A property, without the evidence from the suite. `property` is absent if it is only proved. */
+const statementMarkup = (subject: Subject, links: Links, name: string, property: Property | undefined): string => {
+  const { formula, meaning } = explanation(subject, links, name, property)
+  const claim = provedOf(subject).find((claim) => claim.name === name)
+  const kind = KINDS[property?.about ?? (claim?.kind === "step" ? "steps" : "states")]
+  // The proved statement may be weaker than the suite's property of the same name, so the badge quotes the statement.
+  const quoted = claim === undefined || claim.description === sentence(meaning ?? "") ? "" : escaped(claim.description)
+  return [
+    `<dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>`,
+    meaning === undefined ? "" : `<dd>${inline(linked(sentence(meaning), links))}</dd>`,
+    formula === "" ? "" : `<dd class="formula">${formula}</dd>`,
+    claim === undefined ? "" : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${quoted}</dd>`,
+  ].join("")
+}
+
 /** The section on the properties that the suite's configurations claim, and on the proof. */
-export const propertySection = (subject: Subject, links: Links): string => {
-  const { proof, suite } = subject
-  if (suite === undefined) return ""
-  const { page } = suite
+export const propertySection = (subject: Subject, links: Links): Section | undefined => {
+  const { suite } = subject
+  if (suite === undefined) return undefined
   const holding = suite.configurations.filter(({ expected }) => expected.verdict === "holds")
   const claimed = Map.groupBy(
     holding.flatMap((configuration) =>
@@ -137,85 +192,35 @@ export const propertySection = (subject: Subject, links: Links): string => {
     ).filter(({ property }) => property.sought === "counterexample"),
     ({ name }) => name,
   )
-  const proved = new Map(proof?.statements.filter(({ kind }) => kind !== "lemma").map((one) => [one.name, one]))
-
-  /** The configurations whose scope an earlier property has given. */
-  const described = new Set<string>()
-
-  /** The lines that cite some configurations. Each is described where it is first cited, and linked after that. */
-  const citations = (shown: ReadonlyArray<Evidence>): ReadonlyArray<string> =>
-    [...Map.groupBy(shown, ({ isFuzzed }) => isFuzzed)].flatMap(([isFuzzed, same]) => {
-      const label = isFuzzed
-        ? badge("fuzzed", same.length === shown.length ? "Only fuzzed" : "Fuzzed")
-        : badge("exhaustive", "Exhaustively checked")
-      const [earlier, fresh] = [true, false].map((is) => same.filter(({ name }) => described.has(name) === is))
-      for (const { name } of fresh) described.add(name)
-      const references = earlier.map(({ name }) => `<a href="#cited-${name}"><code>${name}</code></a>`)
-      return [
-        ...references.length === 0 ? [] : [`${label} ${references.join(", ")}`],
-        ...fresh.map((one) => `<span id="cited-${one.name}">${label}</span> ${evidenceWords(one)}`),
-      ]
-    })
-
-  const entry = (name: string): string => {
-    const claims = claimed.get(name) ?? []
-    const shown = evidenceFor(suite, name)
-    const { property } = claims.find(({ configuration }) => configuration.name === shown[0]?.name) ?? claims[0] ?? {}
-    const row = documented(subject, links, name) ?? timerRow(property)
-    // Some tables describe a property in words under the heading "formula".
-    const [formula, words] = row?.formula?.includes("`") ? [row.formula] : [undefined, row?.formula]
-    const meaning = page?.claims?.[name] ?? row?.meaning ?? words
-    // The proved statement may be weaker than the suite's property of the same name, so the badge quotes the statement.
-    const claim = proved.get(name)
-    const written = page?.formulas?.[name]?.replace(/^[^`]*$/, "`$&`") ?? formula
-    const derived = written === undefined && property !== undefined ? formulaOf(property) : undefined
-    const limits = suite.configurations.filter(({ expected, name: configuration }) =>
-      expected.verdict === "violated" && expected.property === name && kindOf(page, configuration) === "limitation"
-    ).map((configuration) => `${scenarioOf(subject, configuration)}.`)
-    const evidence = [
-      ...citations(shown),
-      ...sensitivity(suite, name, shown),
-      ...limits.length === 0
-        ? []
-        : [
-          `<a class="badge limitation" href="#limitation">Violated in ${
-            new Set(limits).size === 1 ? "this case" : "these cases"
-          }</a> ${[...new Set(limits)].join(" ")}`,
-        ],
-    ]
-    const kind = KINDS[property?.about ?? (claim?.kind === "step" ? "steps" : "states")]
-    return `<div id="${idOf(name)}"><dt><code>${escaped(name)}</code> <span class="quiet">${kind}</span></dt>${
-      meaning === undefined ? "" : `<dd>${inline(linked(sentence(meaning), links))}</dd>`
-    }${
-      written !== undefined
-        ? formulaMarkup(written)
-        : derived === undefined
-        ? ""
-        : `<dd class="formula">${escaped(derived)}</dd>`
-    }${
-      claim === undefined
-        ? ""
-        : `<dd><a class="badge proved" href="#proof">Proved for any size</a> ${
-          claim.description === sentence(meaning ?? "") ? "" : escaped(claim.description)
-        }</dd>`
-    }${evidence.map((line) => `<dd class="quiet">${line}</dd>`).join("")}</div>`
-  }
-
   // Proved properties first, then those that the page explains, in its order.
-  const names = [...new Set([...proved.keys(), ...Object.keys(page?.claims ?? {}), ...claimed.keys()])]
-    .filter((name) => claimed.has(name) || proved.has(name))
-  if (names.length === 0) return ""
+  const explained = Object.keys(suite.page?.claims ?? {}).filter((name) => claimed.has(name))
+  const names = [...new Set([...provedOf(subject).map(({ name }) => name), ...explained, ...claimed.keys()])]
+  if (names.length === 0) return undefined
+  const described = new Set<string>()
+  const entries = names.map((name) => {
+    const [claims, shown] = [claimed.get(name) ?? [], evidenceFor(suite, name)]
+    const { property } = claims.find(({ configuration }) => configuration.name === shown[0]?.name) ?? claims[0] ?? {}
+    const evidence = [
+      ...citations(shown, described),
+      ...sensitivity(suite, name, shown),
+      ...limitations(subject, suite, name),
+    ]
+    return `<div id="${idOf(name)}">${statementMarkup(subject, links, name, property)}${
+      evidence.map((line) => `<dd class="quiet">${line}</dd>`).join("")
+    }</div>`
+  })
   const open = names.length <= MAX_EXPANDED + 1 ? names.length : MAX_EXPANDED
-  const list = (names: ReadonlyArray<string>): string => `<dl class="properties">${names.map(entry).join("\n")}</dl>`
-  return [
-    `<h2 id="properties">Properties</h2>`,
+  const list = (entries: ReadonlyArray<string>): string => `<dl class="properties">${entries.join("\n")}</dl>`
+  return section(
+    "properties",
+    "Properties",
     `<p class="quiet">${NOTATION}</p>`,
     `<details class="change"><summary>Which configurations are cited</summary><p class="quiet">${CITING}</p></details>`,
     holding.some((configuration) => scopeOf(suite, configuration).restrictions.length > 0)
       ? `<p class="quiet">${RESTRICTIONS}</p>`
       : "",
-    list(names.slice(0, open)),
-    open === names.length ? "" : folded(`${names.length - open} more properties`, "", list(names.slice(open))),
+    list(entries.slice(0, open)),
+    open === names.length ? "" : folded(`${names.length - open} more properties`, "", list(entries.slice(open))),
     proofMarkup(subject),
-  ].join("\n")
+  )
 }

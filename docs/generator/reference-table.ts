@@ -12,6 +12,7 @@ import { proofs } from "../../model-check/suites/proofs.ts"
 import { fuzzedModel, PLANS } from "../../test/fuzz/references.ts"
 import { largeEnough } from "./evidence.ts"
 import { kitOf } from "./kit-section.ts"
+import { provedOf } from "./subject.ts"
 
 /** A row: the protocol's suite, its label, and the properties that a reader would look for first. */
 export type Reference = readonly [suite: string, label: string, ...properties: ReadonlyArray<string>]
@@ -64,8 +65,8 @@ const fuzzedCell = (suite: Suite, properties: ReadonlyArray<string>): string => 
 }
 
 const provedCell = (suite: Suite): string => {
-  const { statements = [] } = proofs.find(({ name }) => name === suite.name)?.summary() ?? {}
-  return names(statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)) || "no"
+  const proof = proofs.find(({ name }) => name === suite.name)?.summary()
+  return names(provedOf({ proof }).map(({ name }) => name)) || "no"
 }
 
 const kitCell = (suite: Suite, { ofGuide }: Urls): string => {

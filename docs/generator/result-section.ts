@@ -8,7 +8,7 @@ import { extentOf } from "../../model-check/suite-definition/extent.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
-import { codeMarkup, count, counted, folded, inline, tableMarkup } from "./markup.ts"
+import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantWords } from "./scope.ts"
 import { changeOf } from "./story.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
@@ -23,21 +23,22 @@ export const scenarioOf = (subject: Subject, { model, name }: Configuration): st
   return inline(fails ?? story?.title ?? (comment || inWords(name)))
 }
 
-const code = (name: string): string => `<code>${escaped(name)}</code>`
-
 const explored = (subject: Subject): ReadonlyArray<string> => {
-  const rows = (subject.suite?.configurations ?? []).flatMap((configuration) => {
-    const { constants, expected, long, name } = configuration
-    if (expected.verdict !== "holds" || expected.fuzz !== undefined) return []
-    return [[
-      scenarioOf(subject, configuration),
-      `${code(name)}${expected.search === undefined ? "" : " (symbolic search)"}`,
-      escaped(constantWords({ constants })),
-      `${expected.distinct === undefined ? "" : count(expected.distinct)}${long ? "†" : ""}`,
-    ]]
+  const shown = (subject.suite?.configurations ?? []).flatMap((configuration) => {
+    const { expected } = configuration
+    return expected.verdict === "holds" && expected.fuzz === undefined ? [{ ...configuration, expected }] : []
   })
-  if (rows.length === 0) return []
-  const isAnyLong = rows.some((row) => row.at(-1)?.endsWith("†"))
+  if (shown.length === 0) return []
+  const rows = shown.map((configuration) => {
+    const { expected: { distinct, search }, long, name } = configuration
+    return [
+      scenarioOf(subject, configuration),
+      `${code(name)}${search === undefined ? "" : " (symbolic search)"}`,
+      escaped(constantWords(configuration)),
+      `${distinct === undefined ? "" : count(distinct)}${long ? "†" : ""}`,
+    ]
+  })
+  const isAnyLong = shown.some(({ long }) => long)
   const table = tableMarkup(["Scenario", "Configuration", "Constants", "States"], rows, "Exhaustive configurations") +
     (isAnyLong ? `<p class="quiet">† Slow, so it runs only with <code>--all</code>.</p>` : "")
   return [rows.length <= MAX_ROWS ? table : folded(`${rows.length} configurations explored exhaustively`, "", table)]
@@ -99,7 +100,7 @@ const assumptions = ({ suite }: Subject): ReadonlyArray<string> => {
     .map(({ description, kind, names }) => [
       escaped(description),
       kind,
-      names.length === configurations.length ? "all" : `<code>${escaped(names.join(", "))}</code>`,
+      names.length === configurations.length ? "all" : code(names.join(", ")),
     ])
   return rows.length === 0 ? [] : [folded(
     "Assumptions of the checks",
@@ -109,13 +110,14 @@ const assumptions = ({ suite }: Subject): ReadonlyArray<string> => {
 }
 
 /** The section on the suite's configurations. */
-export const resultSection = (subject: Subject): string =>
-  subject.suite === undefined ? "" : [
-    `<h2 id="checked">Configurations</h2>`,
+export const resultSection = (subject: Subject): Section | undefined =>
+  subject.suite && section(
+    "checked",
+    "Configurations",
     ...explored(subject),
     ...fuzzed(subject),
     ...Object.keys(FAILURE_KINDS).flatMap((kind) => violated(subject, kind as FailureKind)),
     ...assumptions(subject),
     `<p class="after">These are the results that the suite expects. To confirm them, run this in a checkout of Touchstone, or in a project that has <a href="../guides/installation.html">installed it</a>:</p>`,
     codeMarkup(`npx --no-install touchstone check ${subject.name}`, "sh"),
-  ].join("\n")
+  )

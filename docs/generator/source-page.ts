@@ -13,7 +13,7 @@ import { linked, type Links, pageOf, pathOf, type Subject, titleOf } from "./sub
 /** The text of a doc comment as Markdown: its tags are paragraphs. */
 const markdownOf = (comment: string): string =>
   comment.replace(/^\/\*\*\s?|\s*\*\/\s*$/g, "").replaceAll(/^ ?\* ?/gm, "")
-    .replaceAll(/^@param (\w+) - /gm, "- `$1`: ").replaceAll(/^@typeParam (\w+) - /gm, "- `$1`: ")
+    .replaceAll(/^@(?:param|typeParam) (\w+) - /gm, "- `$1`: ")
     .replaceAll(/^@throws /gm, "\nThrows ").replaceAll(/^@returns /gm, "\nReturns ")
     .replaceAll(/^@example ?(.*)$/gm, (_, title: string) => `\n**Example.** ${title}\n`)
     .replaceAll(/^@\w+.*$/gm, "")
@@ -22,13 +22,13 @@ const markdownOf = (comment: string): string =>
 const literate = ({ text }: Pick<DocumentedFile, "text">, links: Links): string =>
   text.replace(/^\/\*\*[^]*?\*\/\n/, "").replaceAll(/^import [^]*?from ".*"\n/gm, "")
     .split(/^(\/\*\*[^]*?\*\/)\n/m)
-    .map((part, index) =>
-      part.trim() === ""
-        ? ""
-        : index % 2 === 1
+    .map((part, index) => {
+      if (part.trim() === "") return ""
+      // `split` puts the comments at the odd positions.
+      return index % 2 === 1
         ? `<div class="prose">${proseMarkup(linked(markdownOf(part), links))}</div>`
         : codeMarkup(part)
-    )
+    })
     .join("\n")
 
 /** The file of the page, without its extension. */

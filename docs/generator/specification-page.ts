@@ -12,7 +12,7 @@ import { evidenceLine } from "./evidence.ts"
 import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
 import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { kitSection } from "./kit-section.ts"
-import { folded, inline, proseMarkup, textOf } from "./markup.ts"
+import { folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
 import { sourceMarkup } from "./publications.ts"
@@ -41,9 +41,9 @@ ${users.length === 0 ? "" : `<p><b>Used by:</b> ${users.join(", ")}.</p>`}`
 }
 
 /** The top of a protocol's page: its names, purpose, origin and guarantees, beside the normal case. */
-const opening = (subject: Subject, links: Links): string => {
+const opening = (subject: Subject, links: Links): readonly [top: string, ...ReadonlyArray<Section>] => {
   const { page, source = "" } = subject.suite ?? {}
-  if (page === undefined) return plainOpening(subject, links)
+  if (page === undefined) return [plainOpening(subject, links)]
   const render = (words: string): string => inline(linked(words, links))
   const title = titleOf(subject)
   const keywords = (page.keywords ?? []).filter((keyword) => keyword.toLowerCase() !== title.toLowerCase())
@@ -69,27 +69,36 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
   const columns = (content: string): string => `<div${good === "" ? "" : ` class="first"`}>${content}</div>`
   // A balancer's load over time says more than its trace does, so it comes first.
   return page.group === "balance"
-    ? `${introduction}${loadSection(subject.name.split("/")[1] ?? "")}<h2 id="summary">Summary</h2>${columns(summary)}`
-    : columns(introduction + summary)
+    ? [introduction, loadSection(subject.name.split("/")[1] ?? ""), section("summary", "Summary", columns(summary))]
+    : [columns(introduction + summary)]
 }
 
-const stories = (subject: Subject, links: Links): string => {
+const stories = (subject: Subject, links: Links): Section | undefined => {
   const shown = (subject.suite === undefined ? [] : storyConfigurations(subject.suite))
     .flatMap(({ name }) => subject.checked.filter(({ outcome }) => outcome.configuration === name))
-  if (shown.length === 0) return ""
+  if (shown.length === 0) return undefined
   const surprise = subject.suite?.page?.surprise
-  return `<h2 id="stories">Failure scenarios</h2>
-${surprise === undefined ? "" : `<p>${inline(surprise)}</p>`}
-<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>
-${shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)).join("\n")}`
+  return section(
+    "stories",
+    "Failure scenarios",
+    surprise === undefined ? "" : `<p>${inline(surprise)}</p>`,
+    `<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>`,
+    ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)),
+  )
 }
 
 const inCamelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
 
+/** The prefix of a module's title. That of a proof says what it is. */
+const labelOf = (path: string): string => {
+  if (path.endsWith("-proof.ts")) return ""
+  return path.startsWith("spec/") ? "Specification: " : "Implementation: "
+}
+
 /** The links to the source and the API, and the module comments, each under its own title. */
-const source = (subject: Subject, links: Links): string => {
+const source = (subject: Subject, links: Links): Section | undefined => {
   const { files, name, suite } = subject
-  if (files.length === 0) return ""
+  if (files.length === 0) return undefined
   const [family = "", own = ""] = name.split("/")
   const exported = inCamelCase(own)
   const isExported = files.some((file) => file.path.startsWith("src/") && file.exported.includes(exported))
@@ -99,31 +108,28 @@ const source = (subject: Subject, links: Links): string => {
   const described = suite === undefined
     ? []
     : (titled.length === 0 ? files : titled).filter(({ prose }) => prose !== "")
-  return [
-    `<h2 id="source">Source</h2>`,
+  return section(
+    "source",
+    "Source",
     `<p><a href="${sourcePageOf(subject)}.html">Read the annotated source</a>${
       api === undefined ? "" : ` or the <a href="../${api}">API reference</a>`
     }.</p>`,
     isExported ? `<p><code>import { ${exported} } from "touchstone/${family}"</code></p>` : "",
     ...described.map(({ path, prose, title = path }) =>
-      folded(
-        `${path.endsWith("-proof.ts") ? "" : path.startsWith("spec/") ? "Specification: " : "Implementation: "}${
-          escaped(title)
-        }`,
-        "",
-        `<div class="prose">${proseMarkup(linked(prose, links))}</div>`,
-      )
+      folded(labelOf(path) + escaped(title), "", `<div class="prose">${proseMarkup(linked(prose, links))}</div>`)
     ),
-  ].join("\n")
+  )
 }
 
-const related = ({ suite }: Subject, links: Links): string => {
+const related = ({ suite }: Subject, links: Links): Section | undefined => {
   const items = Object.entries(suite?.page?.next ?? {}).map(([name, why]) =>
     `<li>${anchor(name, links)} <span>${
       inline(why.charAt(0).toUpperCase() + why.slice(1).replace(/\.$/, ""))
     }.</span></li>`
   )
-  return items.length === 0 ? "" : `<h2 id="related">Related protocols</h2><ul class="list">${items.join("\n")}</ul>`
+  return items.length === 0
+    ? undefined
+    : section("related", "Related protocols", `<ul class="list">${items.join("\n")}</ul>`)
 }
 
 const descriptionOf = (subject: Subject): string => {
@@ -170,8 +176,9 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
 /** The page of a subject. */
 export const specificationPage = (subject: Subject, links: Links): Page => {
   const { suite } = subject
-  const body = [
-    opening(subject, links),
+  const [top, ...first] = opening(subject, links)
+  const sections = [
+    ...first,
     algorithmSection(subject, links),
     stories(subject, links),
     propertySection(subject, links),
@@ -180,16 +187,13 @@ export const specificationPage = (subject: Subject, links: Links): Page => {
     kitSection(subject),
     source(subject, links),
     related(subject, links),
-  ].join("\n")
+  ].filter((section) => section !== undefined)
   return {
     path: pathOf(subject),
     title: titleOf(subject),
     description: descriptionOf(subject),
-    body,
-    outline: Array.from(
-      body.matchAll(/<h2 id="([^"]+)">(.*?)<\/h2>/g),
-      ([, id = "", title = ""]) => ({ id, title: textOf(title) }),
-    ),
+    body: [top, ...sections.map(({ markup }) => markup)].join("\n"),
+    outline: sections.map(({ id, title }) => ({ id, title })),
     isWide: true,
     scripts: suite?.page?.group === "balance" ? ["load-charts.js"] : [],
     search: searchEntries(subject),

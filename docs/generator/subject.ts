@@ -39,6 +39,10 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
+/** The claims that a subject's proof establishes. */
+export const provedOf = ({ proof }: Pick<Subject, "proof">) =>
+  proof?.statements.filter(({ kind }) => kind !== "lemma") ?? []
+
 const models = new Map<Configuration, AnyModel>()
 
 /** The model of a configuration with its own constants, built once. */

@@ -55,7 +55,8 @@ describe("reading a role", () => {
 
 describe("the algorithms of the shipped protocols", () => {
   const subjects = readSubjects()
-  const section = (name: string) => algorithmSection(subjects.find((one) => one.name === name)!, linksOf(subjects))
+  const section = (name: string) =>
+    algorithmSection(subjects.find((one) => one.name === name)!, linksOf(subjects))!.markup
 
   it("show a rule and a Schema for every message that a checked process handles", () => {
     const handled = subjects.filter(({ name }) => !/^(tla|stateright)\//.test(name)).flatMap(
@@ -122,7 +123,9 @@ describe("the algorithms of the shipped protocols", () => {
     const pages = subjects.map((subject) => ({
       name: subject.name,
       // A link to another page may name its protocol.
-      text: [algorithmSection(subject, links), propertySection(subject, links), resultSection(subject)].join("\n")
+      text: [algorithmSection(subject, links), propertySection(subject, links), resultSection(subject)].map((section) =>
+        section?.markup
+      ).join("\n")
         .replaceAll(/<a href="[a-z-]+\.html.*?<\/a>( \(of .*?\))?/g, "").replaceAll(/<[^>]+>/g, ""),
     }))
     const mentioning = (term: RegExp) => pages.filter(({ text }) => term.test(text)).map(({ name }) => name)

@@ -4,12 +4,12 @@ import { suites } from "../../model-check/suites/index.ts"
 
 it.each(Object.values(KIT_PAGES).flat())("shows a complete test on the page of %s", (name) => {
   expect(suites.map((suite) => suite.name)).toContain(name)
-  expect(kitSection({ name }).replaceAll(/<.*?>/g, "")).toMatch(
+  expect(kitSection({ name })?.markup.replaceAll(/<.*?>/g, "")).toMatch(
     /(assert\w+) tests your[^]*touchstone\/conformance[^]*await\s+\1/,
   )
 })
 
 it("links to the section of the page's own kit", () => {
-  expect(kitSection({ name: "lock/optimistic-lock" })).toContain(`#optimistic-lock"><code>assertOptimisticLock`)
-  expect(kitSection({ name: "service/deadline" })).toBe("")
+  expect(kitSection({ name: "lock/optimistic-lock" })?.markup).toContain(`#optimistic-lock"><code>assertOptimisticLock`)
+  expect(kitSection({ name: "service/deadline" })).toBeUndefined()
 })

@@ -108,7 +108,7 @@ it.each(["unordered + loss", "fifo + loss", "connections + disconnects"])(
 )
 
 it("shows on the page which assumption a cell breaks, with its counterexample", () => {
-  const section = faultMatrixSection({ name: "commit/two-phase-commit" })
+  const section = faultMatrixSection({ name: "commit/two-phase-commit" })!.markup
   expect(section).toContain(`1. coordinator stops</th><td><a href="#assumption-1-A">A</a>`)
   expect(section).toContain("<li>coordinator crashes permanently</li>")
 })

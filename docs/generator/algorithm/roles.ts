@@ -82,7 +82,8 @@ type Handler = Member & { readonly key: string; readonly topic: string }
 const handlersOf = (sources: Sources, behaviour: ReadonlyArray<Member>): ReadonlyArray<Handler> =>
   behaviour.flatMap((member) => {
     const { name: key = "", node, value } = member
-    const handlers = TABLES.includes(key) ? sources.membersOf(value, node) : EVENTS.has(key) ? [member] : []
+    if (!EVENTS.has(key)) return []
+    const handlers = TABLES.includes(key) ? sources.membersOf(value, node) : [member]
     return handlers.map((handler) => ({ ...handler, key, topic: basename(node.getSourceFile().fileName, ".ts") }))
   })
 
