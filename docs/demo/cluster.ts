@@ -35,6 +35,13 @@ export const bundled = async (program: string, folder: string): Promise<string> 
   return outfile
 }
 
+/** The proxy through which one process connects to another. */
+interface Route {
+  readonly from: string
+  readonly to: string
+  readonly link: Link
+}
+
 /** A running system. */
 export class Cluster implements AsyncDisposable {
   readonly deployment: Deployment
@@ -46,7 +53,7 @@ export class Cluster implements AsyncDisposable {
   readonly #program: string
   /** The settings that a process starts with. */
   readonly settings: (name: string) => Omit<Settings, "life">
-  readonly #links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>
+  readonly #links: ReadonlyArray<Route>
   readonly #scope: Scope.Closeable
   readonly #children = new Map<string, ChildProcess>()
   readonly #incarnations = new Map<string, number>()
@@ -57,7 +64,7 @@ export class Cluster implements AsyncDisposable {
     folder: string,
     program: string,
     settings: (name: string) => Omit<Settings, "life">,
-    links: ReadonlyArray<{ readonly from: string; readonly to: string; readonly link: Link }>,
+    links: ReadonlyArray<Route>,
     scope: Scope.Closeable,
   ) {
     this.deployment = deployment
@@ -72,7 +79,7 @@ export class Cluster implements AsyncDisposable {
   /**
    * Starts the processes of a system.
    *
-   * @param how - `isLinked`: whether they connect through proxies, and so can be partitioned. `hasClients`: whether to
+   * @param options - `isLinked`: whether they connect through proxies, and so can be partitioned. `hasClients`: whether to
    *   start the clients too. Both are true by default.
    */
   static async start(

@@ -16,7 +16,7 @@ import { storeSabotage } from "./store.ts"
 /** The length of a run, in milliseconds. The next run uses a new seed. */
 const RUN = 60_000
 
-const rules = {
+const bugs = {
   store: Object.keys(storeSabotage),
   lock: Object.keys(pessimisticLockSabotage),
   shop: ["anyVersion"],
@@ -26,13 +26,13 @@ const titles = { store: "A Raft key-value store", lock: "A lock with a lease", s
 const [system = "store", sabotage] = process.argv.slice(2)
 if (
   !(system === "store" || system === "lock" || system === "shop") ||
-  (sabotage !== undefined && !rules[system].includes(sabotage))
+  (sabotage !== undefined && !bugs[system].includes(sabotage))
 ) {
   console.error(
     `npm run demo [store|lock|shop] [BUG]\nBUG names a seeded bug for the servers. For the store: ${
-      rules.store.join(", ")
+      bugs.store.join(", ")
     }. ` +
-      `For the lock: ${rules.lock.join(", ")}. For the shop: ${rules.shop.join(", ")}.`,
+      `For the lock: ${bugs.lock.join(", ")}. For the shop: ${bugs.shop.join(", ")}.`,
   )
   process.exit(2)
 }
@@ -72,20 +72,13 @@ for (const signal of ["SIGINT", "SIGTERM"] as const) {
 let before = { runs: 0, answered: 0 }
 for (let seed = 1;; seed++) {
   current = await Cluster.start(chosen, seed)
-  shown = {
-    title,
-    deployment: current.deployment,
-    startedAt: performance.now(),
-    faults: [],
-    observed: undefined,
-    before,
-  }
+  shown = { deployment: current.deployment, startedAt: performance.now(), faults: [], observed: undefined, before }
   const observed = await observe(current, {
     seed,
     milliseconds: RUN,
-    told: (update) => {
+    onUpdate: (update) => {
       if (shown === undefined) return
-      shown = "what" in update
+      shown = "kind" in update
         ? { ...shown, faults: [...shown.faults, { ...update, at: performance.now() }] }
         : { ...shown, observed: update }
       publish()

@@ -17,8 +17,8 @@ export interface Fault {
    * `without its disk` is a kill followed by a restart with an empty disk. None of these protocols tolerates that, so
    * it is injected only on request.
    */
-  readonly what: "killed" | "paused" | "cut off" | "without its disk"
-  readonly who: string
+  readonly kind: "killed" | "paused" | "cut off" | "without its disk"
+  readonly process: string
   readonly milliseconds: number
 }
 
@@ -34,15 +34,15 @@ const progress = async ({ history }: Cluster, operations: number): Promise<void>
  *
  * @param kinds - the faults to choose from; by default, all that the protocols tolerate.
  * @param isOver - whether to stop.
- * @param told - called when a fault starts.
+ * @param onFault - called when a fault starts.
  */
 export const injectFaults = async (
   cluster: Cluster,
-  { isOver, kinds = ["killed", "paused", "cut off"], seed, told = () => {} }: {
+  { isOver, kinds = ["killed", "paused", "cut off"], seed, onFault = () => {} }: {
     readonly seed: number
-    readonly kinds?: ReadonlyArray<Fault["what"]> | undefined
+    readonly kinds?: ReadonlyArray<Fault["kind"]> | undefined
     readonly isOver: () => boolean
-    readonly told?: (fault: Fault) => void
+    readonly onFault?: (fault: Fault) => void
   },
 ): Promise<void> => {
   const { clients, servers } = cluster.deployment
@@ -55,19 +55,19 @@ export const injectFaults = async (
     // Favour servers, whose faults matter more.
     const among = below(4) === 0 ? clients : servers
     const fault: Fault = {
-      what: kinds[below(kinds.length)],
-      who: among[below(among.length)],
+      kind: kinds[below(kinds.length)],
+      process: among[below(among.length)],
       milliseconds: 50 + below(1_500),
     }
-    const { milliseconds, what, who } = fault
-    told(fault)
-    if (what === "paused") open.push(cluster.pause(who, milliseconds))
-    else if (what === "cut off") open.push(cluster.partition(who, milliseconds))
+    const { milliseconds, kind, process } = fault
+    onFault(fault)
+    if (kind === "paused") open.push(cluster.pause(process, milliseconds))
+    else if (kind === "cut off") open.push(cluster.partition(process, milliseconds))
     else {
       open.push(
-        cluster.kill(who).then(() => pause(milliseconds)).then(() => {
-          if (what === "without its disk") cluster.wipe(who)
-          return cluster.launch(who, what === "without its disk")
+        cluster.kill(process).then(() => pause(milliseconds)).then(() => {
+          if (kind === "without its disk") cluster.wipe(process)
+          return cluster.launch(process, kind === "without its disk")
         }),
       )
     }

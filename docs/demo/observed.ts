@@ -29,25 +29,25 @@ const judged = ({ history, deployment }: Cluster): Observed => {
 /**
  * Injects faults and checks the history every second, until it is no longer consistent or time is up.
  *
- * @param told - called with each verdict and each fault.
+ * @param onUpdate - called with each verdict and each fault.
  */
 export const observe = async (
   cluster: Cluster,
-  { milliseconds, told = () => {}, ...how }: {
+  { milliseconds, onUpdate = () => {}, ...options }: {
     readonly seed: number
     readonly milliseconds: number
-    readonly kinds?: ReadonlyArray<Fault["what"]> | undefined
-    readonly told?: (update: Observed | Fault) => void
+    readonly kinds?: ReadonlyArray<Fault["kind"]> | undefined
+    readonly onUpdate?: (update: Observed | Fault) => void
   },
 ): Promise<Observed> => {
   const end = performance.now() + milliseconds
   let observed = judged(cluster)
   const isOver = () => performance.now() > end || observed.verdict.verdict !== "consistent"
-  const nemesis = injectFaults(cluster, { ...how, isOver, told })
+  const nemesis = injectFaults(cluster, { ...options, isOver, onFault: onUpdate })
   while (!isOver()) {
     await pause(1_000)
     observed = judged(cluster)
-    told(observed)
+    onUpdate(observed)
   }
   await nemesis
   return observed.verdict.verdict === "consistent" ? judged(cluster) : observed

@@ -14,7 +14,7 @@ const TIMEOUT = 300_000
 const run = async (
   chosen: SystemChoice,
   milliseconds: number,
-  kinds?: ReadonlyArray<Fault["what"]>,
+  kinds?: ReadonlyArray<Fault["kind"]>,
 ): Promise<Observed> => {
   const { seed } = replay
   await using cluster = await Cluster.start(chosen, seed)
@@ -39,7 +39,7 @@ describe("OS processes under kills, pauses and partitions", () => {
   })
 
   // Random faults are unlikely to expose the other seeded bugs: see seeded-bugs.test.ts.
-  const broken: ReadonlyArray<readonly [rule: string, SystemChoice, ReadonlyArray<Fault["what"]>]> = [
+  const broken: ReadonlyArray<readonly [rule: string, SystemChoice, ReadonlyArray<Fault["kind"]>]> = [
     ["logForgotten", { system: "store", servers: 3, clients: 3, sabotage: "logForgotten" }, ["killed"]],
     ["givenTwice", { system: "lock", clients: 3, sabotage: "givenTwice" }, ["killed"]],
     ["anyVersion", { system: "shop", clients: 3, sabotage: "anyVersion" }, ["paused"]],
