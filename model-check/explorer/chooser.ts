@@ -7,7 +7,8 @@
  */
 import { type Element, element, history, location, part } from "./browser/dom.ts"
 import { explore } from "./browser/explore.ts"
-import type { Chosen, ModelChoice, WorkerResponse } from "./worker.ts"
+import type { WorkerResponse } from "./request.ts"
+import type { Chosen, ModelChoice } from "./worker.ts"
 
 const { Blob, URL, Worker } = globalThis as any
 

@@ -17,6 +17,7 @@ import { correctionsIn, earlierSettingsOf, rulesIn, systemPartsOf } from "../../
 import type { PlainState, Trace } from "../../src/model/trace.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { check } from "../check/check.ts"
+import type { Report } from "../engine/report.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
 import { isDecidedByWalks } from "../engine/walk/walk.ts"
 import { reasonOf } from "../report/diagnosis/reason.ts"
@@ -39,7 +40,7 @@ import type { Expressions } from "../suite-definition/expressions.ts"
 import { condition } from "./condition.ts"
 import { type Narrated, narration, storyOf } from "./narration.ts"
 import { type Neighbourhood, neighbourhood } from "./neighbourhood.ts"
-import { PropertyEvaluator } from "./property-evaluator.ts"
+import { type Decided, PropertyEvaluator } from "./property-evaluator.ts"
 import { stateSummary } from "./state-summary.ts"
 import { type StateTable, stateTables } from "./state-tables.ts"
 import { orderedInRounds } from "./story-order.ts"
@@ -209,13 +210,13 @@ export class Explorer {
 
   /** Describes the state at the end of a path. A model error is returned in the scene's `error`. */
   sceneAt(given: ExplorerPath): Scene {
-    const way = normalisePath(given)
-    const earlier = this.#earlierFor(way)
-    if (earlier !== undefined) return earlier.sceneAt(way)
-    const { initial, lost, state, taken } = this.#follow(way)
+    const path = normalisePath(given)
+    const earlier = this.#earlierFor(path)
+    if (earlier !== undefined) return earlier.sceneAt(path)
+    const { initial, lost, state, taken } = this.#follow(path)
     const here = this.#compiled.fingerprint(state)
     const again = taken.findIndex(({ before }) => this.#compiled.fingerprint(before) === here)
-    const reached = lost === undefined ? way : way.slice(0, way.length - lost.steps.length)
+    const reached = lost === undefined ? path : path.slice(0, path.length - lost.steps.length)
     const trace = this.#compiled.trace(this.#compiled.initial(initial), taken.map(({ step }) => step))
     const [plain, story] = [this.#compiled.plain(state), this.#narrated && storyOf(this.#narrated)]
     const [diagram, before] = [spaceTimeOf(this.#model, trace, this.#narration), trace.steps.at(-2)?.state]
@@ -267,46 +268,54 @@ export class Explorer {
    *
    * @param signal - cancels the search.
    */
-  find(way: ExplorerPath, goal: SearchGoal, signal?: AbortSignal): Effect.Effect<PathSearchResult> {
-    const earlier = this.#earlierFor(way)
-    if (earlier !== undefined) return earlier.find(way, goal, signal)
+  find(path: ExplorerPath, goal: SearchGoal, signal?: AbortSignal): Effect.Effect<PathSearchResult> {
+    const earlier = this.#earlierFor(path)
+    if (earlier !== undefined) return earlier.find(path, goal, signal)
     return Effect.try({
-      try: () => this.#searchModel(way, goal),
+      try: () => this.#searchModel(path, goal),
       catch: (error) => error instanceof Error ? error : new Error(String(error)),
     }).pipe(
       Effect.flatMap(({ from, model }) =>
         Effect.map(
           check(model, { maxSeconds: MAX_SEARCH_SECONDS, ...signal !== undefined && { signal } }),
-          ({ distinct, properties: [result], stopped }): PathSearchResult => {
-            if (result?.trace !== undefined) {
-              const forever = loopText(result.trace)
-              const isAboutSteps = ["steps", "behaviours"].includes(model.properties[result.name]?.about ?? "")
-              const trace = this.#narrated === undefined || from?.length
-                ? result.trace
-                : orderedInRounds(this.#model, result.trace, isAboutSteps)
-              return { way: this.pathOf(trace, from), ...forever !== undefined && { forever } }
-            }
-            const looked = `${distinct.toLocaleString("en")} states`
-            return {
-              none: stopped === undefined
-                ? `Not found in any of the ${looked} reachable${from === undefined ? "" : " from here"}.`
-                : `Not found in the first ${looked}; the search stopped at its limit.`,
-            }
-          },
+          (report) => this.#resultOf(report, model, from),
         )
       ),
       Effect.catch(({ message }) => Effect.succeed({ none: message })),
     )
   }
 
+  /** The result of searching a model of `#searchModel`. */
+  #resultOf(
+    { distinct, properties: [result], stopped }: Report,
+    model: AnyModel,
+    from?: ExplorerPath,
+  ): PathSearchResult {
+    if (result?.trace === undefined) {
+      const explored = `${distinct.toLocaleString("en")} states`
+      return {
+        none: stopped === undefined
+          ? `Not found in any of the ${explored} reachable${from === undefined ? "" : " from here"}.`
+          : `Not found in the first ${explored}; the search stopped at its limit.`,
+      }
+    }
+    const forever = loopText(result.trace)
+    const isAboutSteps = ["steps", "behaviours"].includes(model.properties[result.name]?.about ?? "")
+    // A trace from the start is ordered as the specification page draws it.
+    const trace = this.#narrated === undefined || from?.length
+      ? result.trace
+      : orderedInRounds(this.#model, result.trace, isAboutSteps)
+    return { way: this.pathOf(trace, from), ...forever !== undefined && { forever } }
+  }
+
   /**
    * The model to search for a goal, and the path to its initial state (`undefined` for the original initial states).
    */
   #searchModel(
-    way: ExplorerPath,
+    path: ExplorerPath,
     goal: SearchGoal,
   ): { readonly model: AnyModel; readonly from: ExplorerPath | undefined } {
-    const { state } = this.#follow(way)
+    const { state } = this.#follow(path)
     const here = this.#compiled.plain(state)
     const name = "property" in goal ? goal.property : goal.expression
     const claimed = "property" in goal
@@ -323,7 +332,7 @@ export class Explorer {
     }
     const { constraint, ...unbounded } = this.#model
     const bounded = constraint !== undefined && this.#properties.isWithin(state) ? this.#model : unbounded
-    return { model: { ...bounded, initial: [here], properties }, from: way }
+    return { model: { ...bounded, initial: [here], properties }, from: path }
   }
 
   /**
@@ -354,9 +363,9 @@ export class Explorer {
   }
 
   /** The explorer for an earlier release, if its settings follow more of a path: that release may have written it. */
-  #earlierFor(way: ExplorerPath): Explorer | undefined {
+  #earlierFor(path: ExplorerPath): Explorer | undefined {
     const settings = earlierSettingsOf(this.#model)
-    const stepsLost = (explorer: Explorer) => this.#lookAhead(() => explorer.#follow(way).lost?.steps.length ?? 0)
+    const stepsLost = (explorer: Explorer) => this.#lookAhead(() => explorer.#follow(path).lost?.steps.length ?? 0)
     let best: Explorer | undefined
     let fewest = settings.length === 0 ? 0 : stepsLost(this) ?? 0
     for (const { applyTo, id } of settings) {
@@ -368,8 +377,8 @@ export class Explorer {
     return best
   }
 
-  #follow(way: ExplorerPath): FollowedPath {
-    return follow(this.#compiled, way, (state) => this.#stepsOf(state))
+  #follow(path: ExplorerPath): FollowedPath {
+    return follow(this.#compiled, path, (state) => this.#stepsOf(state))
   }
 
   /** @throws a ModelError. */
@@ -397,31 +406,30 @@ export class Explorer {
   /**
    * Evaluates a look-ahead, returning `undefined` on a model error. The error is shown if the user enters that state.
    */
-  #lookAhead<A>(ask: () => A): A | undefined {
+  #lookAhead<A>(evaluate: () => A): A | undefined {
     try {
-      return ask()
+      return evaluate()
     } catch (error) {
       if (isModelError(error)) return undefined
       throw error
     }
   }
 
+  /** @throws a ModelError. */
+  #decided(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<Decided> {
+    return this.#properties.decided({ before, state, next: [...this.#stepsOf(state).values()] })
+  }
+
   /** The properties violated by a step or by its target state. */
   #violatedBy(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<string> {
-    const decided = this.#lookAhead(() =>
-      this.#properties.decided({ before, state, next: [...this.#stepsOf(state).values()] })
-    )
+    const decided = this.#lookAhead(() => this.#decided(state, before))
     return (decided ?? []).map(({ property }) => property)
       .filter((name) => this.#model.properties[name]?.sought === "counterexample")
   }
 
   /** The status of each property in a state. */
   #propertiesAt(state: CompiledState, before: CompiledState | undefined): ReadonlyArray<PropertyStatus> {
-    const decided = new Map(
-      this.#properties.decided({ before, state, next: [...this.#stepsOf(state).values()] }).map((
-        one,
-      ) => [one.property, one]),
-    )
+    const decided = new Map(this.#decided(state, before).map((one) => [one.property, one]))
     const steps = [before, state].filter((state) => state !== undefined)
       .map((state) => ({ action: null, parameters: {}, state: this.#compiled.plain(state) }))
     return Object.entries(this.#model.properties).map(([name, property]): PropertyStatus => {
@@ -451,7 +459,7 @@ export class Explorer {
   }
 
   /** Generates a test that replays a path and expects its first violation, or none. */
-  #test(way: ExplorerPath, taken: FollowedPath["taken"], state: CompiledState): string {
+  #test(path: ExplorerPath, taken: FollowedPath["taken"], state: CompiledState): string {
     const states = [...taken.map(({ before }) => before), state]
     const [violated] = states.flatMap((state, index) => this.#violatedBy(state, states[index - 1]))
     const { lines, model } = this.#source
@@ -463,7 +471,7 @@ export class Explorer {
       `test(${
         JSON.stringify(violated === undefined ? "this path violates no property" : `this path violates ${violated}`)
       }, () => {`,
-      `  const { difference, violation } = replay(${model}, ${JSON.stringify(pathText(way))})`,
+      `  const { difference, violation } = replay(${model}, ${JSON.stringify(pathText(path))})`,
       "  expect(difference).toBeUndefined()",
       `  expect(violation?.property).${
         violated === undefined ? "toBeUndefined()" : `toBe(${JSON.stringify(violated)})`

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect, Schema } from "effect"
+import { Cause, Effect, Schema } from "effect"
 import type { Explorer, PathSearchResult, Scene } from "./explorer.ts"
 
 /** A request for the scene at the end of a path or, with `wanted`, for the shortest path to a goal. */
@@ -21,6 +21,33 @@ type ExplorerRequest = typeof ExplorerRequest.Type
 export interface SendRequest {
   (request: { readonly way: ExplorerRequest["way"] }): Promise<Scene>
   (request: Required<ExplorerRequest>): Promise<PathSearchResult>
+}
+
+/** A message from the worker that holds the model. Any number of `progress` messages precede the final response. */
+export interface WorkerResponse {
+  /** The number of the request. */
+  readonly number: number
+  readonly progress?: string
+  readonly answer?: unknown
+  readonly error?: string
+}
+
+/**
+ * Makes the function with which a worker responds to its requests. A new request cancels the previous one.
+ *
+ * @param describe - formats an error for the page.
+ */
+export const responder = (post: (response: WorkerResponse) => void, describe: (error: unknown) => string) => {
+  let latest = new AbortController()
+  return (number: number, handle: (signal: AbortSignal) => Effect.Effect<unknown, unknown>): void => {
+    latest.abort()
+    const { signal } = latest = new AbortController()
+    const response = Effect.matchCause(Effect.suspend(() => handle(signal)), {
+      onSuccess: (answer): WorkerResponse => ({ number, answer }),
+      onFailure: (cause): WorkerResponse => ({ number, error: describe(Cause.squash(cause)) }),
+    })
+    void Effect.runPromise(response).then(post)
+  }
 }
 
 const decode = Schema.decodeUnknownEffect(ExplorerRequest)

@@ -28,14 +28,14 @@ export interface BrowserModules {
 /** The client script that connects the page to this server. */
 const clientScript = ({ main }: BrowserModules, begins: StartingPoint): string => `
 import { explore } from "./${main}"
-const asked = async (request) => {
+const send = async (request) => {
   const response = await fetch("ask", { method: "POST", body: JSON.stringify(request) })
     .catch(() => { throw new Error("touchstone explore is no longer running; start it again.") })
   const answer = await response.json()
   if (!response.ok) throw new Error(answer.error)
   return answer
 }
-new EventSource("changes").addEventListener("message", explore(asked, ${JSON.stringify(begins)}))`
+new EventSource("changes").addEventListener("message", explore(send, ${JSON.stringify(begins)}))`
 
 /** A running server. */
 export interface RunningServer {

@@ -36,10 +36,9 @@ const placesOf = (model: AnyModel, trace: Trace): ReadonlyArray<Place> => {
 
 /** A step that has not been placed in the new order yet. */
 interface PendingStep {
-  readonly step: TraceStep
   readonly text: string
   /** Ordinary steps come first, then timeouts, then faults. */
-  readonly when: readonly [urgency: number, ...Place]
+  readonly when: readonly [delay: number, ...Place]
 }
 
 const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">): string =>
@@ -67,8 +66,8 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
     const taken = enabledOf(state).get(text)
     if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
     state = taken.state
-    const urgency = taken.isFault === true ? 2 : eventOf(step) === "timeout" ? 1 : 0
-    return { step, text, when: [urgency, ...places[index + 1]] }
+    const delay = taken.isFault === true ? 2 : Number(eventOf(step) === "timeout")
+    return { text, when: [delay, ...places[index + 1]] }
   })
   const end = encode(compiled.plain(state))
   const wanted = pending.toSorted(({ when: one }, { when: other }) =>
@@ -95,8 +94,8 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
     dead.add(place)
     return undefined
   }
-  const told = backtrack(start, [], wanted)
-  if (told === undefined) return trace
-  const reordered = told.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) }))
+  const order = backtrack(start, [], wanted)
+  if (order === undefined) return trace
+  const reordered = order.map(({ action, parameters, state }) => ({ action, parameters, state: compiled.plain(state) }))
   return { ...trace, steps: [first, ...reordered] }
 }

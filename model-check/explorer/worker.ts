@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Cause, Effect } from "effect"
+import { Effect } from "effect"
 import { variables } from "../../src/model/language.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { check } from "../check/check.ts"
@@ -18,7 +18,7 @@ import { type Expected, withoutCounts } from "../suite-definition/expected.ts"
 import type { ProtocolPage } from "../suite-definition/protocol-page.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
 import { Explorer, type PathSearchResult, sourceOf, type StartingPoint } from "./explorer.ts"
-import { handleRequest } from "./request.ts"
+import { handleRequest, responder, type WorkerResponse } from "./request.ts"
 
 /** The model to explore: `suite/configuration`, and constants as the user typed them. A suite alone means its normal case. */
 export interface ModelChoice {
@@ -42,14 +42,6 @@ export type WorkerRequest =
   | { readonly number: number; readonly choice: ModelChoice }
   | { readonly number: number; readonly request: unknown }
   | { readonly number: number; readonly check: true }
-
-/** A message to the page. Any number of `progress` messages precede the final response. */
-export interface WorkerResponse {
-  readonly number: number
-  readonly progress?: string
-  readonly answer?: unknown
-  readonly error?: string
-}
 
 /** A configuration with its constants. */
 interface Selected {
@@ -103,8 +95,8 @@ const checked = (
   { configuration: { name }, constants, expected, model, suite }: Selected,
   signal: AbortSignal,
   post: (progress: string) => void,
-): Effect.Effect<string, unknown> => {
-  return check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => post(`${count(distinct)} states`) }))
+): Effect.Effect<string, unknown> =>
+  check(model, optionsFor(expected, { signal, onProgress: ({ distinct }) => post(`${count(distinct)} states`) }))
     .pipe(
       Effect.map((report) => {
         const outcome = { suite: suite.name, configuration: name, constants, expected, model, report }
@@ -112,7 +104,6 @@ const checked = (
         return renderedText(renderOutcome(outcome, textRenderer), plain, { untraced: true })
       }),
     )
-}
 
 /**
  * Serves the requests of the page that owns this worker.
@@ -123,7 +114,7 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
   const scope = globalThis as any
   const post = (response: WorkerResponse): void => scope.postMessage(response)
   let current: { readonly selected: Selected; readonly explorer: Explorer } | undefined
-  let waiting = new AbortController()
+  const respond = responder(post, (error) => error instanceof Error ? error.message : String(error))
 
   const choose = Effect.fnUntraced(function*(choice: ModelChoice) {
     const chosen = selected(suites, choice)
@@ -147,30 +138,12 @@ export const answerPage = (suites: ReadonlyArray<Suite>): void => {
     return answer
   })
 
-  scope.addEventListener("message", ({ data }: { readonly data: WorkerRequest }) => {
-    const { number } = data
-    // A new request cancels the previous one.
-    waiting.abort()
-    waiting = new AbortController()
-    const { signal } = waiting
-    const handling: Effect.Effect<unknown, unknown> = Effect.suspend((): Effect.Effect<unknown, unknown> => {
+  scope.addEventListener("message", ({ data }: { readonly data: WorkerRequest }) =>
+    respond(data.number, (signal) => {
       if ("choice" in data) return choose(data.choice)
       if (current === undefined) return Effect.fail(new Error("choose a model first"))
       return "check" in data
-        ? checked(current.selected, signal, (progress) => post({ number, progress }))
+        ? checked(current.selected, signal, (progress) => post({ number: data.number, progress }))
         : handleRequest(current.explorer, data.request, signal)
-    })
-    void Effect.runPromise(
-      handling.pipe(
-        Effect.map((answer): WorkerResponse => ({ number, answer })),
-        Effect.catchCause((cause) => {
-          const error = Cause.squash(cause)
-          return Effect.succeed<WorkerResponse>({
-            number,
-            error: error instanceof Error ? error.message : String(error),
-          })
-        }),
-      ),
-    ).then(post)
-  })
+    }))
 }

@@ -18,38 +18,42 @@ export const natural = (name: string): Flag.Flag<number> =>
     Flag.filter((value) => value >= 1, (value) => `a positive integer, not ${value}`),
   )
 
-/** A boolean flag that defaults to false. */
-export const toggle = (name: string, description: string): Flag.Flag<boolean> =>
-  Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(false))
+const atMost = (name: string, max: number): Flag.Flag<number> =>
+  natural(name).pipe(Flag.filter((value) => value <= max, (value) => `at most ${max}, not ${value}`))
 
-/** A flag that names a file to write. */
-export const outputFile = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
-  Flag.String(name).pipe(Flag.withMetavar("file"), Flag.withDescription(description), Flag.optional)
+/** A flag whose text is parsed. The parser returns nothing for a text that is not as `expected`. */
+const parsed = <A>(name: string, metavar: string, parse: (text: string) => A | undefined, expected: string) =>
+  Flag.String(name).pipe(
+    Flag.filterMap((text) => Option.fromUndefinedOr(parse(text)), (text) => `${expected}, not ${text}`),
+    Flag.withMetavar(metavar),
+  )
+
+/** A flag that has no default value. */
+export const optional = <A>(flag: Flag.Flag<A>, description: string): Flag.Flag<Option.Option<A>> =>
+  flag.pipe(Flag.withDescription(description), Flag.optional)
+
+/** A boolean flag. */
+export const toggle = (name: string, description: string, isOn = false): Flag.Flag<boolean> =>
+  Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(isOn))
+
+/** A flag that names a file. */
+export const fileFlag = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
+  optional(Flag.String(name).pipe(Flag.withMetavar("file")), description)
 
 /** The `--max-seconds` and `--memory` flags, with descriptions that suit the command. */
 export const limitFlags = (described: { readonly seconds: string; readonly memory: string }) => ({
-  maxSeconds: Flag.Finite("max-seconds").pipe(
-    Flag.filter((value) => value > 0, (value) => `a positive number, not ${value}`),
-    Flag.withDescription(described.seconds),
-    Flag.optional,
+  maxSeconds: optional(
+    Flag.Finite("max-seconds").pipe(Flag.filter((value) => value > 0, (value) => `a positive number, not ${value}`)),
+    described.seconds,
   ),
-  memory: Flag.String("memory").pipe(
-    Flag.filterMap(
-      (text) => Option.fromUndefinedOr(parseByteSize(text)),
-      (text) => `a size such as 512M or 2G, not ${text}`,
-    ),
-    Flag.withMetavar("size"),
-    Flag.withDescription(described.memory),
-    Flag.optional,
-  ),
+  memory: optional(parsed("memory", "size", parseByteSize, "a size such as 512M or 2G"), described.memory),
 })
 
-/** @param target - the argument that names what to check. */
-export const checkFlags = (target: Argument.Argument<string>) => ({
-  targets: target.pipe(
-    Argument.withDescription("what to check (default: all built-in suites)"),
-    Argument.variadic(),
-  ),
+const parseNumbers = (text: string): Array<number> | undefined =>
+  /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : undefined
+
+/** The flags that choose the configurations. */
+const SELECTION = {
   set: Flag.KeyValuePair("set").pipe(
     Flag.withDescription("sets a constant, such as rms=6; repeatable"),
     Flag.withDefault({}),
@@ -59,110 +63,83 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     "quick",
     "skips large and fuzzed configurations; by default checks two-phase commit, Paxos, locks and balancers",
   ),
-  shard: Flag.String("shard").pipe(
-    Flag.filterMap(
-      (text) => Option.fromUndefinedOr(parseShard(text)),
-      (text) => `i/n with i from 1 to n, such as 1/4, not ${text}`,
-    ),
-    Flag.withMetavar("i/n"),
-    Flag.withDescription("checks one of n parts of the selection, such as 1/4, to spread it over several machines"),
-    Flag.optional,
+  shard: optional(
+    parsed("shard", "i/n", parseShard, "i/n with i from 1 to n, such as 1/4"),
+    "checks one of n parts of the selection, such as 1/4, to spread it over several machines",
   ),
+}
+
+/** The flags that choose the search, and its limits. */
+const SEARCH = {
   search: Flag.Literals("search", ["bfs", "dfs", "dfid", "symbolic", "walk"]).pipe(
     Flag.withDescription(
       "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, symbolic (decision diagrams, for very large state spaces; no liveness), or guided random walks (fuzzing, which never proves a property)",
     ),
     Flag.withDefault("bfs" as const),
   ),
-  walks: natural("walks").pipe(
-    Flag.withDescription("with --search walk: number of walks (default: 10,000)"),
-    Flag.optional,
+  walks: optional(natural("walks"), "with --search walk: number of walks (default: 10,000)"),
+  depth: optional(natural("depth"), "with --search walk: maximum steps per walk (default: 100)"),
+  scheduler: optional(
+    Flag.Literals("scheduler", ["swarm", "uniform", "profiles"]),
+    "with --search walk: swarm, profiles (large systems) or uniform (default: swarm, mixed with profiles if faster)",
   ),
-  depth: natural("depth").pipe(
-    Flag.withDescription("with --search walk: maximum steps per walk (default: 100)"),
-    Flag.optional,
+  replay: optional(
+    parsed("replay", "numbers", parseNumbers, "a comma-separated list of numbers such as 0,3,1"),
+    "with --search walk: replays one walk from the numbers in its report",
   ),
-  scheduler: Flag.Literals("scheduler", ["swarm", "uniform", "profiles"]).pipe(
-    Flag.withDescription(
-      "with --search walk: swarm, profiles (large systems) or uniform (default: swarm, mixed with profiles if faster)",
-    ),
-    Flag.optional,
-  ),
-  replay: Flag.String("replay").pipe(
-    Flag.filterMap(
-      (text) => /^\d+(,\d+)*$/.test(text) ? Option.some(text.split(",").map(Number)) : Option.none(),
-      (text) => `a comma-separated list of numbers such as 0,3,1, not ${text}`,
-    ),
-    Flag.withMetavar("numbers"),
-    Flag.withDescription("with --search walk: replays one walk from the numbers in its report"),
-    Flag.optional,
-  ),
-  maxDepth: natural("max-depth").pipe(
-    Flag.withDescription("maximum search depth; the initial states are level 1"),
-    Flag.optional,
-  ),
-  maxStates: natural("max-states").pipe(Flag.withDescription("maximum number of distinct states"), Flag.optional),
+  maxDepth: optional(natural("max-depth"), "maximum search depth; the initial states are level 1"),
+  maxStates: optional(natural("max-states"), "maximum number of distinct states"),
   ...limitFlags({
     seconds: "time limit per configuration, in seconds",
     memory: "memory limit of the process, such as 512M or 2G (default: 90% of free memory)",
   }),
-  workers: natural("workers").pipe(
-    Flag.filter((value) => value <= MAX_WORKERS, (value) => `at most ${MAX_WORKERS}, not ${value}`),
-    Flag.withDescription(
-      "number of configurations to check concurrently (default: in a long run, the number of cores divided by --threads, up to 8)",
-    ),
-    Flag.optional,
+  workers: optional(
+    atMost("workers", MAX_WORKERS),
+    "number of configurations to check concurrently (default: in a long run, the number of cores divided by --threads, up to 8)",
   ),
-  threads: natural("threads").pipe(
-    Flag.filter((value) => value <= MAX_THREADS, (value) => `at most ${MAX_THREADS}, not ${value}`),
-    Flag.withDescription(
-      "number of threads for large state spaces (default: one per core, up to 8); liveness properties, --exact and searches other than bfs use one thread",
-    ),
-    Flag.optional,
+  threads: optional(
+    atMost("threads", MAX_THREADS),
+    "number of threads for large state spaces (default: one per core, up to 8); liveness properties, --exact and searches other than bfs use one thread",
   ),
-  checkpoint: Flag.String("checkpoint").pipe(
-    Flag.withMetavar("folder"),
-    Flag.withDescription(
-      "writes checkpoints of one configuration to a folder, for `touchstone resume`",
-    ),
-    Flag.optional,
+  checkpoint: optional(
+    Flag.String("checkpoint").pipe(Flag.withMetavar("folder")),
+    "writes checkpoints of one configuration to a folder, for `touchstone resume`",
   ),
   exact: toggle("exact", "stores whole states instead of fingerprints: no collisions, but more memory"),
-  symmetry: Flag.Boolean("symmetry").pipe(
-    Flag.withDescription(
-      "also applies symmetry reduction to interchangeable processes, which gives fewer states; --no-symmetry turns all symmetry reduction off",
-    ),
-    Flag.optional,
+  symmetry: optional(
+    Flag.Boolean("symmetry"),
+    "also applies symmetry reduction to interchangeable processes, which gives fewer states; --no-symmetry turns all symmetry reduction off",
   ),
-  reduce: Flag.Boolean("reduce").pipe(
-    Flag.withDescription(
-      "removes the messages of a system that can no longer have an effect, which gives fewer states and the same verdicts",
-    ),
-    Flag.withDefault(false),
+  reduce: toggle(
+    "reduce",
+    "removes the messages of a system that can no longer have an effect, which gives fewer states and the same verdicts",
   ),
-  obsolete: Flag.Boolean("obsolete").pipe(
-    Flag.withDescription(
-      "merges states that differ only in messages that a process declares obsolete (default); --no-obsolete keeps them apart",
-    ),
-    Flag.withDefault(true),
+  obsolete: toggle(
+    "obsolete",
+    "merges states that differ only in messages that a process declares obsolete (default); --no-obsolete keeps them apart",
+    true,
   ),
   seed: Flag.Int("seed").pipe(
     Flag.withDescription("seed for fingerprints and random walks (default: 0)"),
     Flag.withDefault(0),
   ),
   keepGoing: toggle("keep-going", "continues after a violation until every property is decided"),
+}
+
+/** The flags that shape the run around its searches, and its output. */
+const RUN = {
   strict: toggle("strict", "fails if a check passes vacuously, as with a premise that is never true"),
   profile: toggle("profile", "lists the costliest functions of the model, and what they read; uses one thread"),
   typecheck: toggle("typecheck", "type-checks your files first, with your project's TypeScript"),
   watch: toggle("watch", "reruns when your files or their imports change, and reports the differences"),
   verbose: toggle("verbose", "prints the full report of every configuration, including traces"),
   full: toggle("full", "does not truncate long lines in traces"),
-  reporter: Flag.Literals("reporter", ["junit", "github"]).pipe(
-    Flag.withDescription("junit: JUnit XML instead of text; github: text followed by GitHub Actions annotations"),
-    Flag.optional,
+  reporter: optional(
+    Flag.Literals("reporter", ["junit", "github"]),
+    "junit: JUnit XML instead of text; github: text followed by GitHub Actions annotations",
   ),
   json: toggle("json", "prints only JSON, one object per configuration"),
-  html: outputFile("html", "writes an HTML report with verdicts, coverage and interactive traces"),
+  html: fileFlag("html", "writes an HTML report with verdicts, coverage and interactive traces"),
   show: Flag.String("show").pipe(
     Flag.withMetavar("names"),
     Flag.withDescription(
@@ -170,12 +147,24 @@ export const checkFlags = (target: Argument.Argument<string>) => ({
     ),
     Flag.withDefault(""),
   ),
-  dot: outputFile("dot", "writes the state graph of a small model as DOT"),
-  mermaid: outputFile("mermaid", "writes the state graph of a small model as Mermaid"),
-  sequence: outputFile(
+  dot: fileFlag("dot", "writes the state graph of a small model as DOT"),
+  mermaid: fileFlag("mermaid", "writes the state graph of a small model as Mermaid"),
+  sequence: fileFlag(
     "sequence",
     "writes the counterexample or witness as a sequence diagram: SVG if the file ends in .svg, otherwise Mermaid",
   ),
+}
+
+const FLAGS = { ...SELECTION, ...SEARCH, ...RUN }
+
+/** Some flags of `touchstone check` for another command, whose help lists them in the given order. */
+export const sharedFlags = <K extends keyof typeof FLAGS>(...names: ReadonlyArray<K>): Pick<typeof FLAGS, K> =>
+  Object.fromEntries(names.map((name) => [name, FLAGS[name]])) as Pick<typeof FLAGS, K>
+
+/** @param target - the argument that names what to check. */
+export const checkFlags = (target: Argument.Argument<string>) => ({
+  targets: target.pipe(Argument.withDescription("what to check (default: all built-in suites)"), Argument.variadic()),
+  ...FLAGS,
 })
 
 /** The parsed flags of `touchstone check`. */

@@ -119,13 +119,14 @@ const joined = (options: ClusterOptions) =>
  * and warns for a checkpoint.
  */
 const loadReproducibly = Effect.fnUntraced(
-  function*<A, E>(load: Effect.Effect<A, E>, by: "runners" | "runs" | undefined) {
-    if (by === undefined) return yield* load
+  function*<A, E>(load: Effect.Effect<A, E>, { checkpoint }: CheckFlags, cluster: ClusterOptions | undefined) {
+    const hasPeers = (cluster?.runners.length ?? 1) > 1
+    if (!hasPeers && Option.isNone(checkpoint)) return yield* load
     const stopWatching = watchNondeterminism()
     const loaded = yield* Effect.exit(load)
     const noticed = stopWatching()
     if (noticed === undefined || loaded._tag === "Failure") return yield* loaded
-    if (by === "runners") {
+    if (hasPeers) {
       return yield* new UsageError(
         `loading the model ${noticed}, so runners could load different models; use a constant instead`,
       )
@@ -160,7 +161,8 @@ const select = Effect.fnUntraced(function*(flags: CheckFlags, cluster: ClusterOp
       const isEager = isFirst && (hasInput || found.planned.length === 1)
       return { ...found, selected: isEager ? yield* Effect.forEach(found.planned, built) : [] }
     }),
-    (cluster?.runners.length ?? 1) > 1 ? "runners" : Option.isSome(flags.checkpoint) ? "runs" : undefined,
+    flags,
+    cluster,
   )
   const { planned, selected } = found
   if (planned.length === 0) return yield* nothingIn(flags.targets.join(", "))

@@ -17,15 +17,16 @@ import type { Instruction, Output, Publication, RunSettings, WorkerSelection } f
 /** A result, and whether more memory could have changed it. */
 type Attempt = Result & { readonly lackedMemory: boolean }
 
-/** Receives the publications of a worker, and its failure, with the partial result if it was checking something. */
-export type Listener = (
-  event: Publication | {
-    readonly _tag: "Failed"
-    readonly why: Stopped
-    readonly reason: string
-    readonly result?: Attempt
-  },
-) => void
+/** The failure of a worker, with the partial result if it was checking something. */
+interface Failed {
+  readonly _tag: "Failed"
+  readonly why: Stopped
+  readonly reason: string
+  readonly result?: Attempt
+}
+
+/** Receives the publications of a worker, and its failure. */
+export type Listener = (event: Publication | Failed) => void
 
 /** The pool's interface to a worker. */
 export interface PoolWorker {
@@ -183,7 +184,7 @@ export class Pool {
     member.position = undefined
   }
 
-  #receive(member: Member, event: Parameters<Listener>[0]): void {
+  #receive(member: Member, event: Publication | Failed): void {
     switch (event._tag) {
       case "Print":
         // The first worker has already printed the output from loading files and building models.
@@ -192,6 +193,7 @@ export class Pool {
         break
       case "Uncaught":
         this.#status = ExitStatus.notCarriedOut
+        // Each worker loads the same files, and so may report the same error.
         if (!this.#uncaught.has(event.text)) this.#printer.print({ to: "stderr", text: event.text })
         this.#uncaught.add(event.text)
         break
@@ -216,16 +218,27 @@ export class Pool {
       case "Ended":
         for (const file of event.files) this.files.add(file)
         return this.#lose(member, event.status, member.lastMessage)
-      case "Failed": {
-        const { result, reason, why } = event
-        const text = `touchstone: ${legible(reason)}\n`
-        const isSilent = this.#isInterrupted && this.#next > 0 && why === "interrupted"
-        if (result === undefined) return this.#lose(member, ExitStatus.notCarriedOut, isSilent ? "" : text)
-        if (why === "error") this.#abort(member, text)
-        this.#recordResult(member, result)
-        this.#remove(member)
-      }
+      case "Failed":
+        return this.#fail(member, event)
     }
+  }
+
+  #fail(member: Member, { reason, result, why }: Failed): void {
+    const text = `touchstone: ${legible(reason)}\n`
+    if (result === undefined) {
+      // Once a check has started, the summary reports the interrupt.
+      const isSilent = this.#isInterrupted && this.#next > 0 && why === "interrupted"
+      return this.#lose(member, ExitStatus.notCarriedOut, isSilent ? "" : text)
+    }
+    // A limit ends only its own check.
+    if (why === "error") this.#abort(member, text)
+    this.#recordResult(member, result)
+    this.#remove(member)
+  }
+
+  /** The number of workers that have a configuration. */
+  get #busy(): number {
+    return [...this.#members].filter(({ position }) => position !== undefined).length
   }
 
   #print({ position }: Member, output: Output): void {
@@ -234,11 +247,11 @@ export class Pool {
   }
 
   #begin(chosen: WorkerSelection): void {
-    const { isGiven, most } = this.settings?.workers ?? { most: 1, isGiven: false }
+    const { isGiven, max } = this.settings?.workers ?? { max: 1, isGiven: false }
     this.chosen = chosen
     for (const file of chosen.files.keys()) this.files.add(file)
     this.#end = chosen.names.length
-    this.#maxSize = Math.min(most, this.#end)
+    this.#maxSize = Math.min(max, this.#end)
     if (isGiven) this.#size = this.#maxSize
     this.#loading = this.#machine.seconds() - this.#startedAt
   }
@@ -266,6 +279,7 @@ export class Pool {
     if (!lackedMemory || !member.hadNeighbours || this.#isInterrupted) {
       return this.#output.add(position, { outcome, error })
     }
+    // The pool is halved once for all checks that ran short together.
     if (this.#repeats.length === 0) this.#maxSize = Math.ceil(Math.min(this.#maxSize, this.#size) / 2)
     this.#size = Math.min(this.#size, this.#maxSize)
     this.#repeats = [...this.#repeats, position].toSorted((one, other) => one - other)
@@ -303,11 +317,10 @@ export class Pool {
   #schedule(): void {
     if (this.#repeats.length > 0 && !this.#isInterrupted) this.#repeat()
     else if (this.#soloWorker?.position === undefined) this.#distribute()
-    const { length } = [...this.#members].filter(({ position }) => position !== undefined)
     // Cores are reserved for the workers that waiting configurations may still need.
     const claimants = this.#next < this.#end && this.#soloWorker?.position === undefined
       ? this.#maxSize
-      : Math.max(1, length)
+      : Math.max(1, this.#busy)
     const threads = Math.max(1, Math.floor(this.#machine.cores / claimants))
     for (const { worker } of this.#members) worker.share(this.#members.size, threads)
     const isDone = this.#isInterrupted || (this.#next === this.#end && this.#repeats.length === 0)
@@ -337,8 +350,7 @@ export class Pool {
       return
     }
     this.#size = Math.max(this.#size, Math.min(this.#maxSize, this.#affordable()))
-    const busy = [...this.#members].filter(({ position }) => position !== undefined).length
-    while (this.#members.size < Math.min(this.#size, busy + waiting())) this.#add()
+    while (this.#members.size < Math.min(this.#size, this.#busy + waiting())) this.#add()
   }
 
   /** The number of workers whose start is a small part of the CPU time that the run is projected to take. */

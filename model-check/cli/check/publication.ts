@@ -58,7 +58,7 @@ export interface RunSettings extends OutputOptions {
   readonly hasCheckpoints: boolean
   readonly hasMemoryLimit: boolean
   /** The maximum number of workers, and whether `--workers` has set it. */
-  readonly workers: { readonly most: number; readonly isGiven: boolean }
+  readonly workers: { readonly max: number; readonly isGiven: boolean }
 }
 
 /** Text for a stream: a message of the command, or bytes that user code has written. */

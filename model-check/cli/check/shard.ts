@@ -62,9 +62,9 @@ export const shardOf = <A extends Sharded>(
   const loads = units.slice(0, count).map(() => 0)
   const own = new Set<A>()
   for (const { cost, members } of units) {
-    const least = loads.reduce((best, load, at) => load < loads[best] ? at : best, 0)
-    loads[least] += cost
-    if (least !== index - 1) continue
+    const lightest = loads.reduce((best, load, at) => load < loads[best] ? at : best, 0)
+    loads[lightest] += cost
+    if (lightest !== index - 1) continue
     for (const member of members) own.add(member)
   }
   const lacksSome = (name: string): boolean => evidenceOf(name).some((one) => !own.has(one))

@@ -78,8 +78,8 @@ class Supervisor {
     this.#fitted = fitted
   }
 
-  /** @returns the exit status. */
-  async run(): Promise<number> {
+  /** Runs the pool, while showing its progress and passing signals on to it. */
+  async #runPool(): Promise<number> {
     const pool = this.#pool
     const interrupt = (): void => {
       // A second signal exits immediately.
@@ -92,38 +92,26 @@ class Supervisor {
     }
     process.on("SIGINT", interrupt).on("SIGTERM", interrupt)
     const ticks = setInterval(() => this.#progress(), this.#live === undefined ? LOG_INTERVAL : TERMINAL_INTERVAL)
-    let status = await pool.run()
+    const status = await pool.run()
     clearInterval(ticks)
     this.#live?.clear()
     process.off("SIGINT", interrupt).off("SIGTERM", interrupt)
+    return status
+  }
+
+  /** @returns the exit status. */
+  async run(): Promise<number> {
+    const status = await this.#runPool()
     const isFull = this.outcomes.some(({ report }) => report.stopped === "memory")
-    if (isFull && pool.settings?.hasMemoryLimit === false) {
+    if (isFull && this.#pool.settings?.hasMemoryLimit === false) {
       this.#write("stderr", `touchstone: ${hintText({ kind: "memory" })}\n`)
     }
-    const whole = this.#wholeSuites()
-    const ofSuites = new Map(whole.map(({ reports, suite }) => [suite.name, untested(suite, reports, suite.isPart)]))
-    const gaps = [...ofSuites].flatMap(([name, own]) => own.map((gap) => `${name}: ${gap}`))
-    if (pool.chosen?.strict !== undefined && this.outcomes.length === this.#count) {
-      // A suite that already fails would have its gaps listed twice.
-      gaps.push(...strictGaps(this.outcomes.filter(({ suite }) => !ofSuites.get(suite)?.length), pool.chosen.strict))
-    }
+    const gaps = this.#coverageGaps()
     await this.#report(gaps)
-    const leftOut = pool.chosen?.leftOut ?? []
-    const skipped = skippedText(leftOut, pool.chosen?.leftOutByQuick)
-    if (skipped !== undefined) this.#write("stderr", `${legible(skipped)}\n`)
-    for (const gap of gaps) this.#write("stderr", `touchstone: ${legible(gap)}\n`)
-    for (const { reports, suite } of whole) {
-      const open = suite.isPart ? undefined : unreachableText(suite, reports)
-      if (open !== undefined) {
-        this.#write("stderr", `${suite.name}: if this is intended, give the reasons in the suite:\n${open}\n`)
-      }
+    this.#printNotes(gaps)
+    if (!this.#isInterrupted) {
+      return Math.max(status, ...this.outcomes.map(statusOf), ...gaps.length > 0 ? [ExitStatus.notAsExpected] : [])
     }
-    // The suites in a user's files are no targets by their names alone.
-    const isAdvised = this.#outputOptions.reporter === "text" && gaps.length === 0 && pool.chosen?.files.size === 0
-    const nextSteps = isAdvised ? nextStepsText(this.outcomes) : undefined
-    if (nextSteps !== undefined) this.#write("stderr", `\n${nextSteps}\n`)
-    if (gaps.length > 0) status = Math.max(status, ExitStatus.notAsExpected)
-    if (!this.#isInterrupted) return Math.max(status, ...this.outcomes.map(statusOf))
     if (this.#count !== undefined) {
       process.stderr.write(`interrupted: ${this.outcomes.length} of ${this.#count} configurations were started\n`)
     }
@@ -142,6 +130,36 @@ class Supervisor {
       const isKnown = this.outcomes.length === this.#count && holding.every((outcome) => isAsExpected(outcome))
       return isKnown ? [{ suite, reports: holding.map(({ report }) => report) }] : []
     })
+  }
+
+  /** The parts of the suites that no configuration has exercised, each of which fails the run. */
+  #coverageGaps(): ReadonlyArray<string> {
+    const bySuite = new Map(
+      this.#wholeSuites().map(({ reports, suite }) => [suite.name, untested(suite, reports, suite.isPart)]),
+    )
+    const gaps = [...bySuite].flatMap(([name, own]) => own.map((gap) => `${name}: ${gap}`))
+    const strict = this.#pool.chosen?.strict
+    if (strict === undefined || this.outcomes.length !== this.#count) return gaps
+    // A suite that already fails would have its gaps listed twice.
+    return [...gaps, ...strictGaps(this.outcomes.filter(({ suite }) => !bySuite.get(suite)?.length), strict)]
+  }
+
+  /** Prints what follows the report: the skipped configurations, the coverage gaps, and advice. */
+  #printNotes(gaps: ReadonlyArray<string>): void {
+    const { chosen } = this.#pool
+    const skipped = skippedText(chosen?.leftOut ?? [], chosen?.leftOutByQuick)
+    if (skipped !== undefined) this.#write("stderr", `${legible(skipped)}\n`)
+    for (const gap of gaps) this.#write("stderr", `touchstone: ${legible(gap)}\n`)
+    for (const { reports, suite } of this.#wholeSuites()) {
+      const open = suite.isPart ? undefined : unreachableText(suite, reports)
+      if (open !== undefined) {
+        this.#write("stderr", `${suite.name}: if this is intended, give the reasons in the suite:\n${open}\n`)
+      }
+    }
+    // The suites in a user's files are no targets by their names alone.
+    const isAdvised = this.#outputOptions.reporter === "text" && gaps.length === 0 && chosen?.files.size === 0
+    const nextSteps = isAdvised ? nextStepsText(this.outcomes) : undefined
+    if (nextSteps !== undefined) this.#write("stderr", `\n${nextSteps}\n`)
   }
 
   #print({ text, to }: Output): void {

@@ -42,8 +42,8 @@ export const workersFor = (
   { memory, threads, workers }: Pick<CheckFlags, "memory" | "threads" | "workers">,
   machine = MACHINE,
 ): RunSettings["workers"] => {
-  if (Option.isSome(workers)) return { most: workers.value, isGiven: true }
+  if (Option.isSome(workers)) return { max: workers.value, isGiven: true }
   const cores = machine.cores() / Option.getOrElse(threads, () => 1)
   const room = Option.getOrElse(memory, machine.memory) / BYTES_PER_THREAD
-  return { most: Math.max(1, Math.floor(Math.min(MAX_DEFAULT_THREADS, cores, room))), isGiven: false }
+  return { max: Math.max(1, Math.floor(Math.min(MAX_DEFAULT_THREADS, cores, room))), isGiven: false }
 }

@@ -5,17 +5,8 @@
  */
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
-import { type CheckFlags, checkFlags } from "../check/check-flags.ts"
+import { type CheckFlags, fileFlag, sharedFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
-
-const { checkpoint, full, html, json, keepGoing, maxDepth, maxSeconds, maxStates, memory, ...others } = checkFlags(
-  Argument.String("target"),
-)
-const { reporter, seed, sequence, set, show, symmetry } = others
-
-/** A flag that names a file to read. Secrets are never arguments, which other users can see. */
-const file = (name: string, description: string) =>
-  Flag.String(name).pipe(Flag.withMetavar("file"), Flag.withDescription(description), Flag.optional)
 
 export const clusterFlags = {
   target: Argument.String("suite/configuration | file").pipe(Argument.withDescription("the model to check")),
@@ -35,18 +26,19 @@ export const clusterFlags = {
     Flag.withDescription("address to listen on: a host such as 0.0.0.0, or host:port"),
     Flag.optional,
   ),
-  secretFile: file(
+  // A secret is never an argument, which other users can see.
+  secretFile: fileFlag(
     "secret-file",
     "file with the shared secret that authenticates and encrypts connections (default: TOUCHSTONE_SECRET or TOUCHSTONE_SECRET_FILE)",
   ),
-  tlsCert: file("tls-cert", "this runner's certificate (PEM), for mutual TLS instead of a shared secret"),
-  tlsKey: file("tls-key", "the private key of that certificate"),
-  tlsCa: file("tls-ca", "the certificate authority that signed the certificates of all runners"),
-  checkpoint: checkpoint.pipe(
+  tlsCert: fileFlag("tls-cert", "this runner's certificate (PEM), for mutual TLS instead of a shared secret"),
+  tlsKey: fileFlag("tls-key", "the private key of that certificate"),
+  tlsCa: fileFlag("tls-ca", "the certificate authority that signed the certificates of all runners"),
+  checkpoint: sharedFlags("checkpoint").checkpoint.pipe(
     Flag.withDescription("writes this runner's checkpoints to its own folder; rerun the same command to resume"),
   ),
-  ...{ set, maxDepth, maxStates, maxSeconds, memory, symmetry, seed, keepGoing },
-  ...{ full, reporter, json, html, show, sequence },
+  ...sharedFlags("set", "maxDepth", "maxStates", "maxSeconds", "memory", "symmetry", "seed", "keepGoing"),
+  ...sharedFlags("full", "reporter", "json", "html", "show", "sequence"),
 }
 
 /** The parsed flags of `touchstone cluster`. */

@@ -4,15 +4,12 @@
  * @module
  */
 import { Argument, type Command, Flag } from "effect/cli"
-import { toggle } from "../check/check-flags.ts"
+import { sharedFlags, toggle } from "../check/check-flags.ts"
 
 /** @param target - the argument that names what to explore. */
 export const exploreFlags = (target: Argument.Argument<string>) => ({
   target: target.pipe(Argument.withDescription("the model to step through")),
-  set: Flag.KeyValuePair("set").pipe(
-    Flag.withDescription("sets a constant, such as rms=6; repeatable"),
-    Flag.withDefault({}),
-  ),
+  ...sharedFlags("set"),
   path: Flag.String("path").pipe(
     Flag.withDescription("starts at the end of a path copied with \"Share this path\" on the page"),
     Flag.withDefault(""),
@@ -20,10 +17,7 @@ export const exploreFlags = (target: Argument.Argument<string>) => ({
   /** The deprecated name of `--path`. */
   way: Flag.String("way").pipe(Flag.withHidden, Flag.withDefault("")),
   watch: toggle("watch", "reloads the model when your file or its imports change, and replays the current path"),
-  open: Flag.Boolean("open").pipe(
-    Flag.withDescription("opens the page in your browser when run in a terminal; --no-open only prints the URL"),
-    Flag.withDefault(true),
-  ),
+  open: toggle("open", "opens the page in your browser when run in a terminal; --no-open only prints the URL", true),
   port: Flag.Int("port").pipe(
     Flag.filter((port) => port >= 0 && port < 2 ** 16, (port) => `a port from 0 to 65535, not ${port}`),
     Flag.withDescription("port to serve on, for this machine only (default: any free port)"),

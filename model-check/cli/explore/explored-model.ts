@@ -6,10 +6,10 @@
  *
  * @module
  */
-import { Cause, Effect, Result } from "effect"
+import { Effect, Result } from "effect"
 import { parentPort, workerData } from "node:worker_threads"
 import { Explorer, type Source, sourceOf, type StartingPoint } from "../../explorer/explorer.ts"
-import { handleRequest } from "../../explorer/request.ts"
+import { handleRequest, responder, type WorkerResponse } from "../../explorer/request.ts"
 import { fileIn } from "../load/argument.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
@@ -31,7 +31,7 @@ export interface Loaded {
   /** The starting path: a counterexample, if a violation is expected. */
   readonly begins?: StartingPoint
   /** The reason why loading failed. */
-  readonly refused?: string
+  readonly error?: string
   readonly files: ReadonlyArray<string>
 }
 
@@ -39,13 +39,6 @@ export interface Loaded {
 export interface WorkerRequest {
   readonly number: number
   readonly request: unknown
-}
-
-/** The response to a query, or its error. */
-export interface WorkerResponse {
-  readonly number: number
-  readonly answer?: unknown
-  readonly error?: string
 }
 
 /** The maximum number of configurations listed for an ambiguous target. */
@@ -58,10 +51,7 @@ const selectOne = Effect.fnUntraced(function*({ set, target }: LoadRequest) {
   const { selected } = yield* select(suites, targets, set, true, unnamed)
   const [only, ...others] = selected
   if (only !== undefined && others.length === 0) {
-    return {
-      ...only,
-      page: suites.find(({ name }) => name === only.suite)?.page,
-    }
+    return { ...only, page: suites.find(({ name }) => name === only.suite)?.page }
   }
   const names = selected.slice(0, MAX_LISTED).map(({ configuration, suite }) => `${suite}/${configuration}`)
   const more = selected.length > MAX_LISTED ? `, and ${selected.length - MAX_LISTED} more` : ""
@@ -102,20 +92,12 @@ const loaded = await Effect.runPromise(
 const files = [...loadedFiles]
 const post = (message: Loaded | WorkerResponse): void => parentPort?.postMessage(message)
 
-if (Result.isFailure(loaded)) post({ refused: loaded.failure.message, files })
+if (Result.isFailure(loaded)) post({ error: loaded.failure.message, files })
 else {
   const { begins, explorer, name } = loaded.success
-  let waiting = new AbortController()
+  const respond = responder(post, reasonOf)
   parentPort?.on("message", ({ number, request }: WorkerRequest) => {
-    // A new request cancels the previous one.
-    waiting.abort()
-    waiting = new AbortController()
-    void Effect.runPromise(
-      handleRequest(explorer, request, waiting.signal).pipe(
-        Effect.map((answer): WorkerResponse => ({ number, answer })),
-        Effect.catchCause((cause) => Effect.succeed<WorkerResponse>({ number, error: reasonOf(Cause.squash(cause)) })),
-      ),
-    ).then(post)
+    respond(number, (signal) => handleRequest(explorer, request, signal))
   })
   post({ name, begins, files })
 }

@@ -10,6 +10,7 @@ import { readdirSync, readFileSync } from "node:fs"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { Worker } from "node:worker_threads"
+import type { WorkerResponse } from "../../explorer/request.ts"
 import { type BrowserModules, serve } from "../../explorer/server.ts"
 import { parsePath } from "../../report/trace/explorer-path.ts"
 import { reasonOf } from "../load/model-file.ts"
@@ -17,7 +18,7 @@ import { compiled } from "../load/module-loader.ts"
 import { changed } from "../load/watching.ts"
 import { UsageError } from "../usage-error.ts"
 import type { ExploreFlags } from "./explore-flags.ts"
-import type { Loaded, LoadRequest, WorkerRequest, WorkerResponse } from "./explored-model.ts"
+import type { Loaded, LoadRequest, WorkerRequest } from "./explored-model.ts"
 
 /** Whether this runs from the sources rather than from the build. */
 const isSource = import.meta.url.endsWith(".ts")
@@ -61,14 +62,14 @@ class ExploredModel {
       this.#worker.once("message", (loaded: Loaded) => {
         resolve(loaded)
         this.#worker.on("message", (response: WorkerResponse) => this.#waiting.get(response.number)?.(response))
-      }).once("error", (error) => resolve({ refused: reasonOf(error), files: [] }))
+      }).once("error", (error) => resolve({ error: reasonOf(error), files: [] }))
     })
   }
 
   /** Sends a query to the worker. Rejects with an error to show on the page. */
   async request(request: unknown): Promise<unknown> {
-    const { refused } = await this.loaded
-    if (refused !== undefined) throw new Error(refused)
+    const loaded = await this.loaded
+    if (loaded.error !== undefined) throw new Error(loaded.error)
     const number = ++this.#requestCount
     const { answer, error } = await new Promise<WorkerResponse>((resolve) => {
       this.#waiting.set(number, resolve)
@@ -94,9 +95,9 @@ export const explore = Effect.fnUntraced(function*({ open, path, port, set, targ
   const loaded = yield* Effect.promise(() => model.loaded)
   const { begins = { way: [] }, name = target } = loaded
   const files = new Set(loaded.files)
-  const refused = loaded.refused ??
+  const problem = loaded.error ??
     (watch && files.size === 0 ? "--watch requires a model file to watch; name one" : undefined)
-  const server = refused !== undefined ? new UsageError(refused) : Effect.tryPromise({
+  const server = problem !== undefined ? new UsageError(problem) : Effect.tryPromise({
     try: () =>
       serve(
         name,

@@ -8,7 +8,7 @@ import { Argument, type Command, Flag } from "effect/cli"
 import { CONSISTENCIES, type Consistency } from "../../oracle/histories/consistency.ts"
 import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
 import { levels } from "../../oracle/transactions/isolation-level.ts"
-import { limitFlags, natural, outputFile, toggle } from "../check/check-flags.ts"
+import { fileFlag, limitFlags, natural, toggle } from "../check/check-flags.ts"
 
 /** The object types that a history can be checked against. */
 export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableName>
@@ -97,7 +97,7 @@ export const judgeFlags = {
     "for histories: accepts a history with no completed operation, which passes vacuously",
   ),
   json: toggle("json", "prints only the verdict, as a JSON object"),
-  html: outputFile("html", "writes the history as an HTML timeline"),
+  html: fileFlag("html", "writes the history as an HTML timeline"),
 }
 
 /** The flags as parsed, before the format is resolved. */

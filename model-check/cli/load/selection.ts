@@ -36,20 +36,20 @@ export class UnknownName extends Data.TaggedError("UnknownName")<{
   readonly file?: string
 }> {
   override get message(): string {
-    const { aliases = [], file, kind, known, listedBy, name, within } = this
-    const all = [...known, ...aliases]
-    const suggestions = file === undefined ? typoCandidates(name, all).map((suggestion) => within + suggestion) : [file]
-    const hint = suggestions.length > 0
-      ? `did you mean ${suggestions.join(" or ")}?`
-      : known.length === 0
-      ? "none is defined"
-      : known.length <= MAX_LISTED
-      ? `expected one of: ${known.join(", ")}`
-      : `closest matches: ${nearest(name, known).join(", ")}${
-        listedBy === undefined ? "" : `; ${listedBy} lists them all`
-      }`
-    return `unknown ${kind} ${within}${name}; ${hint}`
+    return `unknown ${this.kind} ${this.within}${this.name}; ${hintFor(this)}`
   }
+}
+
+const hintFor = ({ aliases = [], file, known, listedBy, name, within }: UnknownName): string => {
+  const suggestions = file === undefined
+    ? typoCandidates(name, [...known, ...aliases]).map((one) => within + one)
+    : [file]
+  if (suggestions.length > 0) return `did you mean ${suggestions.join(" or ")}?`
+  if (known.length === 0) return "none is defined"
+  if (known.length <= MAX_LISTED) return `expected one of: ${known.join(", ")}`
+  return `closest matches: ${nearest(name, known).join(", ")}${
+    listedBy === undefined ? "" : `; ${listedBy} lists them all`
+  }`
 }
 
 /** A configuration to check. */
@@ -93,14 +93,6 @@ interface Candidate {
   readonly isNamed?: boolean
 }
 
-/** The configurations to check. */
-interface Selection {
-  readonly selected: ReadonlyArray<Selected>
-  /** The long-running configurations that are skipped because they were not named. */
-  readonly leftOut: ReadonlyArray<string>
-  readonly whole: ReadonlyArray<WholeSuite>
-}
-
 const candidates = (from: Suite): ReadonlyArray<Candidate> =>
   from.configurations.map((configuration) => ({
     suite: from.name,
@@ -118,14 +110,18 @@ const load = (path: string, unnamed: Unnamed): Effect.Effect<ModelFile, UsageErr
     Effect.catchTag("NoModels", (nothing) => unnamed.has(path) ? Effect.succeed({ models: [], suites: [] }) : nothing),
   )
 
+/** An exported model is expected to hold. */
+const configurationOf = ({ model, name }: ModelFile["models"][number]): Configuration => ({
+  name,
+  constants: {},
+  model: () => model,
+  expected: { verdict: "holds" },
+})
+
 const candidatesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed) {
   const { models, suites } = yield* load(path, unnamed)
-  const ofModels = models.map(({ model, name }): Candidate => ({
-    suite: path,
-    declared: {},
-    show: {},
-    configuration: { name, constants: {}, model: () => model, expected: { verdict: "holds" } },
-  }))
+  const ofModels = models.map(configurationOf)
+    .map((configuration): Candidate => ({ suite: path, declared: {}, show: {}, configuration }))
   return [...suites.flatMap(candidates).map((candidate): Candidate => ({ ...candidate, file: path })), ...ofModels]
 })
 
@@ -151,12 +147,7 @@ const unknownSuite = (suites: ReadonlyArray<Suite>, name: string): UnknownName |
 /** The suites that a file exports, plus one suite made of its exported models. */
 const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed) {
   const { models, suites } = yield* load(path, unnamed)
-  const configurations = models.map(({ model, name }): Configuration => ({
-    name,
-    constants: {},
-    model: () => model,
-    expected: { verdict: "holds" },
-  }))
+  const configurations = models.map(configurationOf)
   const description = "the models exported by this file"
   return models.length === 0
     ? suites
@@ -166,7 +157,7 @@ const suitesOfFile = Effect.fnUntraced(function*(path: string, unnamed: Unnamed)
 /**
  * Resolves suite names, configuration names and file paths to suites.
  *
- * @param unnamed - as in {@link select}.
+ * @param unnamed - as in {@link plan}.
  * @returns all suites if no name is given. Fails with {@link UnknownName}, `NoModels` or {@link UsageError}.
  */
 export const suitesNamed = Effect.fnUntraced(
@@ -326,6 +317,5 @@ export const built = (planned: Planned): Effect.Effect<Selected, UsageError> => 
 /** As {@link plan}, but builds all models. */
 export const select = Effect.fnUntraced(function*(...targets: Parameters<typeof plan>) {
   const { leftOut, planned, whole } = yield* plan(...targets)
-  const selection: Selection = { selected: yield* Effect.forEach(planned, built), leftOut, whole }
-  return selection
+  return { selected: yield* Effect.forEach(planned, built), leftOut, whole }
 })

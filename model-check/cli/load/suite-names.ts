@@ -10,7 +10,7 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { isPathLike } from "./argument.ts"
 
 /** A suite, and the name under which a target refers to it. The rest of the target names a configuration. */
-type Match = readonly [suite: Suite, asked: string]
+type Match = readonly [suite: Suite, name: string]
 
 const shortName = ({ name }: Suite): string => name.slice(name.lastIndexOf("/") + 1)
 

@@ -5,6 +5,7 @@
  */
 import { Effect } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
+import { toggle } from "../check/check-flags.ts"
 
 export const proveCommand = Command.make(
   "prove",
@@ -13,7 +14,7 @@ export const proveCommand = Command.make(
       Argument.withDescription("suites that have a proof, or files that export proofs; all shipped proofs if none"),
       Argument.variadic(),
     ),
-    json: Flag.Boolean("json").pipe(Flag.withDescription("Print the results as JSON"), Flag.withDefault(false)),
+    json: toggle("json", "Print the results as JSON"),
     seed: Flag.Int("seed").pipe(Flag.withDescription("The solver's random seed (default: 0)"), Flag.withDefault(0)),
     effort: Flag.Finite("effort").pipe(
       Flag.withDescription("A factor on the solver's limits on work (default: 1)"),

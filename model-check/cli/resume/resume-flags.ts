@@ -4,28 +4,12 @@
  * @module
  */
 import { Argument, type Command } from "effect/cli"
-import { checkFlags } from "../check/check-flags.ts"
-
-const {
-  full,
-  html,
-  json,
-  maxDepth,
-  maxSeconds,
-  maxStates,
-  memory,
-  reporter,
-  sequence,
-  show,
-  strict,
-  threads,
-  verbose,
-} = checkFlags(Argument.String("target"))
+import { sharedFlags } from "../check/check-flags.ts"
 
 export const resumeFlags = {
   folder: Argument.String("folder").pipe(Argument.withDescription("the folder that was passed to --checkpoint")),
-  ...{ maxDepth, maxStates, maxSeconds, memory, threads },
-  ...{ verbose, full, reporter, json, html, show, sequence, strict },
+  ...sharedFlags("maxDepth", "maxStates", "maxSeconds", "memory", "threads"),
+  ...sharedFlags("verbose", "full", "reporter", "json", "html", "show", "sequence", "strict"),
 }
 
 /** The parsed flags of `touchstone resume`. */

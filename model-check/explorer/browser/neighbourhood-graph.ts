@@ -17,7 +17,7 @@ const [HEIGHT, WIDTH, COLUMNS, LABEL_WIDTH, LABEL_LENGTH] = [22, 460, [14, 90, 4
 const picture = (
   { links, more, states }: Neighbourhood,
   says: (name: string) => string,
-  go: (way: ExplorerPath) => void,
+  go: (path: ExplorerPath) => void,
 ): Element => {
   const columns = COLUMNS.map((_, steps) => states.flatMap(({ way }, place) => way.length === steps ? [place] : []))
   const rowCount = Math.max(...columns.map(({ length }) => length))

@@ -62,13 +62,10 @@ export const showSteps = ({ beginnings, claims, error, next }: Scene, take: (ste
   const nothing = faults.length > 0
     ? "Only faults are enabled."
     : "No step is enabled: this is a terminal state. Go back, or pick a step of the trace, to try another schedule."
+  const steps = expected.length > 0 ? element("ul", {}, ...expected) : element("p", {}, nothing)
   const hadFocus = part("next").contains(document.activeElement)
   part("next").replaceChildren(
-    ...(error !== undefined
-      ? [element("p", { class: "bad" }, error)]
-      : expected.length > 0
-      ? [element("ul", {}, ...expected)]
-      : [element("p", {}, nothing)]),
+    error === undefined ? steps : element("p", { class: "bad" }, error),
     ...group("Faults", faults),
     ...group("Steps that change nothing", idle.map((step) => choice(step))),
     ...group("Other initial states", beginnings.map((step) => choice(step))),

@@ -12,7 +12,7 @@ const KINDS = ["holds", "holds", "holds", "large", "tight", "huge", "hangs", "cr
 
 interface Scenario {
   readonly kinds: ReadonlyArray<(typeof KINDS)[number]>
-  readonly workers: { readonly most: number; readonly isGiven: boolean }
+  readonly workers: { readonly max: number; readonly isGiven: boolean }
   readonly schedule?: ReadonlyArray<number>
   /** The CPU seconds that each configuration takes. */
   readonly seconds?: number
@@ -109,12 +109,12 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
 
 const scenario = fc.record({
   kinds: fc.array(fc.constantFrom(...KINDS), { minLength: 1, maxLength: 12, size: "max" }),
-  workers: fc.record({ most: fc.integer({ min: 2, max: 5 }), isGiven: fc.boolean() }),
+  workers: fc.record({ max: fc.integer({ min: 2, max: 5 }), isGiven: fc.boolean() }),
   schedule: fc.array(fc.nat(59), { maxLength: 150, size: "max" }),
   seconds: fc.constantFrom(0, 10),
 })
 
-const ALONE = { most: 1, isGiven: true }
+const ALONE = { max: 1, isGiven: true }
 
 /** The first attempt at the first unfinished configuration prints immediately, and a repetition prints again. */
 const withoutRepeats = (lines: ReadonlyArray<string>) => lines.filter((line, at) => line !== lines[at - 1])
@@ -126,7 +126,7 @@ it("prints the same output as a single worker under any interleaving", async () 
       const [one, several] = [await simulate({ ...given, workers: ALONE }), await simulate(given)]
       expect([withoutRepeats(several.lines), several.status, several.left]).toEqual([one.lines, one.status, 0])
       expect([one.concurrent, one.repeated]).toEqual([1, 0])
-      expect(several.concurrent).toBeLessThanOrEqual(given.workers.most)
+      expect(several.concurrent).toBeLessThanOrEqual(given.workers.max)
       if (several.concurrent > 1) concurrent++
       if (several.repeated > 0) repeated++
     }),
@@ -147,7 +147,7 @@ it("ends after an interrupt at any moment, with its results in order", async () 
 })
 
 const twenty = Array.from({ length: 20 }, () => "holds" as const)
-const DEFAULT = { most: 4, isGiven: false }
+const DEFAULT = { max: 4, isGiven: false }
 
 it("scales the number of workers with the length of the run", async () => {
   const workersFor = (seconds: number) =>
@@ -169,7 +169,7 @@ it.each(
     ["edited", "model.ts has changed since the check started\n"],
   ] as const,
 )("drops a worker after a loading problem: %s", async (second, reason) => {
-  const { lines, status } = await simulate({ kinds: twenty, workers: { most: 2, isGiven: true }, second })
+  const { lines, status } = await simulate({ kinds: twenty, workers: { max: 2, isGiven: true }, second })
   const notice = `touchstone: continuing with fewer workers, since one could not load the files\ntouchstone: ${reason}`
   expect(lines).toContain(notice)
   expect(lines.filter((line) => line !== notice)).toEqual((await simulate({ kinds: twenty, workers: ALONE })).lines)

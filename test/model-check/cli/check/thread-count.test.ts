@@ -26,10 +26,10 @@ it("respects --threads", () => {
 })
 
 it("defaults the number of workers to the cores divided by --threads, within the available memory", () => {
-  const most = (flags: Partial<Parameters<typeof workersFor>[0]>, on = machine(6)) =>
-    workersFor({ ...none, workers: Option.none(), ...flags }, on).most
-  expect([most({}), most({}, machine(64)), most({}, machine(6, 2.5))]).toEqual([6, 8, 2])
-  expect([1, 2, 4, 12].map((threads) => most({ threads: Option.some(threads) }))).toEqual([6, 3, 1, 1])
-  expect([0.5, 3].map((gibibytes) => most({ memory: Option.some(gibibytes * 2 ** 30) }))).toEqual([1, 3])
-  expect(most({ workers: Option.some(12), memory: Option.some(2 ** 29) })).toBe(12)
+  const max = (flags: Partial<Parameters<typeof workersFor>[0]>, on = machine(6)) =>
+    workersFor({ ...none, workers: Option.none(), ...flags }, on).max
+  expect([max({}), max({}, machine(64)), max({}, machine(6, 2.5))]).toEqual([6, 8, 2])
+  expect([1, 2, 4, 12].map((threads) => max({ threads: Option.some(threads) }))).toEqual([6, 3, 1, 1])
+  expect([0.5, 3].map((gibibytes) => max({ memory: Option.some(gibibytes * 2 ** 30) }))).toEqual([1, 3])
+  expect(max({ workers: Option.some(12), memory: Option.some(2 ** 29) })).toBe(12)
 })
