@@ -4,9 +4,8 @@
  * @module
  */
 import type { ProtocolNarration, Sentences } from "../suite-definition/protocol-page.ts"
+import { isClient } from "./client-name.ts"
 import { lastResultOf } from "./service-narration.ts"
-
-const isClient = (process: string): boolean => /^c\d/.test(process)
 
 /** The sentences for the responses to clients. */
 export const REGISTER_WORDS: Sentences = {

@@ -153,13 +153,12 @@ export const multiPaxosNacks = (
     const { ballot } = request
     const needsNoPromise = request._tag === "Prepare" &&
       (request.keepAlive || serverOf(s, server).votes.some((vote) => vote.ballot === ballot))
-    return needsNoPromise || sent(s, server, requester).some((response) =>
-      response._tag === "Preempted"
-        ? response.ballot > ballot
-        : request._tag === "Prepare"
+    return needsNoPromise || sent(s, server, requester).some((response) => {
+      if (response._tag === "Preempted") return response.ballot > ballot
+      return request._tag === "Prepare"
         ? (response._tag === "Promise" || response._tag === "PartialPromise") && response.ballot === ballot
         : response._tag === "Accepted" && response.ballot === ballot && response.slot === request.slot
-    )
+    })
   }
   const isUp = (s: Service, name: string) => s.status[name] === "up"
   return {

@@ -201,12 +201,10 @@ export const chainReplication = <R extends Recording | undefined = undefined>(
       return named(name, serviceClient({ ...requests, view, views: "views", serverFor, maxSessions, needsSession }))
     }),
   ] as const
-  const ruleOf = (name: string) =>
-    name === "views"
-      ? obsoleteAtViewService
-      : servers.includes(name)
-      ? obsoleteAtChainServer
-      : obsoleteAtClient(maxSessions !== undefined)
+  const ruleOf = (name: string) => {
+    if (name === "views") return obsoleteAtViewService
+    return servers.includes(name) ? obsoleteAtChainServer : obsoleteAtClient(maxSessions !== undefined)
+  }
   return system({
     options: definition,
     name: "chain replication",

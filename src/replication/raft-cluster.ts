@@ -277,12 +277,9 @@ export const raftCluster = <R extends Recording | undefined = undefined>(
   ] as const
   const { rules } = resolveSettings("raftServer", { ...options, defaultProfile })
   const hasLearners = (options.changes ?? 0) !== 0 && options.learners !== false
-  const ruleOf = (name: string) =>
-    servers.includes(name)
-      ? obsoleteAtRaftServer(hasLearners || rules.emptyHeartbeats || resetsMatchIndex(options, rules))
-      : seeking === undefined
-      ? obsoleteAtClient(maxSessions !== undefined)
-      : undefined
+  const atServer = obsoleteAtRaftServer(hasLearners || rules.emptyHeartbeats || resetsMatchIndex(options, rules))
+  const atClient = seeking === undefined ? obsoleteAtClient(maxSessions !== undefined) : undefined
+  const ruleOf = (name: string) => servers.includes(name) ? atServer : atClient
   return system({
     options: definition,
     name: "Raft cluster",

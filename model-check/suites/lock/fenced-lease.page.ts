@@ -4,9 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isClient } from "../client-name.ts"
 import { clientStyle } from "./shared-lock-style.ts"
-
-const isClient = (process: string): boolean => /^c\d/.test(process)
 
 /** The page of the lease with a fencing token. */
 export const fencedLeasePage: ProtocolPage = {

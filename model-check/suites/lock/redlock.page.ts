@@ -4,8 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-
-const isClient = (process: string): boolean => /^c\d/.test(process)
+import { isClient } from "../client-name.ts"
 
 /** The page of Redlock. */
 export const redlockPage: ProtocolPage = {

@@ -4,9 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isClient } from "../client-name.ts"
 import { lastResultOf, narrateInvocation } from "../service-narration.ts"
-
-const isClient = (process: string): boolean => /^c\d/.test(process)
 
 /** The summary and failure scenarios of the ABD register. */
 export const abdRegisterPage: ProtocolPage = {

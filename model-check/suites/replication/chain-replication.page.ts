@@ -4,7 +4,15 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../service-narration.ts"
+import {
+  isSent,
+  nameOf,
+  SERVICE_CONFIGURATIONS,
+  SERVICE_STATE,
+  serviceNarration,
+  serviceStyle,
+  valueOf,
+} from "../service-narration.ts"
 
 /** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
@@ -66,10 +74,7 @@ export const chainReplicationPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
-    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
-    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
-    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    ...SERVICE_CONFIGURATIONS,
     "in-any-order": { fails: "Messages are reordered" },
     "reads-anywhere": { fails: "Clients read from all three servers" },
     stops: { fails: "A server stops permanently" },
@@ -135,13 +140,7 @@ export const chainReplicationPage: ProtocolPage = {
     "sabotage-history-without-sent": { fails: "The state sent to a new tail omits the updates in flight" },
     "sabotage-not-fenced": { fails: "A server accepts an update from an earlier view" },
     "sabotage-asks-once": { fails: "A client does not retry in the new view" },
-    "counter-stops": { fails: "A server stops while a client increments a counter" },
     "client-restarts": { fails: "A client restarts and sends another request" },
-    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
-    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
-    "sabotage-join-dropped": {
-      fails: "A join request that arrives before the state is known to be complete is dropped",
-    },
     "head-fails-after-join": { fails: "The head stops or restarts just after a new tail has received the state" },
     "joiner-restarts": { fails: "A server restarts while it joins" },
     "middle-joiner-restarts": { fails: "Three servers join, and the first of them restarts" },

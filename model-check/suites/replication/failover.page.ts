@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { nameOf, narrateInvocation } from "../service-narration.ts"
+import { nameOf, narrateInvocation, SERVICE_CONFIGURATIONS } from "../service-narration.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
@@ -112,10 +112,7 @@ export const failoverPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
-    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
-    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
-    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    ...SERVICE_CONFIGURATIONS,
     stops: { fails: "A server stops permanently" },
     restarts: { fails: "A server restarts without its state" },
     "only-slow": { fails: "A slow server is wrongly suspected" },
@@ -210,14 +207,8 @@ export const failoverPage: ProtocolPage = {
       fails: "The primary stops during a join, and the manager's rejection names the current view",
     },
     "not-fenced": { kind: "seeded", fails: "A replica confirms requests from a deposed primary" },
-    "counter-stops": { fails: "A server stops while a client increments a counter" },
     "client-restarts": { fails: "A client restarts and sends another request" },
-    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
     "sabotage-deaf-primary-stays": { fails: "A primary that cannot receive keeps sending heartbeats" },
-    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
-    "sabotage-join-dropped": {
-      fails: "A join request that arrives before the state is known to be complete is dropped",
-    },
     "primary-restarts-after-join": {
       fails: "The primary restarts unnoticed just after a new replica has received the state",
     },

@@ -4,7 +4,15 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../service-narration.ts"
+import {
+  isSent,
+  nameOf,
+  SERVICE_CONFIGURATIONS,
+  SERVICE_STATE,
+  serviceLanes,
+  serviceNarration,
+  serviceStyle,
+} from "../service-narration.ts"
 
 /** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {
@@ -60,10 +68,7 @@ export const primaryBackupPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
-    "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
-    "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
-    "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
+    ...SERVICE_CONFIGURATIONS,
     "restarts-between-chunks": { fails: "A backup restarts during its state transfer" },
     "new-clients": { fails: "Operations throw, and new clients arrive as a session expires" },
     stops: { fails: "The primary or its backup stops permanently" },
@@ -134,13 +139,7 @@ export const primaryBackupPage: ProtocolPage = {
     "sabotage-gap-taken": { fails: "A backup applies a request out of order" },
     "sabotage-not-fenced": { fails: "A backup confirms requests from a deposed primary" },
     "sabotage-asks-once": { fails: "A client does not retry in the new view" },
-    "counter-stops": { fails: "A server stops while a client increments a counter" },
     "client-restarts": { fails: "A client restarts, and the primary stops" },
-    "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
-    "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
-    "sabotage-join-dropped": {
-      fails: "A join request that arrives before the state is known to be complete is dropped",
-    },
     "sessions-expire": { fails: "Two clients compete for one session, and a message is duplicated" },
     "primary-fails-after-join": {
       fails: "The primary stops or restarts just after a new backup has received the state",

@@ -4,8 +4,8 @@
  * @module
  */
 import type { AnyState } from "../../../src/model/actions/action.ts"
+import { isClient } from "../client-name.ts"
 
-const isClient = (name: string): boolean => /^c\d/.test(name)
 const clientsIn = ({ state }: AnyState) => Object.keys(state).filter(isClient)
 const serversIn = ({ state }: AnyState) => Object.keys(state).filter((name) => /^[rs]\d/.test(name))
 const completedIn = ({ history }: AnyState): ReadonlyArray<any> =>

@@ -38,8 +38,10 @@ export const execute = (
 }
 
 /** Handles a message of the current view in normal status. Drops one of an earlier view, and defers any other. */
-const inNormalView = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> =>
-  view < state.view ? ignore : view > state.view || state.status._tag !== "Normal" ? defer : react(state.status)
+const inNormalView = (state: State, view: number, react: (status: Normal) => Reaction<State>): Reaction<State> => {
+  if (view < state.view) return ignore
+  return view === state.view && state.status._tag === "Normal" ? react(state.status) : defer
+}
 
 /** The rules by which the primary orders requests, and the backups log them. */
 export const normalOperation = (settings: Settings): MachineRole<Replica> => {
