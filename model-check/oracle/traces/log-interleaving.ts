@@ -312,9 +312,9 @@ export class LogInterleaving {
         if (!elementFields.includes(field)) reads.add(field)
         return layout.get(words, 0, field)
       }
-      const mark = (): void => void reads.add(ALL)
+      const endSearch = (): void => void reads.add(ALL)
       // The read set of an unmemoised call is unknown.
-      if (transitions.calls.trees.retrace(tree, { read, mark }) !== outcome) reads.add(ALL)
+      if (transitions.calls.trees.retrace(tree, { read, endSearch }) !== outcome) reads.add(ALL)
       const written = transitions.outcomes[outcome]
       for (let at = 0; at < written.length; at += 2) {
         const field = written[at]
