@@ -68,6 +68,7 @@ export type {
   Progress,
   PropertyResult,
   Report,
+  SampledAudit,
   StateGraph,
   Stopped,
   Unaudited,

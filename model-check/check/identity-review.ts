@@ -12,7 +12,7 @@ import type { Trace } from "../../src/model/trace.ts"
 import { PlainSearch } from "../engine/check/plain-search.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
-import type { Suspicion, VaryingLocations } from "../engine/state/varying-locations.ts"
+import type { SkippedCalls, Suspicion, VaryingLocations } from "../engine/state/varying-locations.ts"
 import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
 import { type Replay, replayOnPlainObjects } from "./plain-replay.ts"
@@ -21,6 +21,9 @@ import { type Replay, replayOnPlainObjects } from "./plain-replay.ts"
 const DECIDABLE: ReadonlySet<string | undefined> = new Set(["states", "steps", "ends"])
 
 const STATES_PER_SLICE = 8
+
+type Audits = ReadonlyArray<VaryingLocations>
+type Results = ReadonlyArray<PropertyResult>
 
 /** Says that the verdicts are unconfirmed because of these suspicions. */
 const withLimit = (report: Report, suspicions: ReadonlyArray<Suspicion>, states: number): Report =>
@@ -32,7 +35,10 @@ const withLimit = (report: Report, suspicions: ReadonlyArray<Suspicion>, states:
     }),
   )
 
-const suspicionsIn = (audits: ReadonlyArray<VaryingLocations>): ReadonlyArray<Suspicion> =>
+const skippedIn = (audits: Audits): ReadonlyArray<SkippedCalls> =>
+  audits.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction.values()]))
+
+const suspicionsIn = (audits: Audits): ReadonlyArray<Suspicion> =>
   audits.flatMap(({ suspicions }) => [...suspicions.values()])
 
 /**
@@ -44,7 +50,7 @@ export function* reviewReplacedTraces(
   model: AnyModel,
   reviewed: Report,
   replaced: Report,
-  audits: ReadonlyArray<VaryingLocations>,
+  audits: Audits,
 ): Generator<void, Report> {
   if (suspicionsIn(audits).length === 0) return replaced
   const properties = [...reviewed.properties]
@@ -57,6 +63,85 @@ export function* reviewReplacedTraces(
 }
 
 /**
+ * The number of calls that the search on plain objects may make.
+ *
+ * @param isSuspected - whether a trial has changed a result.
+ */
+const callBudget = (model: AnyModel, report: Report, audits: Audits, isSuspected: boolean): number => {
+  const hasLateConstant = audits.some((one) => one.hasLateConstant)
+  // Trials that lacked a late constant suspect nothing, so only a short search stands in for them.
+  if (!audits.some(({ auditsAll }) => auditsAll)) {
+    if (isSuspected) return PLAIN_BUDGET
+    return hasLateConstant ? UNSUSPECTED_PLAIN_BUDGET : 0
+  }
+  // This search has no view, so it is known to end only if the check has ended without one.
+  const isFinite = report.stopped === undefined && model.numbers === undefined
+  // Even without a reason, it runs for a while: the trials cover only the extremes of sharing.
+  return isFinite && (isSuspected || hasLateConstant) ? Infinity : PLAIN_BUDGET
+}
+
+/**
+ * The error for a trace on which plain objects contradict the check. The first copy of a value depends on the order of
+ * a search, so the review's own copies may not diverge; the first suspect is blamed then.
+ */
+const errorOf = (
+  trace: Trace,
+  { divergence }: Pick<Replay, "divergence">,
+  [first]: ReadonlyArray<Suspicion>,
+): IdentityDependent | undefined => {
+  if (divergence !== undefined || first === undefined) return divergence
+  const { cause: distinction, kind, name, variables } = first
+  return new IdentityDependent({ asked: { kind, name, parameters: {} }, distinction, variables, trace })
+}
+
+const throwIfDefined = (error: IdentityDependent | undefined): void => {
+  if (error !== undefined) throw error
+}
+
+/**
+ * Replays the traces of these results, and returns the results that no replay has confirmed.
+ *
+ * @throws IdentityDependent if a replay refutes a trace.
+ */
+function* unconfirmedOf(
+  model: AnyModel,
+  results: Results,
+  suspicions: ReadonlyArray<Suspicion>,
+): Generator<void, Results> {
+  const unconfirmed: Array<PropertyResult> = []
+  for (const result of results) {
+    const replay = result.trace && (yield* replayOnPlainObjects(model, result.name, result.trace))
+    if (replay?.outcome === "refuted") throwIfDefined(errorOf(result.trace!, replay, suspicions))
+    if (replay?.outcome !== "confirmed") unconfirmed.push(result)
+  }
+  return unconfirmed
+}
+
+/**
+ * Searches on plain objects until it has found a trace for each of these results, or can go no further.
+ *
+ * @returns whether it has found them all, which is impossible if a result has no trace.
+ * @throws IdentityDependent if it finds a trace for a result that has none.
+ */
+function* confirms(
+  search: PlainSearch,
+  results: Results,
+  suspicions: ReadonlyArray<Suspicion>,
+  { budget, maxCalls }: { readonly budget: Budget; readonly maxCalls: number },
+): Generator<void, boolean> {
+  while (search.userCalls < maxCalls && !budget.isSpent && search.next()) {
+    const decided = results.filter(({ name }) => search.decided.has(name))
+    const refuted = decided.find(({ trace }) => trace === undefined)
+    if (refuted !== undefined) throwIfDefined(errorOf(search.decided.get(refuted.name)!(), search, suspicions))
+    else if (decided.length === results.length) return true
+    if (search.states % STATES_PER_SLICE > 0) continue
+    if (budget.isOutOfMemory) break
+    yield
+  }
+  return false
+}
+
+/**
  * Reviews a finished search, and yields after every few states.
  *
  * @param audits - what the audits of its phases have found.
@@ -66,63 +151,38 @@ export function* reviewReplacedTraces(
 export function* reviewIdentities(
   model: AnyModel,
   report: Report,
-  audits: ReadonlyArray<VaryingLocations>,
+  audits: Audits,
   budget: Budget,
 ): Generator<void, Report> {
   const suspicions = suspicionsIn(audits)
-  const judged = report.properties.filter(({ verdict }) => verdict !== "incomplete")
+  const decided = report.properties.filter(({ verdict }) => verdict !== "incomplete")
   // There is no verdict to confirm, but random walks, or a search with a limit, may have missed a violation.
-  if (judged.length === 0) return withLimit(report, suspicions, 0)
-  // The trials lacked a late constant, so a short search stands in for them. It suspects nothing, and so adds no remark.
-  if (suspicions.length === 0 && !audits.some(({ hasLateConstant }) => hasLateConstant)) return report
+  if (decided.length === 0) return withLimit(report, suspicions, 0)
+  const maxCalls = callBudget(model, report, audits, suspicions.length > 0)
+  // A replay is cheap, so it also stands in for the trials that the audit has skipped.
+  if (maxCalls === 0 && !skippedIn(audits).some(({ identity }) => identity > 0)) return report
 
-  /** The first copy of a value depends on the order of a search, so the review's own copies may not diverge. */
-  const failure = (trace: Trace, { divergence }: Pick<Replay, "divergence">): IdentityDependent | undefined => {
-    const [first] = suspicions
-    if (divergence !== undefined || first === undefined) return divergence
-    const { cause: distinction, kind, name, variables } = first
-    return new IdentityDependent({ asked: { kind, name, parameters: {} }, distinction, variables, trace })
-  }
-  const exhaustive = judged.filter(({ trace }) => trace === undefined)
-  /** The results with a trace that a replay has not confirmed. */
-  const witnessed: Array<PropertyResult> = []
-  for (const result of judged) {
-    if (result.trace === undefined) continue
-    const replay = yield* replayOnPlainObjects(model, result.name, result.trace)
-    const error = replay.outcome === "refuted" ? failure(result.trace, replay) : undefined
-    if (error !== undefined) throw error
-    if (replay.outcome !== "confirmed") witnessed.push(result)
-  }
+  const open = yield* unconfirmedOf(model, decided, suspicions)
   // An abstract model receives the results of a mapping, whose identities mean nothing.
   const abstract = suspicions.filter(({ isAbstract }) => isAbstract)
   // A witness does not end a search, which may still have missed a violation.
   const confirmed = withLimit(report, report.verdict === "incomplete" ? suspicions : abstract, 0)
-  if (exhaustive.length === 0 && witnessed.length === 0) return confirmed
+  if (open.length === 0 || maxCalls === 0) return confirmed
 
   const search = new PlainSearch(model)
-  const isConfirmed = () => exhaustive.length === 0 && witnessed.every(({ name }) => search.decided.has(name))
-
-  const maxCalls = suspicions.length > 0 ? PLAIN_BUDGET : UNSUSPECTED_PLAIN_BUDGET
-  while (search.userCalls < maxCalls && !budget.isSpent && search.next()) {
-    const refuted = exhaustive.find(({ name }) => search.decided.has(name))
-    const error = refuted && failure(search.decided.get(refuted.name)!(), search)
-    if (error !== undefined) throw error
-    if (isConfirmed()) return confirmed
-    if (search.states % STATES_PER_SLICE > 0) continue
-    if (budget.isOutOfMemory) break
-    yield
-  }
-
-  const isDecidable = ({ name }: { readonly name: string }) => DECIDABLE.has(model.properties[name]?.about)
+  if (yield* confirms(search, open, suspicions, { budget, maxCalls })) return confirmed
   if (!search.isComplete) {
     // The states behind a divergence are missing from the check, and too many to confirm its verdicts.
-    if (search.divergence !== undefined) throw search.divergence
+    throwIfDefined(search.divergence)
     return withLimit(report, suspicions, search.states)
   }
-  const spurious = witnessed.find((one) => isDecidable(one) && !search.decided.has(one.name))
-  const error = spurious === undefined
-    ? [...exhaustive, ...witnessed].every(isDecidable) ? undefined : search.divergence
-    : failure(spurious.trace!, search)
-  if (error !== undefined) throw error
+  const isDecidable = ({ name }: PropertyResult) => DECIDABLE.has(model.properties[name]?.about)
+  const spurious = open.find((one) => one.trace !== undefined && isDecidable(one) && !search.decided.has(one.name))
+  if (spurious !== undefined) throwIfDefined(errorOf(spurious.trace!, search, suspicions))
+  else if (!open.every(isDecidable)) throwIfDefined(search.divergence)
+  // Every call has now run on plain objects, except those of an abstract model.
+  if (Object.values(model.properties).every(({ about }) => about !== "behaviours")) {
+    for (const skipped of skippedIn(audits)) skipped.identity = 0
+  }
   return withLimit(report, abstract, 0)
 }

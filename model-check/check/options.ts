@@ -170,6 +170,7 @@ const ENGINE_OPTIONS = [
   "symmetry",
   "seed",
   "keepGoing",
+  "auditAll",
   "onCall",
 ] as const
 
@@ -232,7 +233,7 @@ export const validateOptions = (options: CheckOptions): void => {
   withKnownKeys("the options of check", options, OPTIONS)
   const { checkpoint, maxSeconds, search, threads } = options
   validateLimit("maxSeconds", maxSeconds)
-  validateFlags(options, ["obsolete", "reduce", "profile"])
+  validateFlags(options, ["obsolete", "reduce", "profile", "auditAll"])
   validateFlags(options, ["exact", "symmetry", "keepGoing"], "warn")
   const rejected = misplacedOption(options)
   if (rejected !== undefined) {
@@ -240,6 +241,9 @@ export const validateOptions = (options: CheckOptions): void => {
       ? `${rejected} does not apply to search: "walk"; ${rejected === "maxDepth" ? "use depth instead" : "remove it"}`
       : `${rejected} requires search: "walk"`
     throw new InvalidDefinition({ reason })
+  }
+  if (options.auditAll === true && options.scheduler === "profiles") {
+    throw new InvalidDefinition({ reason: `the scheduler "profiles" skips the audits; with auditAll, use "swarm"` })
   }
   if (threads !== undefined) validateThreads(threads)
   if (checkpoint !== undefined && (typeof checkpoint.folder !== "string" || checkpoint.folder === "")) {

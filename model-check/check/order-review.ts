@@ -22,6 +22,7 @@ import { searchOf } from "./phase-search.ts"
 import { localOptions, type Phase } from "./plan.ts"
 import { usedMemory } from "./process-memory.ts"
 import { runPlan } from "./run-plan.ts"
+import { claimsCompleteness, withSampledAudits } from "./sampled-audits.ts"
 
 /** A point in a search. Neither count suffices alone: one restarts with each round, and trials can raise the other. */
 type Position = Pick<Progress, "generated" | "userCalls">
@@ -31,10 +32,6 @@ const END: Position = { generated: Infinity, userCalls: Infinity }
 
 /** The time slice of a repetition, in milliseconds. Most orders vary within the first few states. */
 const SLICE = 2
-
-/** Whether a verdict rests on having seen every behaviour. */
-const claimsCompleteness = ({ properties, verdict }: Report): boolean =>
-  verdict === "holds" || properties.some((one) => one.verdict !== "incomplete" && one.trace === undefined)
 
 /** Collects the variations that the searches of one check find, and reviews the calls before them. */
 export class OrderReview {
@@ -57,7 +54,7 @@ export class OrderReview {
     const search = runPlan(
       model,
       options,
-      (phase, own) => this.#create(phase, { ...own, varying: this.#varyingIn(phase) }),
+      (phase, own) => this.#create(phase, { ...own, varying: this.#varyingIn(phase, options) }),
     )
     this.#position = () => options.search === "symbolic" ? END : search.progress()
     return search
@@ -72,7 +69,8 @@ export class OrderReview {
   *run(model: AnyModel, report: Report, options: CheckOptions, budget: Budget): Generator<void, Report> {
     const reviewed = yield* this.#reviewOrders(model, report, options, budget)
     // The repetitions have audited the earlier calls for the signs of zeros too, so the suspicions are complete now.
-    return yield* reviewIdentities(model, reviewed, [...this.#varying.values()], budget)
+    const audits = [...this.#varying.values()]
+    return withSampledAudits(yield* reviewIdentities(model, reviewed, audits, budget), audits)
   }
 
   /** Reviews the traces that a follow-up search has put in place of those of a reviewed report. */
@@ -89,9 +87,11 @@ export class OrderReview {
       // Random walks are a sample anyway, as their verdict says.
       if (isFuzzed) break
       const variables = [...new Set(this.#paths.filter((path) => !isSignPath(path)).map(nameOfPath))].toSorted()
-      // Most models that write `-0` never look at its sign, and none of the audited calls has.
-      if (variables.length === 0) break
-      return withRemarks(report, unauditedRemark({ kind: "order", variables }))
+      return withRemarks(
+        report,
+        ...variables.length > 0 ? [unauditedRemark({ kind: "order", variables })] : [],
+        ...this.#paths.some(isSignPath) ? [unauditedRemark({ kind: "negativeZero", functions: [], states: 0 })] : [],
+      )
     }
     return report
   }
@@ -100,7 +100,9 @@ export class OrderReview {
   *#repeat(model: AnyModel, options: CheckOptions, budget: Budget, until: Position): Generator<void, boolean> {
     const { expectedStates: _, ...same } = localOptions(options)
     const isFuzzed = same.search === "walk"
-    const isCapped = !isFuzzed && same.search !== "symbolic" && (same.maxStates ?? Infinity) > REVIEWED_STATES
+    const isLimited = same.auditAll !== true
+    const isCapped = isLimited && !isFuzzed && same.search !== "symbolic" &&
+      (same.maxStates ?? Infinity) > REVIEWED_STATES
     const { size: reductions } = this.#varying
     for (const varying of this.#varying.values()) varying.isReview = true
     const search = this.runPlan(model, {
@@ -111,7 +113,7 @@ export class OrderReview {
     try {
       while (budget.run(search, Math.min(SLICE, same.slice ?? SLICE)) !== true) {
         const { generated, userCalls } = search.progress()
-        if (isFuzzed && userCalls > REVIEWED_WALK_CALLS) return false
+        if (isLimited && isFuzzed && userCalls > REVIEWED_WALK_CALLS) return false
         // The earlier search never knew of a new variation. And after a fallback, this is no longer the same search.
         const hasDiverged = this.#missedUntil !== undefined || this.#varying.size > reductions
         if (!hasDiverged && generated > until.generated && userCalls >= until.userCalls) return true
@@ -129,9 +131,10 @@ export class OrderReview {
     return [...this.#varying.values()].flatMap(({ paths }) => paths)
   }
 
-  #varyingIn({ on }: Phase): VaryingLocations {
+  #varyingIn({ on }: Phase, { auditAll = false }: CheckOptions): VaryingLocations {
     const key = `${on.has("symmetry")} ${on.has("reduce")}`
     const varying = this.#varying.get(key) ?? new VaryingLocations([], (calls) => this.#miss(calls))
+    varying.auditsAll = auditAll
     this.#varying.set(key, varying)
     return varying
   }

@@ -35,7 +35,10 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   const { name, off, on, rules, strategy } = phase
   const model = modelUnder(phase.model, rules)
   const resolved = { ...engineOptions(requested), ...(off.has("symmetry") && { symmetry: false }) }
-  if (strategy === "walk") return new WalkSearch(model, requested)
+  if (strategy === "walk") {
+    // The default scheduler makes some walks without the audits.
+    return new WalkSearch(model, requested.auditAll === true ? { scheduler: "swarm", ...requested } : requested)
+  }
   if (strategy === "symbolic") return new SymbolicSearch(model, resolved)
   if (strategy === "dfid") return new DeepeningSearch(model, resolved)
 

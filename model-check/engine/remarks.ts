@@ -31,6 +31,10 @@ const describeUnaudited = (unaudited: Unaudited): string => {
       return `the insertion order of ${unaudited.variables.join(", ")} varies, and only a sample of the calls was ` +
         "tested for a dependence on it; to rule one out, store the entries in a sorted array"
     default: {
+      if (unaudited.functions.length === 0) {
+        return "the model writes -0, and a limit ended the test of earlier calls for a dependence on the sign of a " +
+          "zero; write x + 0 where x may be -0"
+      }
       const [subject, remedy] = unaudited.kind === "identity"
         ? ["which objects are the same", "compare an ID, or use isDeepStrictEqual"]
         : ["the sign of a zero", "write x + 0 where x may be -0"]

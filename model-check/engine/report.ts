@@ -240,9 +240,28 @@ export type Unaudited =
   /**
    * These functions, such as `action save`, distinguish equal objects by reference, or `-0` from `0`. A state records
    * neither distinction. A second search, on plain objects, has checked only `states` states, too few to confirm the
-   * verdicts.
+   * verdicts. Without `functions`, a limit stopped the audit of the calls that were made before `-0` was written.
    */
   | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
+
+/**
+ * The calls that an audit has left out, although it might have found a mistake in them.
+ *
+ * @category Reports
+ */
+export interface SampledAudit {
+  /**
+   * - `purity`: the calls were not repeated;
+   * - `order`: they read a value whose insertion order varies, and were not repeated in all its orders;
+   * - `identity`: they received or wrote an object, and were not repeated with equal objects shared and copied; or they
+   *   received too many zeros to negate each.
+   */
+  readonly audit: "purity" | "order" | "identity"
+  /** The number of these calls. Like `userCalls`, it depends on the search and on the number of threads. */
+  readonly skipped: number
+  /** Their functions, such as `action save`. */
+  readonly functions: ReadonlyArray<string>
+}
 
 /**
  * The cost of testing that no function depends on an insertion order that varies.
@@ -307,6 +326,11 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   readonly undecided?: ReadonlyArray<string>
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
+  /**
+   * The audits that left out calls, which the option `auditAll` includes. If a verdict rests on a sample for `order` or
+   * `identity`, a remark says so. Absent if there are none.
+   */
+  readonly sampledAudits?: ReadonlyArray<SampledAudit>
   /**
    * The cost of testing for a dependence on insertion order. Present only if these tests made up at least a third of a
    * long search. A remark gives the remedy.

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
 import type { Suite } from "../suite-definition/suite.ts"
+import { withoutAudits } from "./audit-exemption.ts"
 import { consistentHashingSuite } from "./balance/consistent-hashing.ts"
 import { envoyHealthCheckSuite } from "./balance/envoy-health-check.ts"
 import { failingFastSuite } from "./balance/failing-fast.ts"
@@ -88,15 +88,6 @@ import { tutorialConsensusSuite } from "./tutorials/paxos.ts"
 import { tutorialLockSuite } from "./tutorials/redis-lock.ts"
 import { tutorialRoundRobinSuite } from "./tutorials/round-robin.ts"
 import { tutorialCommitSuite } from "./tutorials/two-phase-commit.ts"
-
-/** Skips the order audit, which `test/model-check/suites/insertion-order.slow.test.ts` runs for all shipped suites. */
-const audited = (suite: Suite): Suite => ({
-  ...suite,
-  configurations: suite.configurations.map((configuration) => ({
-    ...configuration,
-    model: (constants) => orderIndependent(configuration.model(constants)),
-  })),
-})
 
 /**
  * All shipped suites.
@@ -187,4 +178,4 @@ export const suites: ReadonlyArray<Suite> = [
   deadlineSuite,
   shopSuite,
   sagaShopSuite,
-].map(audited)
+].map(withoutAudits)

@@ -99,8 +99,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "recorder: the copy of a record outlives its state",
     file: "memo/numbered-view.ts",
-    from: "if (state !== copied) copyView",
-    to: "if (copied < 0) copyView",
+    from: "if (state !== copied) {",
+    to: "if (copied < 0) {",
   },
   {
     name: "recorder: a copy is shown while reads are recorded",

@@ -124,6 +124,7 @@ const SEARCH = {
     Flag.withDefault(0),
   ),
   keepGoing: toggle("keep-going", "continues after a violation until every property is decided"),
+  auditAll: toggle("audit-all", "tests every call, not a sample, for purity, insertion order and object identity"),
 }
 
 /** The flags that shape the run around its searches, and its output. */

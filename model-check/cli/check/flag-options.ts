@@ -12,11 +12,12 @@ import { workersFor } from "./thread-count.ts"
 
 /** The options that all selected configurations share. */
 export const optionsOf = (flags: CheckFlags): CheckOptions => {
-  const { exact, keepGoing, obsolete, profile, reduce, search, seed } = flags
+  const { auditAll, exact, keepGoing, obsolete, profile, reduce, search, seed } = flags
   const { depth, maxDepth, maxSeconds, maxStates, memory, replay, scheduler, symmetry, walks } = flags
   const optional = { depth, maxDepth, maxSeconds, maxStates, memory, replay, scheduler, symmetry, walks }
   return {
     ...{ exact, keepGoing, profile, search, seed },
+    ...(auditAll && { auditAll }),
     ...(reduce && { reduce }),
     ...(!obsolete && { obsolete }),
     ...Record.getSomes<string, unknown>(optional),

@@ -15,4 +15,5 @@ export const plainCheck = (targets: ReadonlyArray<string>): CheckFlags => ({
   ...{ walks: none, depth: none, replay: none, maxDepth: none, maxStates: none, maxSeconds: none, memory: none },
   ...{ verbose: false, full: false, reporter: none, json: false, show: "", scheduler: none, workers: none },
   ...{ html: none, dot: none, mermaid: none, sequence: none, obsolete: true, reduce: false, strict: false },
+  auditAll: false,
 })

@@ -37,7 +37,7 @@ export const clusterFlags = {
   checkpoint: sharedFlags("checkpoint").checkpoint.pipe(
     Flag.withDescription("writes this runner's checkpoints to its own folder; rerun the same command to resume"),
   ),
-  ...sharedFlags("set", "maxDepth", "maxStates", "maxSeconds", "memory", "symmetry", "seed", "keepGoing"),
+  ...sharedFlags("set", "maxDepth", "maxStates", "maxSeconds", "memory", "symmetry", "seed", "keepGoing", "auditAll"),
   ...sharedFlags("full", "reporter", "json", "html", "show", "sequence"),
 }
 

@@ -6,6 +6,7 @@
 import { Effect } from "effect"
 import { readdirSync } from "node:fs"
 import { isSuite, type Suite } from "../../suite-definition/suite.ts"
+import { withoutAudits } from "../../suites/audit-exemption.ts"
 import { isPathLike } from "./argument.ts"
 
 const FOLDER = new URL("../../suites/", import.meta.url)
@@ -38,6 +39,6 @@ export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<Readonl
     const modules = await Promise.all(
       Array.from(new Set(meant.flat()), (file) => import(new URL(file, FOLDER).href) as Promise<object>),
     )
-    return modules.flatMap((module) => Object.values(module).filter(isSuite))
+    return modules.flatMap((module) => Object.values(module).filter(isSuite)).map(withoutAudits)
   })
 }

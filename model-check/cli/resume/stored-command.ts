@@ -73,7 +73,7 @@ export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: R
   const set = Object.entries(search).filter(([name]) => name.startsWith(SET)).map((
     [name, value],
   ) => [name.slice(SET.length), value])
-  const { keepGoing = false, seed = 0, symmetry } = optionsIn(search)
+  const { auditAll = false, keepGoing = false, seed = 0, symmetry } = optionsIn(search)
   const command: CheckFlags = {
     ...plainCheck([yield* located(folder, search, configuration)]),
     ...flags,
@@ -81,6 +81,7 @@ export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: R
       set: Object.fromEntries(set) as CheckFlags["set"],
       seed,
       keepGoing,
+      auditAll,
       symmetry: Option.fromUndefinedOr(symmetry),
     },
     checkpoint: Option.some(folder),

@@ -11,7 +11,7 @@
 import { ImpureFunction, InputMutated, isModelError, type ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { Dependence, Messaging } from "../../../src/model/reduction/messaging.ts"
-import { isOrderIndependent, orderIndependent } from "../../../src/model/reduction/order-independent.ts"
+import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { mappingName } from "../check/refinement.ts"
 import { HandlerCache } from "../memo/handler-cache.ts"
@@ -100,7 +100,7 @@ export class DeadMessageSearch implements Search {
       this.#stores.push(store)
       return store
     }
-    this.#search = new ExplicitSearch(isOrderIndependent(model) ? orderIndependent(searched) : searched, options, {
+    this.#search = new ExplicitSearch(asIndependentAs(model, searched), options, {
       ...parts,
       stores: {
         ...inMemory,

@@ -6,6 +6,7 @@
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { ObsoleteReaders } from "../reduce/obsolete-readers.ts"
 import { type Stutters, withoutStutterInvariants, withStutterInvariants } from "../reduce/stutter-invariants.ts"
@@ -36,7 +37,7 @@ export class ObsoleteSearch implements Search {
     const nameOf = ({ kind, name }: Pick<ModelCall, "kind" | "name">) =>
       kind === "constraint" ? "the constraint" : `the ${kind} ${this.#stutters.get(name) ?? name}`
     let readers!: ObsoleteReaders
-    this.#search = new ExplicitSearch(searched, options, {
+    this.#search = new ExplicitSearch(asIndependentAs(model, searched), options, {
       ...parts,
       reduction: (reducible) => {
         const { layout, calls } = reducible.transitions

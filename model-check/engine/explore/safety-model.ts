@@ -6,19 +6,21 @@
  */
 import type { AnyModel, Property } from "../../../src/model/model.ts"
 import { isLiveness } from "../../../src/model/properties/liveness.ts"
+import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 
 /** Whether a model has a liveness property. */
 export const hasLiveness = ({ properties }: AnyModel): boolean => Object.values(properties).some(isLiveness)
 
-const withProperties = (model: AnyModel, isIncluded: (property: Property) => boolean): AnyModel => ({
-  ...model,
-  properties: Object.fromEntries(
-    Object.entries(model.properties).filter(([, property]) => isIncluded(property)).map(([name, property]) => [
-      name,
-      property.about === "behaviours" ? { ...property, liveness: false } : property,
-    ]),
-  ),
-})
+const withProperties = (model: AnyModel, isIncluded: (property: Property) => boolean): AnyModel =>
+  asIndependentAs(model, {
+    ...model,
+    properties: Object.fromEntries(
+      Object.entries(model.properties).filter(([, property]) => isIncluded(property)).map(([name, property]) => [
+        name,
+        property.about === "behaviours" ? { ...property, liveness: false } : property,
+      ]),
+    ),
+  })
 
 /** A model without its liveness properties. Refinements keep their safety part. */
 export const withoutLiveness = (model: AnyModel): AnyModel =>

@@ -35,6 +35,11 @@ export interface SearchOptions {
   /** Continues after a violation, to explore the whole state space. */
   readonly keepGoing?: boolean
   /**
+   * Tests every call of a model function for purity, and for a dependence on insertion order or object identity. By
+   * default only a sample of the later calls is tested; see the report's `sampledAudits`. It can take many times as long.
+   */
+  readonly auditAll?: boolean
+  /**
    * Called before each call of a model function, so that a function that never returns can be identified. If the
    * callback returns a function, that is called after the model function has returned or thrown.
    */

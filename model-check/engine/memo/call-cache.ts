@@ -6,57 +6,26 @@
  *
  * @module
  */
-import { callbackCalls } from "../../../src/model/caught-error.ts"
 import { InputMutated, type ModelCall } from "../../../src/model/errors.ts"
 import { type HandlerMemo, lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import type { Trace } from "../../../src/model/trace.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import { LimitReached } from "../memory.ts"
 import { Slice } from "../slice.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Layout } from "../state/layout.ts"
 import { holdsInstance, isUnchanged } from "../state/snapshot.ts"
+import type { SkippedCalls } from "../state/varying-locations.ts"
+import { CallAuditor } from "./call-auditor.ts"
 import { impurityError, modelErrorOf } from "./call-errors.ts"
 import { DecisionTrees, Inconsistent } from "./decision-tree.ts"
-import { type Effort, IdentityAudit } from "./identity-audit.ts"
-import type { FunctionStats, MemoizedCall, Prover } from "./memoized-call.ts"
-import { OrderAudit } from "./order-audit.ts"
+import type { CallDefinition, FunctionStats, MemoizedCall, Prover } from "./memoized-call.ts"
 import { checkPurity } from "./purity-check.ts"
-import { RecordedCall } from "./recorded-call.ts"
 import { Recorder } from "./recorder.ts"
 import { shouldAbandon } from "./tree-budget.ts"
 
 /** The number of initial calls per function that are repeated immediately, as a purity check. */
 const PURITY_CHECKS = 8
-/**
- * After the purity checks, a cheaper audit repeats calls and compares only their results. It repeats this many of each
- * function's first calls.
- */
-const DENSE_AUDIT = 2_000
-/**
- * After a function's first `DENSE_AUDIT` calls, the purity audit repeats one call in this many. The number is prime, so
- * that the sample does not always hit the same action instance.
- */
-const AUDIT_INTERVAL = 61
-/**
- * The identity audit detects functions that distinguish equal objects by reference. It makes *trials*: it repeats a
- * call with equal objects shared or copied. Each function's first `THOROUGH_AUDIT` calls get every kind of trial. Later
- * calls get at most one trial, unless they seem to take a new branch.
- */
-const THOROUGH_AUDIT = 128
-/**
- * A function's first `FIRST_READS` reads of each slot (a part of the state that is read as a whole) suggest that it
- * takes a new branch. A call that makes such a read gets every kind of trial of the identity audit.
- */
-const FIRST_READS = 8
-/**
- * Limits the cost of the identity audit. The purity audit repeats sampled calls anyway, and one *trial* (a repetition
- * with altered arguments) can replace that repetition at no extra cost. If the order audit has already made a trial, an
- * identity trial is an extra call. Among a function's first `DENSE_AUDIT` calls, only one in this many gets that extra
- * call.
- */
-const COSTLY_TRIAL_INTERVAL = 8
-
-const isSampled = (call: number): boolean => call <= DENSE_AUDIT || call % AUDIT_INTERVAL === 0
 
 /** The context in which a model's functions are called. */
 export interface CallContext {
@@ -83,8 +52,7 @@ export class CallCache {
   readonly layout: Layout
   readonly recorder: Recorder
   readonly trees: DecisionTrees
-  readonly orderAudit: OrderAudit
-  readonly identityAudit: IdentityAudit
+  readonly auditor: CallAuditor
   /** The time slice that limits the calls. */
   readonly slice: Slice
   /**
@@ -105,25 +73,10 @@ export class CallCache {
   running: ModelCall | undefined
   /** The number of states evaluated so far; set by the search. */
   states = 0
-  /**
-   * Set if the current call is the first to reach some milestone (a coverage goal of the model). The cache then repeats
-   * the call as a purity check. Checking only the first calls of each action is not enough: one action runs all
-   * handlers of a system, and its first calls miss most of them.
-   */
-  isNovel = false
 
   readonly #context: CallContext
   /** The statistics of each function, keyed by its kind and name. */
   readonly #stats = new Map<string, FunctionStats>()
-  /**
-   * The decision trees that have learned extra reads from an audit's trial (a repetition of a call with altered
-   * arguments). The original call did not make these reads.
-   */
-  readonly #extended = new Set<number>()
-  /** Whether the current call is in the sample that the audits examine. */
-  #isSampled = false
-  /** Whether an audit has repeated the current call, and every repetition has returned the original result. */
-  #isReproduced = false
   #state = -1
   #instance = 0
 
@@ -133,8 +86,7 @@ export class CallCache {
     this.#context = context
     this.recorder = new Recorder(layout)
     this.trees = new DecisionTrees(layout, this.recorder)
-    this.orderAudit = new OrderAudit(layout.orders)
-    this.identityAudit = new IdentityAudit(layout.orders, layout.memory, this.isAbstract)
+    this.auditor = new CallAuditor(this)
   }
 
   /**
@@ -143,11 +95,6 @@ export class CallCache {
    */
   get isTrial(): boolean {
     return this.layout.orders.reordered !== undefined
-  }
-
-  /** Whether the audits need the reads of the current call, even if the call has no decision tree. */
-  get isAuditing(): boolean {
-    return this.#isSampled || this.layout.orders.isWatching
   }
 
   /** The call context for an abstract model that this model refines. */
@@ -199,17 +146,24 @@ export class CallCache {
     return stats?.hasRead === false ? stats.unread : undefined
   }
 
+  /** The counts of a function's calls that the audits have left out. */
+  skippedCallsOf({ kind, name }: ModelCall): SkippedCalls {
+    return this.layout.orders.skippedCallsOf(`${this.isAbstract ? "abstract " : ""}${kind} ${name}`)
+  }
+
   /** Creates a memoised call. Its `compute` must call the user's function through {@link run}. */
-  add(
-    definition: Omit<
-      MemoizedCall,
-      "tree" | "stats" | "hasInstances" | "direct" | "fullPaths" | "lastUnit" | "lastResult"
-    >,
-  ): MemoizedCall {
+  add(definition: CallDefinition): MemoizedCall {
     const { compute, callee, example, isDerived, isPartial, part, decoder, show, steps } = definition
     const name = `${callee.kind} ${callee.name}`
-    const stats = this.#stats.get(name) ??
-      { purityChecks: 0, computed: 0, slotReads: undefined, hasRead: false, unread: undefined }
+    const stats = this.#stats.get(name) ?? {
+      purityChecks: 0,
+      computed: 0,
+      objectCalls: 0,
+      skipped: this.skippedCallsOf(callee),
+      slotReads: undefined,
+      hasRead: false,
+      unread: undefined,
+    }
     this.#stats.set(name, stats)
     // Create every call with this one object literal, so that V8 gives them all the same hidden class.
     const memoized: MemoizedCall = {
@@ -225,6 +179,7 @@ export class CallCache {
       isDerived,
       stats,
       hasInstances: holdsInstance(callee.parameters),
+      hasObjectArguments: Object.values(callee.parameters).some(isObject),
       direct: false,
       fullPaths: 0,
       lastUnit: -1,
@@ -293,8 +248,7 @@ export class CallCache {
     // The tree has not learned this state's path, for example because it was emptied.
     if (known < 0) return
     this.recorder.load(0, words, base)
-    const result = this.#unmemoized(() => this.#run(memoized))
-    if (result !== known) throw impurityError(memoized, known, result, this.trace())
+    this.#assertRepeats(memoized, known)
   }
 
   /** Calls a user's function, and converts any exception into a typed error that names the function. */
@@ -342,54 +296,31 @@ export class CallCache {
 
   /** Handles a miss: evaluates the call, and repeats a sample of the calls to detect an impure function. */
   #compute(memoized: MemoizedCall): number {
-    const { constants, isOn, isReview } = this.layout.orders
-    if (!isOn || isReview || !isSampled(memoized.stats.computed + 1)) return this.#computeChecked(memoized)
-    // Save the current watch mode, because a call of an abstract model can be nested in a call of the concrete model.
-    const outer = constants.watching
-    constants.watch("call")
-    this.#isSampled = true
-    try {
-      return this.#computeChecked(memoized)
-    } finally {
-      this.#isSampled = false
-      constants.watch(outer)
-    }
-  }
-
-  /** Evaluates a call, and repeats it as a purity check if that is due. */
-  #computeChecked(memoized: MemoizedCall): number {
-    this.isNovel = this.#isReproduced = false
-    const callbacks = callbackCalls()
+    const { auditor } = this
     const { purityChecks } = memoized.stats
-    const result = this.#evaluateAndLearn(memoized)
-    // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
-    if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
-    if (!this.isNovel && !this.#isAuditDue(memoized, callbackCalls() > callbacks)) return result
-    // Skip the repetition if the audits' trials have already reproduced the result. Also skip it in a review
-    // (`check/order-review.ts`), which reruns a search that has already repeated this call. Count the skipped
-    // repetition all the same: a review measures its progress through the original search by the number of calls.
-    if (this.#isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
-    const again = this.#unmemoized(() => this.#run(memoized))
-    if (again !== result) throw impurityError(memoized, result, again, this.trace())
-    return result
-  }
-
-  /**
-   * Whether to repeat this call to detect impurity. The calls of shipped configurations (`orders.isOn` is false) are
-   * never repeated here, because the test suite audits them.
-   */
-  #isAuditDue({ stats }: MemoizedCall, hasRunCallback: boolean): boolean {
-    return this.layout.orders.isOn &&
-      (isSampled(++stats.computed) || hasRunCallback)
+    auditor.begin(memoized)
+    try {
+      const result = this.#evaluateAndLearn(memoized)
+      // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
+      if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
+      if (!auditor.isRepetitionDue(memoized)) return result
+      // A review (`check/order-review.ts`) reruns a search that has already repeated this call. A repetition that is
+      // skipped still counts, since a review measures its progress through the original search by the number of calls.
+      if (auditor.isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
+      this.#assertRepeats(memoized, result)
+      return result
+    } finally {
+      auditor.end(memoized)
+    }
   }
 
   /** Runs the function, has the tree learn the result, and abandons the tree if it has become too costly. */
   #evaluateAndLearn(memoized: MemoizedCall): number {
     if (memoized.direct) {
-      const result = this.prover?.evaluate(memoized) ?? this.call(memoized)
-      // Calls without a decision tree are in the hot loop, so normally only a sample of them is audited. All of them
-      // are audited once the state holds a collection, or once a value has been seen with different insertion orders.
-      return this.#cacheResult(memoized, this.isAuditing ? this.#audited(memoized, result) : result)
+      return this.#cacheResult(
+        memoized,
+        this.#audited(memoized, this.prover?.evaluate(memoized) ?? this.call(memoized)),
+      )
     }
     const { stats } = memoized
     const checked = stats.purityChecks < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
@@ -419,109 +350,20 @@ export class CallCache {
     return result
   }
 
-  /**
-   * Checks that the call that was just logged depends on neither insertion order nor object identity. The two audits
-   * make *trials*, which repeat the call with altered arguments. The reads of the trials are added to the log.
-   *
-   * @returns the call's result, or the result of a trial that was aborted (see `MemoizedCall.isPartial`).
-   * @throws OrderDependent
-   */
+  /** Passes a call that has just run to the audits: see {@link CallAuditor.audit}. */
   #audited(memoized: MemoizedCall, result: number): number {
-    const { layout, recorder } = this
-    const { direct, isDerived, isPartial, steps, tree } = memoized
-    let partial: number | undefined
-    let further: ReadonlyArray<number> = []
-    // Skip a derived call: it only repeats the work of another call, which is audited itself. Also skip an aborted
-    // call, which has no result to compare.
-    const isAudited = isDerived !== true && isPartial?.(result) !== true
-    const needsOrders = isAudited && this.orderAudit.isDue()
-    const isNew = isAudited && layout.orders.isOn && (this.#readsNewSlot(memoized) || this.isNovel)
-    const needsIdentities = isNew || (isAudited && (this.#isSampled || layout.orders.hasNegativeZero))
-    if (needsOrders || needsIdentities) {
-      let [trials, agreeing] = [0, 0]
-      const repeat = (): number => {
-        trials++
-        const again = this.call(memoized)
-        if (again === result) agreeing++
-        return again
-      }
-      if (needsOrders) {
-        const call = new RecordedCall(layout, recorder, memoized, result, repeat)
-        this.orderAudit.check(call)
-        further = call.finish()
-        partial = call.partial
-      }
-      const effort = needsIdentities ? this.#effortFor(memoized, isNew, trials > 0) : "none"
-      if (effort !== "none" || layout.orders.hasNegativeZero) {
-        const call = new RecordedCall(layout, recorder, memoized, result, repeat)
-        this.identityAudit.check(call, effort, (again) => this.#hasSameEffect(memoized, result, again))
-        further = [...further, ...call.finish()]
-        partial ??= call.partial
-      }
-      this.#isReproduced = trials > 0 && agreeing === trials
-    }
-    // A direct call has no tree that would have to learn the reads of the trials.
-    if (direct) return partial ?? result
-    if (further.length > 0) this.#extended.add(tree)
-    if (this.#extended.has(tree)) {
-      // The audits' trials differ from call to call, so they may add different reads. A tree needs a consistent order
-      // of reads, so the log starts with the reads that the tree already makes in this state.
-      recorder.replay([...this.trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
-    }
-    return partial ?? result
+    if (this.auditor.samplesLate(memoized, result)) this.#assertRepeats(memoized, result, this.prover)
+    return this.auditor.audit(memoized, result)
   }
 
   /**
-   * Guesses whether the logged call has taken a new branch. It counts the function's reads of each slot (a part of the
-   * state that is read as a whole). It returns true if the call has read a slot that the function had read fewer than
-   * `FIRST_READS` times.
-   */
-  #readsNewSlot({ stats }: MemoizedCall): boolean {
-    const { slotOf, slots } = this.layout
-    const { log } = this.recorder
-    const reads = stats.slotReads ??= new Uint8Array(slots.length)
-    let isNew = false
-    for (let at = 0; at < log.length; at += 2) {
-      if (log[at] < 0 || reads[slotOf[log[at] >> 1]] === FIRST_READS) continue
-      reads[slotOf[log[at] >> 1]]++
-      isNew = true
-    }
-    return isNew
-  }
-
-  /**
-   * Decides how many trials (repetitions with equal objects shared or copied) the identity audit makes for the current
-   * call.
+   * Runs the function again, and through the prover if the log must have its reads too.
    *
-   * @param isNew - whether the call seems to take a branch, or run a handler, that earlier calls have not.
-   * @param isRepeated - whether the order audit has made a trial.
+   * @throws ImpureFunction unless it returns this result.
    */
-  #effortFor({ stats: { computed } }: MemoizedCall, isNew: boolean, isRepeated: boolean): Effort {
-    if (this.layout.orders.isReview) return "none"
-    if (isNew || computed < THOROUGH_AUDIT) return "all"
-    // After the first `DENSE_AUDIT` calls, the sample is so sparse that every sampled call can get a trial.
-    const isDue = this.#isSampled && (!isRepeated || computed > DENSE_AUDIT || computed % COSTLY_TRIAL_INTERVAL === 0)
-    return isDue ? "one" : "none"
-  }
-
-  /**
-   * Whether an audit's repetition of a call, which returned `again`, has the same effect as the original `result`.
-   * Writes that leave a field unchanged are ignored. Models often use `!==` only to skip such a write, and that use of
-   * object identity is harmless.
-   */
-  #hasSameEffect({ decoder }: MemoizedCall, result: number, again: unknown): boolean {
-    if (again === result) return true
-    if (typeof again !== "number" || decoder?.layout !== this.layout) return false
-    const { log } = this.recorder
-    // The result is memoised for all states that agree on the fields that were read. So a write is known to change
-    // nothing only if the call has read the same value from that field.
-    const isIdle = (field: number, number: number) =>
-      log.some((read, at) => at % 2 === 0 && read === 2 * field && log[at + 1] === number)
-    const effectOf = (result: number): string =>
-      decoder.writes(result).filter((_, at, writes) => !isIdle(writes[at & ~1], writes[at | 1])).join()
-    const effect = effectOf(result)
-    if (effectOf(again) !== effect) return false
-    return decoder.kind(again) === decoder.kind(result) || (effect === "" && decoder.ignoresStutters === true)
+  #assertRepeats(memoized: MemoizedCall, result: number, prover?: Prover): void {
+    const again = this.#unmemoized(() => prover?.evaluate(memoized) ?? this.#run(memoized))
+    if (again !== result) throw impurityError(memoized, result, again, this.trace())
   }
 
   #checkPurity(memoized: MemoizedCall): number {
@@ -557,9 +399,9 @@ export class CallCache {
   call(memoized: MemoizedCall): number {
     // A call without a decision tree logs its reads only if something needs them: `onReads`, an audit, or the check for
     // mutated class instances.
-    const isLogged = this.layout.holdsInstances || this.isAuditing || this.onReads !== undefined
+    const isLogged = this.layout.holdsInstances || this.auditor.needsReads || this.onReads !== undefined
     this.recorder.begin(!memoized.direct || isLogged || this.recorder.shown !== undefined)
-    if (this.#isSampled) this.layout.orders.constants.beginRun()
+    if (this.auditor.isSampled) this.layout.orders.constants.beginRun()
     const result = memoized.compute()
     this.onReads?.(memoized.callee, this.recorder.log)
     // Rethrow the errors that the engine raised during the call, since the user's function may have caught them.

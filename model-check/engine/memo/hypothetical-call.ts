@@ -74,7 +74,7 @@ export class HypotheticalCall {
    * @throws OrderDependent
    */
   auditOrder<A>(result: () => A, of: OfValues<A>): void {
-    const { identityAudit, layout, orderAudit } = this.#calls
+    const { auditor: { identity, order }, layout } = this.#calls
     if (!layout.orders.isOn) return
     const call: AuditedCall<number | string> = {
       callee: this.#callee,
@@ -82,8 +82,10 @@ export class HypotheticalCall {
       inputs: (add) => this.#slots.forEach((slot, at) => add(at, this.#values[at], layout.location(slot))),
       repeat: (substitutes) => of(this.#values.map((value, at) => substitutes.get(at) ?? value)),
     }
-    if (orderAudit.isDue()) orderAudit.check(call)
-    identityAudit.check(call, identityAudit.nextHypotheticalEffort())
+    const skipped = this.#calls.skippedCallsOf(this.#callee)
+    if (order.isDue() && !order.check(call)) skipped.order++
+    const isSampled = identity.samplesHypothetical()
+    if (!identity.check(call, isSampled) || !isSampled) skipped.identity++
   }
 
   /**

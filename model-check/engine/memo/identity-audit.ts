@@ -14,12 +14,15 @@
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { knownInstances } from "../../../src/model/values/instance.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { givenArguments } from "../state/constants.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 import { mapParts } from "../state/layer.ts"
+import type { Layout } from "../state/layout.ts"
 import { Location, ownerOf } from "../state/location.ts"
 import type { Suspicion } from "../state/varying-locations.ts"
+import type { Recorder } from "./recorder.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
 /**
@@ -33,13 +36,6 @@ const SINGLE_ZEROS = 8
  * to no memoised function, so they need their own limit.
  */
 const HYPOTHETICAL_CALLS = 1_024
-
-/**
- * How thoroughly a call is audited. The audit can vary the inputs in three ways: it shares equal objects, copies
- * repeated objects, or restores the model's constants. `all` tries each way. `one` tries a single way, and successive
- * calls take turns.
- */
-export type Effort = "all" | "one" | "none"
 
 /**
  * Replaces a value with an equal one, which may differ in object identity or in the sign of a zero. One variation is
@@ -62,8 +58,6 @@ interface Occurrence {
 const MAX_OCCURRENCES = 2 ** 15
 
 const NONE: ModelCall["parameters"] = {}
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 /** Returns a variation that makes equal objects identical: it replaces each object by the first equal one. */
 const sharing = (): Variation => {
@@ -90,6 +84,7 @@ const unsharing = (): Variation => {
 export class IdentityAudit {
   readonly #orders: InsertionOrders
   readonly #memory: Memory
+  readonly #recorder: Recorder
   readonly #isAbstract: boolean
   /**
    * For each parameter name, a `Location` that stands for the parameter's arguments. The audit needs a location for
@@ -100,22 +95,59 @@ export class IdentityAudit {
   readonly #arguments = new WeakSet<object>()
   #occurrences = new Map<object, ReadonlyArray<Occurrence>>()
   #cached = 0
-  #turn = 0
   #hypothetical = 0
+  /** Maps the encoding of each object within an element of a set or bag to the slot of that element. */
+  readonly #inElements = new Map<string, number>()
+  /** The number of constants that have been compared with the elements. */
+  #compared = 0
 
-  constructor(orders: InsertionOrders, memory: Memory, isAbstract: boolean) {
-    this.#orders = orders
-    this.#memory = memory
+  constructor(layout: Layout, recorder: Recorder, isAbstract: boolean) {
+    this.#orders = layout.orders
+    this.#memory = layout.memory
+    this.#recorder = recorder
     this.#isAbstract = isAbstract
+    if (!layout.orders.isOn) return
+    layout.onElement((slot, _, element) => isObject(element) && this.#addElement(element, slot, layout.location(slot)))
   }
 
-  /** Counts a call that a reduction makes outside any step, and returns how thoroughly to audit that call. */
-  nextHypotheticalEffort(): Effort {
-    return ++this.#hypothetical <= HYPOTHETICAL_CALLS ? "all" : "none"
+  /**
+   * Finds out whether a new element has a part in common with another element or a constant. Until then, no trial can
+   * change the elements of its set, so calls that iterate the set need none.
+   */
+  #addElement(element: object, slot: number, at: Location): void {
+    const { hasEqualElements } = this.#recorder
+    // The call that has written the element may have taken it from a constant.
+    this.#recorder.objects++
+    if (hasEqualElements[slot]) return
+    for (const { key } of this.#occurrencesIn(element, at)) {
+      const other = this.#orders.constants.known.has(key) ? slot : this.#inElements.get(key)
+      if (other === undefined) this.#inElements.set(key, slot)
+      else hasEqualElements[slot] = hasEqualElements[other] = true
+    }
   }
 
-  /** @param isSame - whether the result of a trial has the same effect as that of the call. */
-  check<K>(call: AuditedCall<K | string>, effort: Effort, isSame = (result: unknown) => result === call.result): void {
+  /** Does the same for the constants that have been found since the last call. */
+  compareElementsWithConstants(): void {
+    const { known } = this.#orders.constants
+    if (known.size === this.#compared) return
+    for (const key of known.keys().drop(this.#compared)) {
+      const slot = this.#inElements.get(key)
+      if (slot !== undefined) this.#recorder.hasEqualElements[slot] = true
+    }
+    this.#compared = known.size
+  }
+
+  /** Counts a call that a reduction makes outside any step, and returns whether its objects are to be varied. */
+  samplesHypothetical(): boolean {
+    return ++this.#hypothetical <= HYPOTHETICAL_CALLS || this.#orders.auditsAll
+  }
+
+  /**
+   * Makes the trials of a call. Returns false if it has too many zeros to negate each.
+   *
+   * @param variesObjects - if false, only the signs of zeros are varied.
+   */
+  check<K>(call: AuditedCall<K | string>, variesObjects: boolean): boolean {
     const given = givenArguments.get(call.callee.parameters) ?? NONE
     const inputs = new Map<K | string, Input>()
     for (const [name, original] of Object.entries(given)) {
@@ -126,40 +158,36 @@ export class IdentityAudit {
       this.#orders.constants.addArgument(original, at)
     }
     call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
-    if (inputs.size === 0) return
+    if (inputs.size === 0) return true
 
-    /**
-     * Repeats the call on varied inputs, and reports a changed result as a suspicion. Returns false, without calling
-     * the function, if the variation changes no input.
-     */
-    const attempt = (cause: Suspicion["cause"], vary: Variation, originals = NONE): boolean => {
+    /** Repeats the call on varied inputs, and reports a changed result as a suspicion. */
+    const attempt = (cause: Suspicion["cause"], vary: Variation, originals = NONE): void => {
       const substitutes = substitutesOf(inputs, vary)
       for (const name in originals) substitutes.set(name, originals[name])
-      if (substitutes.size === 0) return false
-      if (isSame(runTrial(this.#orders, new Set(), () => call.repeat(substitutes)))) return true
+      if (substitutes.size === 0) return
+      const result = runTrial(this.#orders, new Set(), () => call.repeat(substitutes))
+      if (result === call.result || call.hasSameEffect?.(result) === true) return
       const { kind, name } = call.callee
       const variables = [...new Set(substitutes.keys().map((key) => inputs.get(key)!.at.name))]
       this.#orders.suspect({ cause, kind, name, variables, isAbstract: this.#isAbstract })
-      return true
     }
 
-    if (this.#orders.hasNegativeZero) {
-      const all = this.#negating(() => true)
-      attempt("negativeZero", all.vary)
-      const singles = all.zeros() > 1 ? Math.min(all.zeros(), SINGLE_ZEROS) : 0
-      for (let one = 0; one < singles; one++) attempt("negativeZero", this.#negating((zero) => zero === one).vary)
+    if (variesObjects) {
+      const { hasConstant, hasEqual, hasRepeated } = this.#survey(inputs)
+      if (hasEqual) attempt("identity", sharing())
+      if (hasRepeated) attempt("identity", unsharing())
+      if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
     }
-    if (effort === "none") return
-    const { hasConstant, hasEqual, hasRepeated } = this.#survey(inputs)
-    const extremes = [
-      () => hasEqual && attempt("identity", sharing()),
-      () => hasRepeated && attempt("identity", unsharing()),
-      () => (hasConstant || given !== NONE) && attempt("identity", this.#restoring, given),
-    ]
-    const first = this.#turn++
-    for (let next = first; next < first + extremes.length; next++) {
-      if (extremes[next % extremes.length]() && effort === "one") return
+    if (!this.#orders.hasNegativeZero) return true
+    const all = this.#negating(() => true)
+    attempt("negativeZero", all.vary)
+    const singles = this.#orders.auditsAll ? all.zeros() : Math.min(all.zeros(), SINGLE_ZEROS)
+    // A single zero has just been negated.
+    if (singles === 1) return true
+    for (let one = 0; one < singles; one++) {
+      attempt("negativeZero", this.#negating((zero) => zero === one).vary)
     }
+    return singles === all.zeros()
   }
 
   /**

@@ -7,6 +7,7 @@ import type { DependentParameters } from "../../../src/model/actions/action.ts"
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Layout } from "../state/layout.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
+import type { SkippedCalls } from "../state/varying-locations.ts"
 
 /**
  * Decodes the integer result of a call into the writes that it makes to a state. `kind` distinguishes results that have
@@ -50,10 +51,10 @@ export interface FunctionStats {
   purityChecks: number
   /** The number of results that were computed, not looked up. */
   computed: number
-  /**
-   * For each slot of the state, how often the function has read it, counted up to a small limit. This selects calls for
-   * the identity audit, which examines the first few calls that read each slot.
-   */
+  /** The number of these calls that have received or written an object whose identity may matter. */
+  objectCalls: number
+  readonly skipped: SkippedCalls
+  /** For each slot of the state, how often the function has read it, up to a small limit: see `call-auditor.ts`. */
   slotReads: Uint8Array | undefined
   /** Whether any of its calls has read the state. */
   hasRead: boolean
@@ -65,11 +66,9 @@ export interface FunctionStats {
 }
 
 /** A user's function, together with one binding of its arguments. */
-export interface MemoizedCall {
+export interface CallDefinition {
   /** The function and its arguments, as errors name them. */
   readonly callee: ModelCall
-  /** The number of its decision tree. */
-  readonly tree: number
   /** Whether it reads the states before and after a step. */
   readonly steps: boolean
   /** Runs the function on the recorder's proxies of the state, and encodes its result as a non-negative integer. */
@@ -92,10 +91,17 @@ export interface MemoizedCall {
   readonly isPartial?: ((result: number) => boolean) | undefined
   /** Whether this call only repeats the work of another memoised call. That call is audited, so this one is not. */
   readonly isDerived?: boolean | undefined
+}
+
+/** A call, with the state of its memoisation. */
+export interface MemoizedCall extends CallDefinition {
+  /** The number of its decision tree. */
+  readonly tree: number
   /** Shared by all memoised calls of the same function. */
   readonly stats: FunctionStats
   /** Whether its arguments hold an instance of a class. */
   readonly hasInstances: boolean
+  readonly hasObjectArguments: boolean
   /** Set when the tree is abandoned in favour of direct evaluation. The tree then stays empty. */
   direct: boolean
   /** The number of learned paths that read the whole state, and so cannot be reused for another state. */

@@ -58,8 +58,14 @@ const copier = (getters: Getters, path: Path): () => View => {
  * Makes views of a record, as {@link recordView} does.
  *
  * @param untrackedState - returns the number of the current state, or −1 while reads are being tracked.
+ * @param received - counts the objects that the getters return. A view of a copy bypasses them, and counts as one.
  */
-export const numberedView = (getters: Getters, path: Path, untrackedState: () => number): View => {
+export const numberedView = (
+  getters: Getters,
+  path: Path,
+  untrackedState: () => number,
+  received: { objects: number },
+): View => {
   const copy = copier(getters, path)
   /**
    * Set once the number of reads in one state exceeds half the number of keys. From then on, copying all values is
@@ -75,13 +81,18 @@ export const numberedView = (getters: Getters, path: Path, untrackedState: () =>
     return get()
   }
   const proxied = recordView(new Map(Array.from(getters, ([key, get]) => [key, counting(get)])), path)
-  let [copied, copyView] = [-1, proxied]
+  let [copied, copyView, hasObjects] = [-1, proxied, false]
   return (onAccess) => {
     const state = shouldCopy ? untrackedState() : -1
     // While reads are tracked, each one must go through its getter.
     if (state < 0) return proxied(onAccess)
-    if (state !== copied) copyView = copy()
-    copied = state
+    if (state !== copied) {
+      const before = received.objects
+      copyView = copy()
+      copied = state
+      hasObjects = received.objects > before
+    }
+    if (hasObjects) received.objects++
     return copyView(onAccess)
   }
 }

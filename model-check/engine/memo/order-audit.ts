@@ -66,11 +66,19 @@ interface Spying {
   readonly reversed: ReadonlyArray<Container> | undefined
 }
 
+/** What the trials of a group of locations have covered. */
+interface Tried {
+  readonly isExhaustive: boolean
+  readonly iterated?: ReadonlySet<Container> | undefined
+}
+
 /** Runs the trials of one call. A trial repeats the call on inputs with other insertion orders. */
 class Trials<K> implements Finder {
   readonly minRank: number
   readonly found: Array<Container> = []
-  count = 0
+  /** False if some orders of the locations that vary have not been tried. */
+  isExhaustive = true
+  #count = 0
   readonly #orders: InsertionOrders
   readonly #call: AuditedCall<K>
   readonly #budget: TrialBudget
@@ -129,12 +137,13 @@ class Trials<K> implements Finder {
   #tryVarying(seed: number, memo: TrialMemo): void {
     const before = this.#call.reads
     if (before !== undefined && memo.has(before, this.#substitutes)) return
-    const iterated = this.#tryGroup(isVarying, seed)
-    // Update the statistics. All trials so far were for the varying locations, so `count` is their number.
-    this.#orders.trials += this.count
-    for (const { location } of this.found) if (location.varies) location.trials += this.count
+    const { isExhaustive, iterated } = this.#tryGroup(isVarying, seed)
+    this.isExhaustive = isExhaustive
+    // Update the statistics. All trials so far were for the varying locations, so `#count` is their number.
+    this.#orders.trials += this.#count
+    for (const { location } of this.found) if (location.varies) location.trials += this.#count
     const { reads } = this.#call
-    if (iterated === undefined || reads === undefined) return
+    if (!isExhaustive || iterated === undefined || reads === undefined) return
     const lookUps = new Map<K, ReadonlyArray<LookUp>>()
     for (const { key, value } of this.#inputs) {
       // If the call received the same object as two inputs, we cannot tell through which input it iterated the object.
@@ -149,17 +158,17 @@ class Trials<K> implements Finder {
   /**
    * Tries combinations of orders for the containers whose locations satisfy `isMember`.
    *
-   * @returns the containers that the call iterates, if they were identified and all combinations of their orders were
-   * tried. Otherwise undefined.
+   * @returns whether all combinations were tried, and the containers that the call iterates, if these were identified.
    */
-  #tryGroup(isMember: (location: Location) => boolean, seed: number): ReadonlySet<Container> | undefined {
+  #tryGroup(isMember: (location: Location) => boolean, seed: number): Tried {
     const first = membersOf(this.found, isMember)
-    if (first.length === 0) return undefined
+    if (first.length === 0) return { isExhaustive: true }
     let limit = 0
     for (const one of first) limit = Math.max(limit, this.#budget.limit(this.#account, one))
     if (limit === 0) {
       this.#tryAll(seed % SHUFFLE_EVERY === 0 ? [reversed(first), shuffled(first, seed)] : [reversed(first)])
-      return undefined
+      // Two entries have no order besides the original and the reverse.
+      return { isExhaustive: countOrders(membersOf(this.found, isMember)) <= 2 }
     }
     // Order matters only for the few containers that the function iterates. `#spy` finds them with proxies.
     const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
@@ -169,7 +178,7 @@ class Trials<K> implements Finder {
     // late, so other calls must not use up the budget first.
     const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
     if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
-    return iterated !== undefined && countOrders(membersOf(iterated, isMember)) <= limit ? iterated : undefined
+    return { iterated, isExhaustive: countOrders(membersOf(iterated ?? this.found, isMember)) <= limit }
   }
 
   /**
@@ -258,7 +267,7 @@ class Trials<K> implements Finder {
   }
 
   #repeat(reordering: Reordering, iterated?: Set<Container>): unknown {
-    this.count++
+    this.#count++
     if (this.#targets.size > 0) this.#targets = new Set()
     const result = runTrial(this.#orders, this.#targets, () => {
       for (const { key, reorder } of this.#inputs) this.#substitutes.set(key, reorder(reordering, iterated))
@@ -273,7 +282,7 @@ class Trials<K> implements Finder {
 /** Audits the calls of a model's functions. */
 export class OrderAudit {
   readonly #orders: InsertionOrders
-  readonly #budget = new TrialBudget()
+  readonly #budget: TrialBudget
   readonly #reorderer = new Reorderer()
   readonly #memo = new TrialMemo()
   #variations = 0
@@ -281,6 +290,7 @@ export class OrderAudit {
 
   constructor(orders: InsertionOrders) {
     this.#orders = orders
+    this.#budget = new TrialBudget(orders.auditsAll)
   }
 
   /** Counts a call of a user's function, and returns whether the call should be passed to {@link check}. */
@@ -289,13 +299,18 @@ export class OrderAudit {
     return this.#orders.rank >= this.#budget.minRank
   }
 
-  /** @throws OrderDependent */
-  check<K>(call: AuditedCall<K>): void {
+  /**
+   * Makes the trials of a call. Returns false if it was not tried in all orders of the locations that vary.
+   *
+   * @throws OrderDependent
+   */
+  check<K>(call: AuditedCall<K>): boolean {
     // If another location has started to vary in order, the memo is stale: its calls were not tried with other orders
     // at that location.
     if (this.#variations < this.#orders.variations) this.#memo.clear()
     this.#variations = this.#orders.variations
     const trials = new Trials(this.#orders, call, this.#budget, this.#reorderer)
     trials.run(++this.#checks, this.#memo)
+    return trials.isExhaustive
   }
 }

@@ -19,41 +19,53 @@ import type { AuditedCall, Reads } from "./trial.ts"
  */
 export type Input = number | string
 
+/** The parts of a call cache that repeat a call. */
+export interface Caller {
+  readonly layout: Layout
+  readonly recorder: Recorder
+  call(memoized: MemoizedCall): number
+}
+
 /** The call that a recorder has just logged. */
 export class RecordedCall implements AuditedCall<Input> {
   readonly callee: ModelCall
   readonly result: number
   /** The result of a trial that was aborted before the function returned (see `MemoizedCall.isPartial`), if any. */
   partial: number | undefined
+  /** The log keys that occurred only in trials, up to the last {@link restoreLog}. */
+  readonly further: Array<number> = []
   readonly #memoized: MemoizedCall
-  readonly #layout: Layout
-  readonly #recorder: Recorder
-  readonly #call: () => number
+  readonly #caller: Caller
   /** A copy of the original call's log, saved before the first trial overwrites it. */
   #log: ReadonlyArray<number> | undefined
   /** The reads of repeated calls that differ from the entry at the same position in the original log. */
   #deviating: Set<number> | undefined
+  #trials = 0
+  #agreeing = 0
 
-  constructor(layout: Layout, recorder: Recorder, memoized: MemoizedCall, result: number, call: () => number) {
-    this.#layout = layout
-    this.#recorder = recorder
+  constructor(caller: Caller, memoized: MemoizedCall, result: number) {
+    this.#caller = caller
     this.#memoized = memoized
     this.callee = memoized.callee
     this.result = result
-    this.#call = call
+  }
+
+  /** Whether there have been trials, and all have returned the original result. */
+  get isReproduced(): boolean {
+    return this.#trials > 0 && this.#agreeing === this.#trials
   }
 
   get reads(): Reads | undefined {
     if (this.#deviating !== undefined || this.partial !== undefined) return undefined
     // If the call returned a sequence of updates, a later update may have read what an earlier one wrote. The log lacks
     // those reads, so it does not describe the call.
-    if (this.#recorder.intermediates.length > 0) return undefined
-    return { tree: this.#memoized.tree, log: this.#log ?? this.#recorder.log }
+    const { intermediates, log } = this.#caller.recorder
+    if (intermediates.length > 0) return undefined
+    return { tree: this.#memoized.tree, log: this.#log ?? log }
   }
 
   inputs(add: (key: Input, value: unknown, location: Location) => void): void {
-    const layout = this.#layout
-    const { intermediates, log } = this.#recorder
+    const { layout, recorder: { intermediates, log } } = this.#caller
     // If the trials have read only what the original call read, all inputs have been added already.
     if (this.#log !== undefined && this.#deviating === undefined) return
     for (let at = 0; at < log.length; at += 2) {
@@ -71,11 +83,14 @@ export class RecordedCall implements AuditedCall<Input> {
   }
 
   repeat(substitutes: ReadonlyMap<Input, unknown>): number {
-    const { log } = this.#recorder
+    const { recorder } = this.#caller
+    const { log } = recorder
     const original = this.#log ??= [...log]
-    this.#recorder.substitutes = substitutes
+    recorder.substitutes = substitutes
+    this.#trials++
     try {
-      const again = this.#call()
+      const again = this.#caller.call(this.#memoized)
+      if (again === this.result) this.#agreeing++
       if (this.#memoized.isPartial?.(again) !== true) return again
       // This call stands for a group of action instances (`step/instance-groups.ts`). The trial was aborted, because it
       // read an argument on which these instances differ. That does not show a dependence on order or identity. But the
@@ -83,23 +98,37 @@ export class RecordedCall implements AuditedCall<Input> {
       this.partial = again
       return this.result
     } finally {
-      this.#recorder.substitutes = undefined
+      recorder.substitutes = undefined
       for (let at = 0; at < log.length; at += 2) {
         if (log[at] !== original[at]) (this.#deviating ??= new Set()).add(log[at])
       }
     }
   }
 
-  /**
-   * Restores the log of the original call. Returns the log keys (reads and ends of searches) that occurred only when
-   * the call was repeated.
-   */
-  finish(): ReadonlyArray<number> {
-    if (this.#log === undefined) return []
-    const { log } = this.#recorder
+  /** Writes that leave a field unchanged are ignored: models often use `!==` only to skip such a write. */
+  hasSameEffect(again: unknown): boolean {
+    const { decoder } = this.#memoized
+    if (typeof again !== "number" || decoder?.layout !== this.#caller.layout) return false
+    const { log } = this.#caller.recorder
+    // The result is memoised for all states that agree on the fields that were read. So a write is known to change
+    // nothing only if the call has read the same value from that field.
+    const isIdle = (field: number, number: number) =>
+      log.some((read, at) => at % 2 === 0 && read === 2 * field && log[at + 1] === number)
+    const effectOf = (result: number): string =>
+      decoder.writes(result).filter((_, at, writes) => !isIdle(writes[at & ~1], writes[at | 1])).join()
+    const effect = effectOf(this.result)
+    if (effectOf(again) !== effect) return false
+    return decoder.kind(again) === decoder.kind(this.result) || (effect === "" && decoder.ignoresStutters === true)
+  }
+
+  /** Ends the trials of one audit, and restores the log of the original call. */
+  restoreLog(): void {
+    if (this.#log === undefined) return
+    const { log } = this.#caller.recorder
     log.length = 0
     for (const entry of this.#log) log.push(entry)
     for (let at = 0; at < log.length; at += 2) this.#deviating?.delete(log[at])
-    return [...this.#deviating ?? []]
+    for (const read of this.#deviating ?? []) this.further.push(read)
+    this.#log = this.#deviating = undefined
   }
 }

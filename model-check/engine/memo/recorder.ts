@@ -10,6 +10,7 @@
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
 import { VIEW } from "../../../src/model/values/collection-view.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
@@ -171,7 +172,16 @@ export class Recorder {
   compared: ComparedWhole | undefined
   /** If set, tracks which state objects the function receives and reads. */
   given: ArgumentTracker | undefined
+  /**
+   * Increases whenever a function receives an object whose identity may matter: a value, or an element of a slot in
+   * {@link hasEqualElements}. Unlike the log, it also covers runs that are not recorded.
+   */
+  objects = 0
+  /** Per set or bag: true if a part of an element equals a constant or a part of an element. The identity audit sets it. */
+  readonly hasEqualElements: Array<boolean> = []
   readonly #layout: Layout
+  /** Per slot: whether it is a position of a list, which holds its item in an array that no function receives. */
+  readonly #isItem: ReadonlyArray<boolean>
   readonly #views: readonly [before: () => object, after: () => object]
   /** Per side: a copy of the loaded state. */
   readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
@@ -194,6 +204,7 @@ export class Recorder {
 
   constructor(layout: Layout) {
     this.#layout = layout
+    this.#isItem = layout.slots.map(({ place }) => typeof place === "number")
     this.#vectors = [new Int32Array(layout.stride), new Int32Array(layout.stride)]
     layout.onElement((slot, field, element) => {
       for (const search of this.searches) {
@@ -345,13 +356,24 @@ export class Recorder {
 
   #value(side: Side, field: number): unknown {
     this.watcher?.read(field)
-    const number = this.read(side, field)
-    return this.substitutes?.get(2 * field + side) ?? this.#layout.value(field, number)
+    const value = this.#received(field, this.read(side, field))
+    return this.substitutes?.get(2 * field + side) ?? value
+  }
+
+  #received(field: number, number: number): unknown {
+    const value = this.#layout.value(field, number)
+    if (this.isObject(field, value)) this.objects++
+    return value
+  }
+
+  /** Whether a function that reads this value from a field receives an object. */
+  isObject(field: number, value: unknown): boolean {
+    return isObject(value) && (!this.#isItem[this.#layout.slotOf[field]] || isObject((value as Array<unknown>)[0]))
   }
 
   #valueAfter(field: number, written: PendingWrites): unknown {
     const number = this.readAfter(field, written)
-    const value = this.#layout.value(field, number)
+    const value = this.#received(field, number)
     if (written.get(field) === undefined) return this.substitutes?.get(2 * field) ?? value
     return this.#intermediate(field, number, value)
   }
@@ -361,7 +383,7 @@ export class Recorder {
    * {@link intermediates}, and an audit may substitute a copy for it.
    */
   #intermediate(field: number, number: number, value: unknown): unknown {
-    if (typeof value !== "object" || value === null) return value
+    if (!isObject(value)) return value
     const key = `${field} ${number}`
     this.intermediates.push({ key, field, value })
     return this.substitutes?.get(key) ?? value
@@ -486,7 +508,9 @@ export class Recorder {
         getters.set(String(key), get)
       }
       const isNumbered = below.keys().every((key) => typeof key === "number")
-      return isNumbered ? numberedView(getters, path, () => this.#untrackedState(side)) : recordView(getters, path)
+      return isNumbered
+        ? numberedView(getters, path, () => this.#untrackedState(side), this)
+        : recordView(getters, path)
     }
     return part([...this.#layout.slots.keys()], [])
   }
@@ -549,7 +573,10 @@ export class Recorder {
     const shown = (field: number): unknown =>
       this.substitutes?.get(2 * field + side) ??
         (customRead === undefined ? layout.elementOf(field) : this.#intermediate(field, 1, layout.elementOf(field)))
-    const values = (members: Members) => members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
+    const values = (members: Members) => {
+      if (this.hasEqualElements[slot] && members.fields.length > 0) this.objects++
+      return members.values ??= layout.sorted(slot, copies(members.fields)).map(shown)
+    }
     const count = (element: unknown): number => {
       const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return readElement(field)

@@ -53,6 +53,12 @@ export class TrialBudget {
   readonly #accounts = new Map<string, readonly [Account, Account]>()
   #pool = POOL
   #credit = CREDIT
+  readonly #isUnlimited: boolean
+
+  /** @param isUnlimited - whether every call gets the most trials at the locations that vary. */
+  constructor(isUnlimited: boolean) {
+    this.#isUnlimited = isUnlimited
+  }
 
   /**
    * The lowest priority (see `RANKS`) that a container's location needs to get trials now. As the credit runs out,
@@ -83,6 +89,7 @@ export class TrialBudget {
   /** The most orders that may be enumerated for a container in one call; 0 if its budget is spent. */
   limit(account: Account, container: Container): number {
     const { kind = "struct", varies } = container.location
+    if (varies && this.#isUnlimited) return BUDGETS.collection.varying
     const spent = account.get(keyOf(container)) ?? 0
     const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
     // Until a location's insertion order is seen to vary, it gets only the `fixed` budget, since its order rarely

@@ -34,6 +34,8 @@ export interface AuditedCall<K> {
   readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
   /** Runs the function again with some inputs replaced, and returns its result. */
   readonly repeat: (substitutes: ReadonlyMap<K, unknown>) => unknown
+  /** Whether another result has the same effect as the original one. By default, none has. */
+  readonly hasSameEffect?: (result: unknown) => boolean
 }
 
 /**

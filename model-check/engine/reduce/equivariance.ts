@@ -145,7 +145,7 @@ class Equivariance implements Prover {
     // which adds its reads to the same read set.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
     // The log of reads is needed by the call's decision tree, or by an audit. A direct call has no tree.
-    if (!call.direct || this.#calls.isAuditing) this.#reads.log()
+    if (!call.direct || this.#calls.auditor.needsReads) this.#reads.log()
     return result
   }
 

@@ -35,6 +35,8 @@ export class Constants {
    * audit has sampled, or none.
    */
   watching: "initial" | "call" | undefined
+  /** Whether the watched call has revealed a constant too late: see the constructor. */
+  isLate = false
 
   readonly #onLate: () => void
   /**
@@ -62,9 +64,15 @@ export class Constants {
     this.#onLate = onLate
   }
 
+  /** The constants by their encodings, in the order of discovery. */
+  get known(): ReadonlyMap<string, object> {
+    return this.#latest
+  }
+
   /** Starts looking for constants in the writes of an initial state or a call. `undefined` stops looking. */
   watch(what: Constants["watching"]): void {
     this.watching = what
+    this.isLate = false
     this.#runs = 0
     this.#first.length = 0
   }
@@ -115,7 +123,10 @@ export class Constants {
       const key = at.owner.encode(value)
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
-      if (found !== value && this.#sought.has(key) && this.watching === "call") this.#onLate()
+      if (found !== value && this.#sought.has(key) && this.watching === "call") {
+        this.isLate = true
+        this.#onLate()
+      }
       this.#byLocation.set(key, located.set(at, value))
       this.#latest.set(key, value)
     }

@@ -22,7 +22,7 @@ import { Constants } from "./constants.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
 import { isSignPath, negativeZerosIn, signPathOf } from "./negative-zeros.ts"
 import { holdsInstance } from "./snapshot.ts"
-import { type Suspicion, VaryingLocations } from "./varying-locations.ts"
+import { type SkippedCalls, type Suspicion, VaryingLocations } from "./varying-locations.ts"
 
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
@@ -54,6 +54,8 @@ export interface PortableOrders {
   /** The findings of the identity audit. Absent from the checkpoints of 0.8.0 and before. */
   readonly suspicions?: ReadonlyArray<Suspicion>
   readonly hasLateConstant?: boolean
+  /** The calls that the audits have left out, by function. Absent from the checkpoints of 0.9.0 and before. */
+  readonly skipped?: ReadonlyMap<string, SkippedCalls>
 }
 
 /** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
@@ -85,6 +87,8 @@ export class InsertionOrders {
   reordered: Set<Location> | undefined
   /** False for a model that is known not to depend on insertion order. */
   readonly isOn: boolean
+  /** See {@link VaryingLocations.auditsAll}. */
+  readonly auditsAll: boolean
   /**
    * The highest rank of any location. A rank is a location's priority for trials (calls on reordered values): see
    * `RANKS`.
@@ -116,6 +120,7 @@ export class InsertionOrders {
   readonly #rules = new Map<string, Rule<Location>>()
   readonly #instances = new Map<string, InstanceConverter>()
   readonly #varying: VaryingLocations
+  readonly #skipped = new Map<string, SkippedCalls>()
   #foreseen: number
   #models = 0
   #ambiguous: Dependence | undefined
@@ -125,6 +130,8 @@ export class InsertionOrders {
     this.#foreseen = varying.paths.length
     this.#memory = memory
     this.isOn = isOn
+    this.auditsAll = varying.auditsAll
+    if (isOn) varying.skipped.push(this.#skipped)
     this.hasNegativeZero = isOn && varying.paths.some(isSignPath)
   }
 
@@ -208,6 +215,13 @@ export class InsertionOrders {
     return sign
   }
 
+  /** The counts of a function's calls that the audits have left out. The audits increase them. */
+  skippedCallsOf(name: string): SkippedCalls {
+    const skipped = this.#skipped.get(name) ?? { purity: 0, order: 0, identity: 0 }
+    this.#skipped.set(name, skipped)
+    return skipped
+  }
+
   /** Records a finding of the identity audit. */
   suspect(suspicion: Suspicion): void {
     const { cause, isAbstract, kind, name } = suspicion
@@ -240,6 +254,7 @@ export class InsertionOrders {
       trials: this.trials,
       suspicions: [...this.#varying.suspicions.values()],
       hasLateConstant: this.#varying.hasLateConstant,
+      skipped: structuredClone(this.#skipped),
       locations: this.locations()
         .filter(({ orders, varies }) => varies || orders.size > 0)
         .map(({ orders, path, trials, varies }) => ({
@@ -261,11 +276,14 @@ export class InsertionOrders {
    *
    * @throws OrderDependent
    */
-  merge({ foreseen = 0, locations, rules, trials = 0, ...identities }: PortableOrders): void {
+  merge({ foreseen = 0, locations, rules, skipped, trials = 0, ...identities }: PortableOrders): void {
     if (!this.isOn) return
     for (const suspicion of identities.suspicions ?? []) this.suspect(suspicion)
     this.#varying.hasLateConstant ||= identities.hasLateConstant === true
     this.trials += trials
+    for (const [name, counts] of skipped ?? []) {
+      for (const audit of ["purity", "order", "identity"] as const) this.skippedCallsOf(name)[audit] += counts[audit]
+    }
     for (const { orders, path, trials = 0, varies } of locations) {
       const location = this.at(path)
       location.trials += trials

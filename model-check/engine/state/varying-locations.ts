@@ -26,6 +26,9 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
  */
 export type MissedCalls = "earlier" | "all"
 
+/** The number of a function's calls that each audit has left out, although it might have found a mistake in them. */
+export type SkippedCalls = { purity: number; order: number; identity: number }
+
 /** A growing set of locations, by their paths. */
 export class VaryingLocations {
   readonly paths: Array<Location["path"]>
@@ -42,6 +45,10 @@ export class VaryingLocations {
    * for the locations whose insertion order varies.
    */
   isReview = false
+  /** The option `auditAll`: the audits take no sample. */
+  auditsAll = false
+  /** For each search: the calls that its audits have left out, by function, such as `action save`. */
+  readonly skipped: Array<ReadonlyMap<string, SkippedCalls>> = []
   readonly #keys: Set<string>
 
   constructor(paths: ReadonlyArray<Location["path"]> = [], onMissed: (calls: MissedCalls) => void = () => {}) {

@@ -99,7 +99,8 @@ export const compile = (
 ): Transitions => {
   requireSupportedRuntime()
   const all = slots(model.variables)
-  const orders = context.refinedBy ?? new InsertionOrders(memory, !isOrderIndependent(model), varying)
+  const orders = context.refinedBy ??
+    new InsertionOrders(memory, varying?.auditsAll === true || !isOrderIndependent(model), varying)
   const calls = new CallCache(new Layout(all, seed, memory, interner?.(all, memory), orders), context)
   calls.prover = prover?.(calls, model.actions)
   return new Transitions(calls, model)
@@ -385,7 +386,7 @@ export class Transitions implements OutcomeMarshaller {
     if (!this.calls.isTrial) {
       const { size } = this.milestones
       for (const milestone of (returned as Update)[MILESTONES] ?? []) this.milestones.add(milestone)
-      if (this.milestones.size > size) this.calls.isNovel = true
+      if (this.milestones.size > size) this.calls.auditor.isNovel = true
       admitCaught(returned as Update, this.#expectsFailures, this.milestones)
     }
     const isAlwaysFault = this.#definitions[action].fault !== undefined

@@ -70,7 +70,9 @@ port.on("message", async (request: Request) => {
     }
     const other = difference(identity, { ...identityOf(model, options), ...probe(model, {}, shared.sizes.probe) })
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
-    searchThread = new SearchThread(model, { ...options, varying: new VaryingLocations(varying) }, shared, thread)
+    const audits = new VaryingLocations(varying)
+    audits.auditsAll = options.auditAll === true
+    searchThread = new SearchThread(model, { ...options, varying: audits }, shared, thread)
   } catch (error) {
     return respond({ search, reason: error instanceof Error ? error.message : String(error) })
   }

@@ -107,9 +107,13 @@ const version = (): string => {
 
 const NOT_GIVEN = "not given"
 const [KEEP_GOING, SEED, SYMMETRY] = ["the option keepGoing", "the seed", "the option symmetry"] as const
+const AUDIT_ALL = "the option auditAll"
 
 /** Recovers the options of a search from its identity. */
-export const optionsIn = (search: SearchIdentity): Pick<SearchOptions, "keepGoing" | "seed" | "symmetry"> => ({
+export const optionsIn = (
+  search: SearchIdentity,
+): Pick<SearchOptions, "auditAll" | "keepGoing" | "seed" | "symmetry"> => ({
+  ...(AUDIT_ALL in search && { auditAll: true }),
   keepGoing: search[KEEP_GOING] === "true",
   seed: Number(search[SEED]),
   ...(search[SYMMETRY] !== NOT_GIVEN && { symmetry: search[SYMMETRY] === "true" }),
@@ -122,7 +126,7 @@ export const PROPERTY = "the property "
 
 const identity = (
   model: AnyModel,
-  { keepGoing = false, seed = 0, symmetry }: SearchOptions,
+  { auditAll, keepGoing = false, seed = 0, symmetry }: SearchOptions,
   given: SearchIdentity,
   builtIn: ReadonlySet<unknown>,
 ): SearchIdentity => {
@@ -135,6 +139,8 @@ const identity = (
     ...given,
     [SEED]: String(seed),
     [KEEP_GOING]: String(keepGoing),
+    // Absent by default, as in the checkpoints of 0.9.0 and before.
+    ...(auditAll === true && { [AUDIT_ALL]: "true" }),
     [SYMMETRY]: symmetry === undefined ? NOT_GIVEN : String(symmetry),
     ...Object.fromEntries([
       ...all.map(({ kind, name, values = [] }, slot) => [

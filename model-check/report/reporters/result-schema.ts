@@ -155,6 +155,11 @@ export const CheckResult = Schema.Struct({
       states: Count,
     }),
   ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
+  sampledAudits: Schema.optionalKey(Schema.Array(Schema.Struct({
+    audit: Schema.Literals(["purity", "order", "identity"]),
+    skipped: Count,
+    functions: Schema.Array(Schema.String),
+  }))).annotate({ description: "the calls that each audit left out, and that --audit-all includes" }),
   auditCost: Schema.optionalKey(Schema.Struct({ trials: Count, variables: Schema.Array(Schema.String) })).annotate({
     description: "the calls that were repeated in other insertion orders, if they were a large share of the search",
   }),

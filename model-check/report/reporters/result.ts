@@ -45,6 +45,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
     ...appliedRulesOf(report),
     ...(report.unaudited !== undefined && { unaudited: report.unaudited }),
+    ...(report.sampledAudits !== undefined && { sampledAudits: report.sampledAudits }),
     ...(report.auditCost !== undefined && { auditCost: report.auditCost }),
     ...(report.undecided !== undefined && { undecided: report.undecided }),
     distinct: report.distinct,

@@ -23,3 +23,7 @@ export const isOrderIndependent = (model: AnyModel): boolean => {
   const declared = model.orderIndependent
   return declared !== undefined && partsOf(model).every((part) => declared.has(part))
 }
+
+/** Extends a model's declaration, if it has one, to a model that the engine has derived from the same functions. */
+export const asIndependentAs = (model: AnyModel, derived: AnyModel): AnyModel =>
+  isOrderIndependent(model) ? orderIndependent(derived) : derived

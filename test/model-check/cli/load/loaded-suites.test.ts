@@ -2,6 +2,7 @@ import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
+import { isOrderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { slow } from "../../../support/slow.ts"
 
 const namesFor = async (...targets: ReadonlyArray<string>): Promise<ReadonlyArray<string>> =>
@@ -24,4 +25,9 @@ describe("suite loading", () => {
     expect(await namesFor()).toEqual(all)
     expect(await namesFor("two-phase", "two-phaze")).toEqual(all)
   })
+})
+
+it("exempts a suite that is loaded alone from the audits", async () => {
+  const [{ configurations: [{ constants, model }] }] = await Effect.runPromise(suitesFor(["tla/peterson"]))
+  expect(isOrderIndependent(model(constants))).toBe(true)
 })

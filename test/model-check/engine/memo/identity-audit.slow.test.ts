@@ -19,6 +19,7 @@ import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
 import { type AnyModel, variables } from "../../../../src/index.ts"
 import { orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { long } from "../../../support/slow.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
 import { runToEnd } from "../threads/report-summary.ts"
 import { load } from "./counting-editor.ts"
@@ -112,7 +113,8 @@ it("holds for random programs", () => {
         const expected = holdsInJavaScript(names, invariant) ? "holds" : "violated"
         const unaudited = outcomeOf(orderIndependent(modelOf(names, invariant)), { search })
         seen[unaudited === expected ? expected : unaudited === "holds" ? "wronglyHolds" : "wronglyViolated"]++
-        expect(outcomeOf(modelOf(names, invariant), { search })).toBe(
+        // A late constant may leave a remark, but the verdict must be right all the same.
+        expect(outcomeOf(modelOf(names, invariant), { search }).replace(/; only a sample .*/, "")).toBe(
           unaudited === expected && !hasSpuriousTrace(modelOf(names, invariant), invariant, { search })
             ? expected
             : "IdentityDependent",
@@ -120,6 +122,38 @@ it("holds for random programs", () => {
       },
     ),
     reaching(250, { holds: 60, violated: 10, wronglyHolds: 10, wronglyViolated: 1 }, () => seen),
+  )
+})
+
+long("holds with auditAll for random programs that start after the first calls, or else a remark says so", () => {
+  const seen = { missed: 0, holds: 0 }
+  fc.assert(
+    fc.property(
+      fc.shuffledSubarray(Object.keys(UPDATES), { minLength: 1, maxLength: 2 }),
+      fc.constantFrom(...Object.keys(INVARIANTS)),
+      (names, invariant) => {
+        const expected = holdsInJavaScript(names, invariant)
+        // A violation that the checker's copies show too is no test of the audits.
+        fc.pre(outcomeOf(orderIndependent(modelOf(names, invariant)), {}) === "holds")
+        const late = model({
+          name: "late program",
+          initial: { ...INITIAL, steps: -2_020 },
+          actions: {
+            step: action(
+              { name: names },
+              (s, { name }) => s.steps < STEPS && { ...s, ...s.steps >= 0 && UPDATES[name](s), steps: s.steps + 1 },
+            ),
+          },
+          properties: { invariant: always((s) => INVARIANTS[invariant]({ ...s }) || s.steps < 0) },
+        })
+        expect(outcomeOf(late, { auditAll: true })).toBe(expected ? "holds" : "IdentityDependent")
+        if (expected) return void seen.holds++
+        const sampled = outcomeOf(late, {})
+        expect(sampled).toMatch(/^IdentityDependent$|^holds; only a sample .* object identity/)
+        if (sampled !== "IdentityDependent") seen.missed++
+      },
+    ),
+    reaching(8, { missed: 1, holds: 1 }, () => seen),
   )
 })
 

@@ -19,7 +19,7 @@ const HELD = { 1: "a", 2: "b", "-1": "c", 0.5: "d" }
 const views = () => {
   const asked = { times: 0 }
   const getters = new Map(Object.entries(HELD).map(([key, value]) => [key, () => (asked.times++, value)]))
-  const view = numberedView(getters, ["row"], () => 0)
+  const view = numberedView(getters, ["row"], () => 0, { objects: 0 })
   for (let reads = 0; reads <= getters.size; reads++) Reflect.get(view(), 1)
   return { asked, copied: view(), plain: recordView(getters, ["row"])() }
 }

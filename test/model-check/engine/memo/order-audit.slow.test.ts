@@ -42,6 +42,8 @@ const assertLaw = (runs: number, compare: (program: Program, expected: ReturnTyp
 const searching = (search: "bfs" | "dfs" | "dfid" | "symbolic") => (program: Program): Report =>
   Effect.runSync(check(load(program), { search, keepGoing: true }))
 
+const AUDIT_ALL = { auditAll: true, keepGoing: true }
+
 /** With pages of one state, so that each thread sees only some of the orders. */
 const inThreads = (given: Program): Report => {
   const [model, options] = [load(given), { keepGoing: true }]
@@ -69,6 +71,7 @@ it.each([
   { name: "depth-first search", search: searching("dfs") },
   { name: "iterative deepening", search: searching("dfid") },
   { name: "symbolic search", search: searching("symbolic") },
+  { name: "auditAll", search: (program: Program) => Effect.runSync(check(load(program), AUDIT_ALL)) },
   { name: "two threads", search: inThreads },
 ])("holds for $name", ({ search }) => {
   assertLaw(60, (program, { distinct, verdict }) => {

@@ -1,0 +1,232 @@
+/** A call that an audit leaves out appears in the report, and `auditAll` leaves none out. */
+import { Schema } from "effect"
+import { afterAll, describe, expect, it } from "vitest"
+import { Budget } from "../../../../model-check/check/budget.ts"
+import { type CheckOptions, engineOptions } from "../../../../model-check/check/options.ts"
+import { OrderReview } from "../../../../model-check/check/order-review.ts"
+import { searchOf } from "../../../../model-check/check/phase-search.ts"
+import { safetyModel } from "../../../../model-check/engine/explore/safety-model.ts"
+import type { Report } from "../../../../model-check/engine/report.ts"
+import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
+import { Threads } from "../../../../model-check/engine/threads/threads.ts"
+import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
+import { add, list, range, record, set, variables } from "../../../../src/index.ts"
+import { isOrderIndependent, orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
+import { scratchFolder } from "../../../support/scratch-folder.ts"
+import { checked } from "../../mistakes/entry-points.ts"
+import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
+import { runToEnd } from "../threads/report-summary.ts"
+import { load } from "./late-models.ts"
+
+const threads = new Threads(1)
+afterAll(() => threads.end())
+afterAll(releaseReservedMemory)
+
+const auditsOf = ({ sampledAudits = [] }: Report) => sampledAudits.map(({ audit }) => audit)
+const failingWith = (_tag: string) => expect.objectContaining({ _tag })
+
+const Job = Schema.Struct({ size: Schema.Int })
+const STEPS = 2_100
+
+describe.each(
+  [
+    { audit: "purity", name: "action tick", error: "ImpureFunction", remark: /^$/ },
+    {
+      audit: "order",
+      name: "property safe",
+      error: "OrderDependent",
+      remark: /sample .* insertion order.*--audit-all/,
+    },
+    { audit: "identity", name: "property safe", error: "IdentityDependent", remark: /sample .* identity; --audit-all/ },
+  ] as const,
+)("a late mistake of $audit", ({ audit, error, name, remark }) => {
+  it("is among the skipped calls of the report", () => {
+    const { remarks = [], sampledAudits, verdict } = checked(load(audit))
+    expect(verdict).toBe("holds")
+    expect(sampledAudits).toContainEqual({
+      audit,
+      skipped: expect.toSatisfy((calls) => calls > 0),
+      functions: expect.arrayContaining([name]),
+    })
+    expect(remarks.join()).toMatch(remark)
+  })
+
+  it.each(["bfs", "dfs"] as const)("fails with auditAll under %s", (search) => {
+    expect(() => checked(load(audit), { auditAll: true, search })).toThrow(failingWith(error))
+  })
+})
+
+describe("a checkpoint", () => {
+  it("keeps the counts of skipped calls, and cannot be resumed with auditAll", () => {
+    const checkpoint = { folder: scratchFolder({}) }
+    const first = checked(load("identity"), { checkpoint, maxDepth: 2_040 })
+    expect([auditsOf(first), first.remarks]).toEqual([["purity", "identity"], undefined])
+    expect(() => checked(load("identity"), { checkpoint, auditAll: true })).toThrow("the option auditAll is new")
+    // The few calls of the resumed search are all among its first.
+    expect(checked(load("identity"), { checkpoint, maxDepth: 2_045 }).sampledAudits).toEqual(first.sampledAudits)
+  })
+
+  it("resumes with auditAll", () => {
+    const options = { auditAll: true, checkpoint: { folder: scratchFolder({}) } }
+    expect(checked(load("identity"), { ...options, maxDepth: 10 }).verdict).toBe("incomplete")
+    expect(() => checked(load("identity"), options)).toThrow(failingWith("IdentityDependent"))
+  })
+})
+
+it("counts the calls that two threads skip, and skips none with auditAll", () => {
+  const module = new URL("late-models.ts", import.meta.url).href
+  const onThreads = (given: "identity" | "order", own: CheckOptions): Report => {
+    const [model, options] = [load(given), { ...own, threads: { count: 2, module } }]
+    // With `alone: 0`, the search starts only once the worker has joined.
+    const sizes = { ...THREAD_SIZES, alone: 0, page: 1, transferSize: 1, maxLog2: 16, transfer: 2 ** 20, probe: 1 }
+    const parallel = { threads, sizes, source: { module, model: model.name, given } }
+    const review = new OrderReview((phase, own) =>
+      phase.on.has("threads")
+        ? Object.assign(new ParallelSearch(model, engineOptions(own), parallel), { end: () => {} })
+        : searchOf(phase, own)
+    )
+    const reviewing = review.run(model, runToEnd(review.runPlan(model, options)), options, new Budget({}))
+    for (;;) {
+      const { done, value } = reviewing.next()
+      if (done === true) return value
+    }
+  }
+  expect(auditsOf(onThreads("order", {}))).toContain("order")
+  expect(() => onThreads("identity", { auditAll: true })).toThrow(failingWith("IdentityDependent"))
+})
+
+describe("the sample", () => {
+  const { action, always, model, refines } = variables({ n: Schema.Int, job: Schema.NullOr(Job) })
+  const DONE = { size: 0 }
+
+  it("includes the first calls that use an object, however late they come", () => {
+    const late = model({
+      name: "late constant",
+      initial: { n: 0, job: null },
+      actions: { tick: action(({ n }) => n <= STEPS && { n: n + 1, job: n === STEPS ? DONE : null }) },
+      properties: { running: always(({ job }) => job !== DONE) },
+    })
+    expect(() => checked(late)).toThrow(failingWith("IdentityDependent"))
+  })
+
+  it("counts as incomplete if the trials of earlier calls have lacked a constant", () => {
+    const late = model({
+      name: "late constant",
+      initial: { n: 0, job: null },
+      actions: { tick: action(({ n }) => n < 1_000 && { n: n + 1, job: n === 999 ? DONE : { size: 0 } }) },
+      properties: { sized: always(({ job }) => job?.size !== 1) },
+    })
+    expect(checked(late).sampledAudits).toEqual([{ audit: "identity", skipped: 1, functions: ["action tick"] }])
+    expect(checked(late, { auditAll: true })).not.toHaveProperty("sampledAudits")
+  })
+
+  it("is no limit once a search on plain objects has confirmed the verdict", () => {
+    const suspected = model({
+      name: "suspected",
+      initial: { n: 0, job: DONE },
+      actions: { tick: action(({ n }) => n < STEPS && { n: n + 1, job: { size: 0 } }) },
+      properties: { fresh: always(({ job, n }) => n === 0 || job !== DONE) },
+    })
+    const report = checked(suspected)
+    expect([auditsOf(report), report.remarks]).toEqual([["purity"], undefined])
+  })
+
+  it("is not taken in the safety phase of a shipped refinement with liveness", () => {
+    const abstract = model({ name: "abstract", initial: { n: 0, job: null }, actions: {} })
+    const refining = refines(abstract, { n: (s) => s.n, job: (s) => s.job }, { liveness: true })
+    const shipped = orderIndependent({ ...abstract, properties: { refining } })
+    expect(safetyModel(shipped).properties["refining"]).not.toBe(refining)
+    expect(isOrderIndependent(safetyModel(shipped))).toBe(true)
+  })
+
+  it("is not reported for a shipped configuration, which auditAll still audits", () => {
+    expect(checked(orderIndependent(load("identity")))).not.toHaveProperty("sampledAudits")
+    expect(() => checked(orderIndependent(load("order")), { auditAll: true })).toThrow(failingWith("OrderDependent"))
+  })
+})
+
+describe("split variables", () => {
+  const { action, always, model } = variables({
+    n: Schema.Int,
+    row: record([0, 1], Schema.Int),
+    digits: list(Schema.Int, 2),
+    sent: set(Job),
+    received: set(Job),
+  })
+  const modelOf = (size: number) =>
+    model({
+      name: "split",
+      initial: { n: 0, row: { 0: 0, 1: 0 }, digits: [1, 1], sent: [], received: [] },
+      actions: {
+        start: action(({ n }) => n === 0 && { n: 1, sent: add({ size: 1 }), received: add({ size }) }),
+        tick: action(({ n }) => n > 0 && n < STEPS && { n: n + 1, digits: [n % 2, 1] }),
+      },
+      properties: {
+        sum: always((s) => s.n + s.row[0] + s.row[1] + s.digits[0] + [...s.sent, ...s.received].length > 0),
+      },
+    })
+
+  it("are sampled only for purity", () => {
+    const report = checked(modelOf(2))
+    expect([auditsOf(report), report.remarks]).toEqual([["purity"], undefined])
+  })
+
+  it("are sampled for identity if two sets have equal elements", () => {
+    expect(checked(modelOf(1)).sampledAudits).toMatchObject([{}, { audit: "identity", functions: ["property sum"] }])
+  })
+})
+
+it("counts a call that reads objects from the cached copy of a numbered record", () => {
+  const { action, always, model } = variables({ n: Schema.Int, jobs: record([0, 1], Job) })
+  const both = always(({ jobs, n }) => n + jobs[0].size + jobs[1].size >= 0)
+  const rows = model({
+    name: "rows",
+    initial: { n: 0, jobs: { 0: { size: 0 }, 1: { size: 1 } } },
+    actions: { tick: action(({ n }) => n < 3_000 && { n: n + 1 }) },
+    properties: { first: both, second: both },
+  })
+  const [purity, identity] = checked(rows).sampledAudits!
+  expect(identity.functions).toEqual(["property first", "property second"])
+  expect(identity.skipped).toBeGreaterThan(0.6 * purity.skipped)
+})
+
+describe("auditAll", () => {
+  it("says so if a call has too many orders to try", () => {
+    const { always, model } = variables({ waiting: Schema.ReadonlySet(Schema.Int) })
+    const large = model({
+      name: "large",
+      initial: [range(1, 7), range(1, 7).toReversed()].map((all) => ({ waiting: new Set(all) })),
+      actions: {},
+      properties: { positive: always(({ waiting }) => Math.min(...waiting) > 0) },
+    })
+    expect(checked(large, { auditAll: true })).toMatchObject({
+      sampledAudits: [{ audit: "order", functions: ["property positive"] }],
+      remarks: [expect.stringContaining("too many cases to rule out a dependence on insertion order")],
+    })
+  })
+
+  it("makes no walk without the audits", () => {
+    const walks = { auditAll: true, search: "walk", walks: 1, depth: 3_000 } as const
+    expect(() => checked(load("purity"), walks)).toThrow(failingWith("ImpureFunction"))
+    expect(() => checked(load("purity"), { ...walks, scheduler: "profiles" })).toThrow("with auditAll, use \"swarm\"")
+  })
+})
+
+it("says so if the review of the calls before the first -0 is cut short", () => {
+  const { action, always, model } = variables({ n: Schema.Finite })
+  const cycle = model({
+    name: "cycle",
+    initial: { n: 0 },
+    actions: { tick: action(({ n }) => ({ n: n < 200 ? n + 1 : -0 })) },
+    properties: { positive: always(({ n }) => n >= 0) },
+  })
+  const whole = checked(cycle)
+  expect(whole.remarks).toBeUndefined()
+  const controller = new AbortController()
+  let calls = 0
+  const onCall = () => void (++calls > whole.userCalls && controller.abort())
+  expect(checked(cycle, { onCall, signal: controller.signal, slice: 0 })).toMatchObject({
+    unaudited: [{ kind: "negativeZero", functions: [] }],
+    remarks: [expect.stringContaining("the model writes -0")],
+  })
+})
