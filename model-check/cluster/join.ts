@@ -81,7 +81,7 @@ const listenAddress = (listen: unknown, self: Address): Address => {
 /** @throws ClusterFailed or InvalidDefinition. */
 const transportOf = (options: ClusterOptions): Transport => {
   const { onNotice = (sentence) => process.emitWarning(sentence) } = options
-  // A rejected peer tries again twice a second.
+  // Emit each warning only once, because a rejected peer tries again twice a second.
   const given = new Set<string>()
   const warn = (sentence: string): void => {
     if (given.has(sentence) || given.size >= MAX_WARNINGS) return

@@ -68,16 +68,19 @@ export const JOINT_STEPS = 0
 export const JOINT_DIRECT = 1
 /** The offset, in a joint tree's node, of the number of branches. */
 export const JOINT_BRANCHES = 2
-/** The size in words of a joint node's header. The steps, the direct instances and the branches follow it. */
+/**
+ * The size in words of a joint node's header. The steps, the action instances without a decision tree, and the branches
+ * follow it.
+ */
 export const JOINT_HEADER = 3
 /** The joint tree node that stands for "no action instance is enabled". */
 export const NOTHING = 1
 
 /** The offset, in a transition table's successor list, of the number of times that the list has been looked up. */
 export const VISITS = 0
-/** The offset, in a successor list, of the number of enabled instances. */
+/** The offset, in a successor list, of the number of enabled action instances. */
 export const ENABLED = 1
-/** The offset, in a successor list, of the number of enabled instances that change the state. */
+/** The offset, in a successor list, of the number of enabled action instances that change the state. */
 export const CHANGING = 2
 /** The offset, in a successor list, of the union of the kinds of its steps. */
 export const KINDS = 3
@@ -143,23 +146,22 @@ export const FOOTPRINT_FAULT = 1
  */
 export const FOOTPRINT_END = 2
 /**
- * The size in words of a footprint's header. It is followed by the outcome's writes to *carriers*, which are the fields
- * that hold messages.
+ * The size in words of a footprint's header. It is followed by the outcome's writes to the fields that hold messages.
  */
 export const FOOTPRINT_HEADER = 3
 /**
- * A footprint has one entry for each write to a *carrier*, a field that holds messages. This is the offset of the field
- * in such an entry.
+ * A footprint has one entry for each write to a field that holds messages. This is the offset of the field in such an
+ * entry.
  */
-export const CARRIED_FIELD = 0
-/** The offset of the written number in a footprint's entry for a carrier (a field that holds messages). */
-export const CARRIED_NUMBER = 1
-/** The offset of the sending process in a footprint's entry for a carrier (a field that holds messages). */
-export const CARRIED_FROM = 2
-/** The offset of the receiving process in a footprint's entry for a carrier (a field that holds messages). */
-export const CARRIED_TO = 3
-/** The size in words of a footprint's entry for a carrier (a field that holds messages). */
-export const CARRIED = 4
+export const MESSAGE_WRITE_FIELD = 0
+/** The offset of the written number in a footprint's entry for a message field. */
+export const MESSAGE_WRITE_NUMBER = 1
+/** The offset of the sending process in a footprint's entry for a message field. */
+export const MESSAGE_WRITE_FROM = 2
+/** The offset of the receiving process in a footprint's entry for a message field. */
+export const MESSAGE_WRITE_TO = 3
+/** The size in words of a footprint's entry for a message field. */
+export const MESSAGE_WRITE = 4
 /** The root node of `Removal.ids`, the trie that assigns an ID to each local state of a process. */
 export const LOCALS_ROOT = 1
 /**
@@ -242,7 +244,7 @@ export const STRUCTS = {
     gates: "Gates",
     /** The tabulated results of the action instances that are behind `gates`. Null if no instance has a gate. */
     outcomes: "OutcomeTables",
-    /** For each instance: the root of its decision tree. */
+    /** For each action instance: the root of its decision tree. */
     roots: "Words",
     /** For each action instance: how often the kernel has found it enabled, not counting look-ups in `clusters`. */
     enabled: "Words",
@@ -309,7 +311,7 @@ export const STRUCTS = {
     /** Per process: the fields of its local state. */
     processes: "List<List<i32>>",
     footprints: "Footprints",
-    carriers: "CarrierMasks",
+    messageFields: "MessageMasks",
     /** A trie that maps the keys of a process's fields to the ID of its local state, plus 1. */
     ids: "Children",
     /**
@@ -318,9 +320,9 @@ export const STRUCTS = {
      */
     edges: "Children",
     /**
-     * The first of two look-ups that remove the dead messages from a carrier (a field that holds messages). It maps the
-     * receiver's local state (plus 1) and the carrier's key to a node for the second look-up, in `cleaned`. The result
-     * is `ALL_LIVE` instead if no message is dead.
+     * The first of two look-ups that remove the dead messages from a message field. It maps the receiver's local state
+     * (plus 1) and the message field's key to a node for the second look-up, in `cleaned`. The result is `ALL_LIVE`
+     * instead if no message is dead.
      */
     received: "Children",
     /**
@@ -345,9 +347,9 @@ export const STRUCTS = {
   Footprints: { pool: "Words", offsets: "Words", count: "i32" },
   /**
    * Bit masks that select each process's incoming and outgoing messages in a state vector
-   * (`reduce/dead-messages/carrier-masks.ts`).
+   * (`reduce/dead-messages/message-masks.ts`).
    */
-  CarrierMasks: { masks: "Words", fields: "Words", ends: "Words" },
+  MessageMasks: { masks: "Words", fields: "Words", ends: "Words" },
 } as const
 
 /** The name of a struct. */

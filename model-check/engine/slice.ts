@@ -72,7 +72,7 @@ export class Slice {
     if (this.#deadline < Infinity) this.#deadline = this.#unwatched = 0
   }
 
-  /** Runs `work` with the deadline suspended. */
+  /** Runs `work` with the deadline suspended, so that it is never paused. */
   uninterrupted(work: () => void): void {
     const deadline = this.#deadline
     this.#deadline = Infinity

@@ -31,9 +31,9 @@ export const deadMessageMutants = [
     to: "echoes < MAX_ECHOES ||",
   },
   {
-    name: "dead messages: futures exclude their symmetric images",
+    name: "dead messages: summaries exclude their symmetric images",
     file: "reduce/dead-messages/local-graphs.ts",
-    from: "else this.#link(future, image, transposition)",
+    from: "else this.#link(summary, image, transposition)",
     to: "",
   },
   {

@@ -126,7 +126,7 @@ export class Refinement implements OutcomeMarshaller {
    * `#revalidate`.
    */
   #readSetVersion = -1
-  /** The total size of the parts' read sets at the last call of `#revalidate`. */
+  /** The total size of the refinement mapping's read sets at the last call of `#revalidate`. */
   #reads = 0
   /**
    * A component of {@link version}. It is incremented when the steps must be classified anew, and when a class of steps

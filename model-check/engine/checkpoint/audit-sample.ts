@@ -15,8 +15,8 @@ import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.t
 import { Stored } from "./checkpoint.ts"
 
 /**
- * A stored state: its fingerprint, its parent's id (-1 for an initial state), and the name of the instance that first
- * led to it.
+ * A stored state: its fingerprint, its parent's id (-1 for an initial state), and the name of the action instance that
+ * first led to it.
  */
 export type SampledState = readonly [lo: number, hi: number, parent: number, step: string]
 

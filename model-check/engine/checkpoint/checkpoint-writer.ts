@@ -156,7 +156,6 @@ export class CheckpointWriter {
     )
   }
 
-  /** Closes the journal. */
   close(): void {
     this.#journal.close()
   }

@@ -122,7 +122,6 @@ export class ResumableSearch implements LivenessSearch {
     })
   }
 
-  /** As {@link LivenessSearch.run}. */
   run(milliseconds: number, states?: number): boolean {
     const isOver = this.#search.run(milliseconds, states)
     if (isOver) this.#replayFound()
@@ -158,7 +157,6 @@ export class ResumableSearch implements LivenessSearch {
     return this.stopped === undefined && !this.#search.exploration.isExplored && !this.#search.isCheckingCycles
   }
 
-  /** As {@link Search.stop}. */
   stop(why: Stopped): void {
     if (this.#hasStarted && this.#isExploring && isSuspension(why)) this.#suspension ??= why
     else this.#search.stop(why)
@@ -249,13 +247,11 @@ export class ResumableSearch implements LivenessSearch {
     release(this.#folder.runFolder.folder)
   }
 
-  /** As {@link Search.progress}. */
   progress(): Progress {
     const progress = this.#search.progress()
     return { ...progress, seconds: progress.seconds + this.#checkpoints.earlierSeconds }
   }
 
-  /** As {@link Search.report}. */
   report(): Report {
     const report = { ...this.#search.report(), ...this.progress() }
     const stored = this.#folder.parts?.[0]?.header.liveness?.safety
@@ -265,12 +261,10 @@ export class ResumableSearch implements LivenessSearch {
     return withRemarks(report, unauditedRemark({ kind: "checkpoint", states: stored.distinct, audited: 0 }))
   }
 
-  /** As {@link Search.samples}. */
   samples(): ReadonlyArray<Sample> {
     return this.#search.samples()
   }
 
-  /** As {@link Search.faults}. */
   faults(property: string): Faults {
     return this.#search.faults(property)
   }

@@ -298,7 +298,6 @@ export class ClusterSearch implements Search {
     return this.#runner.search.stopped
   }
 
-  /** As {@link Search.loading}. */
   get loading(): number {
     return this.#loaded + (this.#phase === "loading" ? this.#seconds - this.#loadingSince : 0)
   }
@@ -338,12 +337,10 @@ export class ClusterSearch implements Search {
     }
   }
 
-  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#runner.search.samples()
   }
 
-  /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
     return this.#runner.search.faults(property)
   }

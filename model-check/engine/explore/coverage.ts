@@ -10,7 +10,7 @@ import type { Transitions } from "../step/transitions.ts"
 /** Counts the states that each action is the first to reach. */
 export class Coverage implements Observer {
   readonly #transitions: Transitions
-  /** For each instance: the number of states that it was the first to reach. */
+  /** For each action instance: the number of states that it was the first to reach. */
   readonly #fresh: Array<number> = []
   /** Coverage merged from other searches. */
   readonly #merged: Array<ReadonlyArray<ActionCoverage>> = []
@@ -28,7 +28,7 @@ export class Coverage implements Observer {
     this.#merged.push(coverage)
   }
 
-  /** @param enabled - how often each instance was enabled. */
+  /** @param enabled - how often each action instance was enabled. */
   report(enabled: ReadonlyArray<number>): ReadonlyArray<ActionCoverage> {
     const { actions, instances } = this.#transitions
     const sumOf = (action: number, count: "enabled" | "fresh") =>

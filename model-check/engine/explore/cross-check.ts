@@ -26,7 +26,8 @@ export class CrossCheck {
   }
 
   /**
-   * Calls the next function on the state at index `record` of the frontier's page, and compares with the cached result.
+   * Calls the function whose turn it is on the state at index `record` of the frontier's page, and compares with the
+   * cached result.
    */
   run(record: number): void {
     const { checks, frontier: { current, stride }, successors, transitions: { instances, calls } } = this.#components

@@ -69,9 +69,8 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // If the network is a set, a dead message that was removed here may still be in the unreduced state. Sending it
-    // again then changes nothing, so that step must not hide a deadlock. In that case, do not assume that a state has a
-    // step that changes it.
+    // A step that only sends a dead message normally counts as changing the state. In a set network it may not: the
+    // unreduced state may still hold that message. Such a step must not hide a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }

@@ -66,12 +66,10 @@ export class DeepeningSearch implements Search {
     return false
   }
 
-  /** Stops the search early. */
   stop(reason: Stopped): void {
     this.#search.stop(reason)
   }
 
-  /** The current counts. */
   progress(): Progress {
     const progress = this.#search.progress()
     return {
@@ -81,7 +79,6 @@ export class DeepeningSearch implements Search {
     }
   }
 
-  /** The results so far. */
   report(): Report {
     const report = this.#search.report()
     const properties = report.properties.map((property) => this.#decided.get(property.name) ?? property)
@@ -94,7 +91,6 @@ export class DeepeningSearch implements Search {
     }
   }
 
-  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#search.samples()
   }

@@ -78,7 +78,6 @@ export class DepthSamples {
     }
   }
 
-  /** The sampled states. */
   get samples(): ReadonlyArray<Sample> {
     const discovered = new Map(Array.from(this.#counts.keys(), (depth) => [depth, this.#discoveredBy(depth)]))
     return this.#sampled.map(({ depth, words }) => ({

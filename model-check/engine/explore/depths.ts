@@ -19,7 +19,6 @@ export class Depths {
     this.#minDepths = memory.words(1_024)
   }
 
-  /** Records a new state. */
   found(state: number, depth: number): void {
     this.#minDepths = this.#memory.grown(this.#minDepths, state + 1)
     this.#minDepths[state] = depth
@@ -56,7 +55,6 @@ export class Depths {
     return minDepth > 0 ? 1 : 0
   }
 
-  /** Marks a state as expanded. */
   expanded(state: number, depth: number): void {
     this.#minDepths[state] = -depth
   }

@@ -199,7 +199,6 @@ export class ExplicitSearch implements LivenessSearch {
     return this.#exploration.counts.stopped
   }
 
-  /** The current counts. */
   progress(): Progress {
     const progress = { ...this.#exploration.progress(), seconds: this.#seconds }
     if (this.#exploration.cycles === undefined) return progress
@@ -216,7 +215,6 @@ export class ExplicitSearch implements LivenessSearch {
     return liveness !== undefined && findings.isSafetyChecked && isFinal ? "explored" : "partial"
   }
 
-  /** The results so far. */
   report(): Report {
     const { counts: { distinct, outside, stopped, stuttering }, findings, memory, names, transitions: { milestones } } =
       this.#exploration
@@ -245,7 +243,6 @@ export class ExplicitSearch implements LivenessSearch {
     return withRemarks(report, ...this.#exploration.unaudited.map(unauditedRemark), ...cost ? [costRemark(cost)] : [])
   }
 
-  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#exploration.levels.samples
   }

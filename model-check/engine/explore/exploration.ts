@@ -59,7 +59,7 @@ export class Exploration {
   readonly #discovery: Discovery
   readonly #kernel: KernelDriver | undefined
   readonly #crossCheck: CrossCheck
-  /** The next record of the current page, or -1 if the page is done. */
+  /** The index of the next state on the frontier's current page, or -1 if the page is done. */
   #record = -1
   /**
    * The number of action instances that are enabled in the state at `#record`, or -1 if the steps of that state have
@@ -157,7 +157,6 @@ export class Exploration {
     return this.#isDepthFirst && distinct > cycles.next && frontier.size > 0 ? distinct : undefined
   }
 
-  /** The current counts. */
   progress(): Omit<Progress, "seconds"> {
     const { counts, depths, frontier } = this.#components
     return {
@@ -191,7 +190,7 @@ export class Exploration {
     return false
   }
 
-  /** Expands the remaining records of the current page. */
+  /** Expands the remaining states of the frontier's current page. */
   #expandPage(): void {
     const { batch, checks, counts, depths, frontier, successors, transitions } = this.#components
     const { current } = frontier
@@ -237,8 +236,8 @@ export class Exploration {
   }
 
   /**
-   * Lets the kernel expand records, and returns whether it expanded any. The kernel stops before the record at which
-   * the next sampled purity check (`cross-check.ts`) is due.
+   * Lets the kernel expand states, and returns whether it expanded any. The kernel stops before the state at which the
+   * next sampled purity check (`cross-check.ts`) is due.
    */
   #expandKnown(depthLimit: number): boolean {
     if (this.#kernel?.isOn !== true || this.#enabled >= 0) return false
@@ -249,7 +248,10 @@ export class Exploration {
     return true
   }
 
-  /** Lists the successors of a record. `weight` is 0 if it was expanded before, so that it is not counted again. */
+  /**
+   * Lists the successors of the state at index `record` of the current page. `weight` is 0 if that state was expanded
+   * before, so that it is not counted again.
+   */
   #expand(record: number, weight: 0 | 1): void {
     const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {

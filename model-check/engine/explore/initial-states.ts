@@ -101,7 +101,7 @@ export class InitialStates {
     }
   }
 
-  /** Replays previously taken instances from an initial state, and returns the trace. */
+  /** Replays previously taken action instances from an initial state, and returns the trace. */
   path(index: number, taken: ReadonlyArray<number>): Trace {
     return index >= 0 && index < this.#count ? this.#transitions.trace(this.vector(index), taken) : { steps: [] }
   }

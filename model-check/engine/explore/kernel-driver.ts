@@ -31,7 +31,7 @@ export class KernelDriver {
     return this.#accelerator.isOn
   }
 
-  /** Lists the successors of at most `limit` records of the current page, starting at `from`. */
+  /** Lists the successors of at most `limit` states of the frontier's current page, starting at index `from`. */
   expand(from: number, limit: number, maxDepth: number): number {
     if (this.#expanding.skips()) return from
     const { batch, checks, counts, frontier, liveness, successors, transitions: { calls } } = this.#components
@@ -56,7 +56,10 @@ export class KernelDriver {
     return listed.end
   }
 
-  /** Lists the successors of expanded records again, starting at `from`; `undefined` if it lists none. */
+  /**
+   * Lists the successors of already expanded states again, starting at index `from` of the page; `undefined` if it
+   * lists none.
+   */
   relist(from: number, notesStutters: boolean): Relisted | undefined {
     const { batch, successors } = this.#components
     if (!this.isOn || successors.statesUntilRebuild <= 0 || this.#expanding.skips()) return undefined

@@ -12,7 +12,6 @@ import type { Transitions } from "../step/transitions.ts"
 export class Observers {
   readonly #observers: ReadonlyArray<Observer>
   readonly #transitions: Transitions
-  /** Whether there is any observer. */
   readonly hasAny: boolean
   /** Whether some observer must be notified of every step. */
   readonly observesSteps: boolean

@@ -84,8 +84,8 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Attribute any error to the step that led to the successor. A batch other than `successors` holds an initial
-    // state, to which errors are already attributed.
+    // If a model function throws during the look-up, the error's trace must end with the step to that successor.
+    // Initial states arrive in another batch, and their traces are already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 

@@ -84,7 +84,8 @@ export interface Parts {
   readonly memory?: Memory
   readonly stores?: Stores
   /**
-   * The number of successors that are looked up together. A cluster sets it, because its look-ups cross the network.
+   * The number of successors that are looked up together. A distributed search sets it, because its look-ups cross the
+   * network.
    */
   readonly batch?: number
   /** The number of states expanded before the kernel starts. */

@@ -28,7 +28,6 @@ export class Accelerator implements StepScanner {
     this.#from = after
   }
 
-  /** Whether there is a kernel. */
   get isOn(): boolean {
     return this.#kernel !== undefined
   }

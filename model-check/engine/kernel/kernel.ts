@@ -62,7 +62,7 @@ export interface Built {
   readonly end: number
   readonly count: number
   readonly records: Int32Array
-  /** Two words for each built state: the number of its parent, and the instance that leads to it. */
+  /** Two words for each built state: the number of its parent, and the action instance that leads to it. */
   readonly steps: Int32Array
   /** For each built state, the results of the functions that the liveness checker evaluates on every state. */
   readonly labelResults: Int32Array

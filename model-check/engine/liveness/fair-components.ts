@@ -83,7 +83,6 @@ export class FairComponents {
     this.#removed = memory.words((graph.steps >> 5) + 1)
   }
 
-  /** Releases the working arrays. */
   free(): void {
     for (const array of [this.#part, this.#index, this.#low, this.#path, this.#next, this.#open, this.#removed]) {
       this.#memory.free(array)

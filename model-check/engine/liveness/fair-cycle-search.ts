@@ -23,7 +23,7 @@ export interface CutOff {
   readonly isOutside: boolean
 }
 
-/** Distinguishes a lasso from a cut-off. */
+/** Distinguishes a lasso from a state at which a bound of the model may hide one. */
 export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in found
 
 /**
@@ -179,9 +179,20 @@ export class FairCycleSearch {
    */
   cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
-      if (this.#isOpen(state)) return { state, isOutside: !this.#explored.isExpanded(state) }
+      if (this.#isOpen(state)) return this.#cutOffAt(state)
     }
     return undefined
+  }
+
+  #cutOffAt(state: number): CutOff {
+    return { state, isOutside: !this.#explored.isExpanded(state) }
+  }
+
+  /**
+   * A successor that the search has not found also leaves a property undecided. The first initial state stands for it.
+   */
+  #unknownCutOff(): CutOff | undefined {
+    return this.#isWhole ? undefined : { state: 0, isOutside: true }
   }
 
   #isOpen(state: number): boolean {
@@ -224,11 +235,7 @@ export class FairCycleSearch {
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
     }
-    const cut = end !== undefined
-      ? { state: graph.number(end), isOutside: !this.#explored.isExpanded(graph.number(end)) }
-      : this.#isWhole
-      ? undefined
-      : { state: 0, isOutside: true }
+    const cut = end === undefined ? this.#unknownCutOff() : this.#cutOffAt(graph.number(end))
     components.free()
     memory.free(stems.step)
     memory.free(stems.before)
@@ -236,7 +243,6 @@ export class FairCycleSearch {
     return lasso ?? cut
   }
 
-  /** Releases the cached graph. */
   free(): void {
     this.#all?.free()
     this.#all = undefined

@@ -78,14 +78,12 @@ export class Labels {
     this.states = states
   }
 
-  /** Sets a label of a state. */
   set(state: number, position: number): void {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state) + (position >> 4)
     chunk[at] = chunk[at] | (1 << (position & 15))
   }
 
-  /** Whether a label of a state is set. */
   is(state: number, position: number): boolean {
     return this.#bit(state, position, 0)
   }

@@ -34,9 +34,9 @@ interface BoundProperty {
   readonly name: string
   readonly kind: LivenessKind
   readonly parameters: { readonly [name: string]: unknown }
-  /** The position of the label for the property's goal. */
+  /** The position of the label (a bit stored for each state) that says whether the property's goal holds. */
   readonly holds: number
-  /** The position of the label for the property's trigger, or -1 if it has no trigger. */
+  /** The position of the label (a bit stored for each state) for the property's trigger, or -1 if it has no trigger. */
   readonly after: number
 }
 

@@ -90,7 +90,7 @@ export class Obligations {
   /** The distinct results that the `step` function of the fairness rules has returned. */
   readonly #ruleResults: Array<StepFairness> = [NO_RULE]
   readonly #resultNumbers = new Map([[encode(NO_RULE), 0]])
-  /** For each instance, the memoised call that applies the fairness rules to its steps. */
+  /** For each action instance, the memoised call that applies the fairness rules to its steps. */
   readonly #ruleCalls = new Map<number, MemoizedCall>()
   /**
    * Caches the results of {@link effectOf}, with one map per action instance. The key combines the result of the
@@ -240,7 +240,7 @@ export class Obligations {
     })
   }
 
-  /** The state-independent obligations of an instance. */
+  /** The state-independent obligations of an action instance. */
   #declared(instance: number): ReadonlyArray<Obligation> {
     const { name: action, parameters: given } = this.#transitions.instances[instance].call.callee
     const argumentsOf = (each: ReadonlyArray<string>) => Object.fromEntries(each.map((name) => [name, given[name]]))
@@ -274,7 +274,7 @@ export class Obligations {
     return outcomes[outcome].some((field, at) => at % 2 === 0 && view.isErased(layout.slots[layout.slotOf[field]].path))
   }
 
-  /** The memoised call that applies the fairness rules to the steps of an instance. */
+  /** The memoised call that applies the fairness rules to the steps of an action instance. */
   #ruleCall(instance: number): MemoizedCall {
     const known = this.#ruleCalls.get(instance)
     if (known !== undefined) return known

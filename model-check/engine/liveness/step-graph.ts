@@ -14,7 +14,6 @@ const OUTSIDE = -1
 export class StepGraph {
   /** The target state of each step, or `OUTSIDE`. */
   to: Int32Array<ArrayBuffer>
-  /** The number of states. */
   states = 0
 
   readonly #memory: Memory
@@ -105,7 +104,6 @@ export class StepGraph {
     }
   }
 
-  /** Releases the arrays. */
   free(): void {
     for (
       const array of [this.to, this.#effects, this.#members, this.#prefixCounts, this.#numbers, this.#first, this.#end]
@@ -122,7 +120,6 @@ export class StepGraph {
     return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }
 
-  /** The number of steps. */
   get steps(): number {
     return this.#steps
   }

@@ -13,7 +13,7 @@ import { Backtracking } from "./backtracking.ts"
 export class LazyPermutation {
   /** The partial permutation: the image of each name, or `UNASSIGNED`. */
   readonly images: Permutation
-  /** The inverse of {@link images}. */
+  /** The inverse permutation: for each name, the name that is mapped to it, or `UNASSIGNED`. */
   readonly preimages: Permutation
   /**
    * Maps each name to the first name of its *class*, a set of interchangeable names. Permutations that differ only

@@ -20,7 +20,7 @@ import type { FactPermutation } from "./fact-permutation.ts"
 const NEUTRAL = -1
 /** The entry of `#numberOf` for a fact that has not been examined yet. */
 const UNKNOWN = 0
-/** The size of an occurrence without its `dense` array, in bytes. */
+/** The estimated size of an {@link Occurrence} without its `dense` array, in bytes. */
 const OCCURRENCE = 400
 /** The offset of the word's id in a content's record. */
 const WORD_ID = 0
@@ -164,7 +164,6 @@ export class NameOccurrences {
     }
   }
 
-  /** Loads a state. */
   load(words: Int32Array): void {
     if (this.#settled !== this.#layout.settled) this.#index()
     if (this.#lastContent > SIGNATURE_CACHE) this.#resetCache()

@@ -54,8 +54,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Set once the memo is full, and never reset. A run that did not fit could not be marked {@link DEPENDENT} (its proof
-   * needs more than its own reads). If that run were added later, it could wrongly be marked `PROVED`.
+   * Set once the memo is full. It is never reset, because the memo has lost what it learned about the runs that did not
+   * fit. Adding such a run later could wrongly record its result as proved symmetric.
    */
   #isFull = false
 

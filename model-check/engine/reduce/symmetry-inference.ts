@@ -7,6 +7,7 @@
  */
 import { isModelError } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { stringsIn } from "../state/layer.ts"
 import { SymmetricNames } from "../state/symmetric-names.ts"
 import type { CompiledModel, CompiledState } from "../step/compiled-model.ts"
 import { PAIR_BUDGET } from "../thresholds.ts"
@@ -18,14 +19,6 @@ type Names = ReadonlyArray<string>
  * The permutation budget for inferring symmetry. The result is only a guess, so a sample of the permutations suffices.
  */
 export const SAMPLED = { limit: 100, isExhaustive: false }
-
-/** All strings in a value, excluding object keys. */
-const textsIn = (value: unknown): Names =>
-  typeof value === "string"
-    ? [value]
-    : typeof value === "object" && value !== null
-    ? Object.values(value).flatMap(textsIn)
-    : []
 
 const wordsOf = (text: string): Names => text.split(/[^\p{L}\p{N}_]+/u)
 
@@ -50,7 +43,7 @@ export const inferSymmetry = (
     occurrences: [call.callee.name, call.callee.parameters],
   }))
   const mentioned = new Set(
-    uses.flatMap(({ occurrences }) => textsIn(occurrences)).flatMap((text) => [text, ...wordsOf(text)]),
+    uses.flatMap(({ occurrences }) => stringsIn(occurrences)).flatMap((text) => [text, ...wordsOf(text)]),
   )
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
   // A candidate is a record key that also occurs in an action's name or arguments. A key that contains another key,

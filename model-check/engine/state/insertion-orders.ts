@@ -60,7 +60,7 @@ export interface PortableOrders {
 
 /** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
 const MAX_PORTABLE = 1_024
-/** The size of a rule, in bytes. */
+/** The estimated size of a {@link Rule}, in bytes. */
 const RULE = 300
 
 const isSameList = (one: ReadonlyArray<string>, other: ReadonlyArray<string>): boolean => {
@@ -174,7 +174,10 @@ export class InsertionOrders {
     return this.#roots.has(name)
   }
 
-  /** The location at a path that starts with the name of a slot or a parameter. */
+  /**
+   * The record of insertion orders for the part of the state at a path, which starts with the name of a slot or a
+   * parameter.
+   */
   at([name, ...keys]: Location["path"]): Location {
     return keys.reduce((location, key) => location.child(key), this.#roots.get(name) ?? this.#addRoot(name))
   }

@@ -45,7 +45,7 @@ export interface Interner {
    * @throws {@link OutsideDomain} or {@link UnencodableValue}
    */
   number(slot: number, value: unknown, onlyKnown?: boolean): number
-  /** The immutable snapshot of the value with this number. */
+  /** The immutable copy of the value with this number. */
   value(slot: number, number: number): unknown
 }
 

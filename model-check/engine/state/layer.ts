@@ -4,7 +4,7 @@
  * @module
  */
 import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/values/instance.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { encodingOf, ITEM, type Location } from "./location.ts"
 import { holdsInstance, put } from "./snapshot.ts"
 
@@ -111,9 +111,15 @@ export const mapParts = (
 ): object => {
   const { build, locate, parts } = isInstance(value) ? fieldLayer(value, at) : layerOf(value, at)
   const replaced = parts.map((part, index) =>
-    (typeof part === "object" && part !== null) || (zeros && part === 0) ? replace(part, locate(index)) : part
+    isObject(part) || (zeros && part === 0) ? replace(part, locate(index)) : part
   )
   return copies || replaced.some((part, index) => !Object.is(part, parts[index])) ? build(replaced) : value
+}
+
+/** All strings in plain data, at any depth. Object keys are not included. */
+export const stringsIn = (value: unknown): ReadonlyArray<string> => {
+  if (typeof value === "string") return [value]
+  return isObject(value) ? Object.values(value).flatMap(stringsIn) : []
 }
 
 /**
@@ -123,7 +129,7 @@ export const objectsIn = (values: Iterable<unknown>, isSkipped?: (object: object
   const found = new Set<object>()
   const add = (parts: Iterable<unknown>): void => {
     for (const part of parts) {
-      if (typeof part === "object" && part !== null && isSkipped?.(part) !== true) found.add(part)
+      if (isObject(part) && isSkipped?.(part) !== true) found.add(part)
     }
   }
   add(values)

@@ -8,6 +8,7 @@
  * @module
  */
 import { isImmutable } from "../../../src/model/values/immutable-cache.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import { layerOf } from "./layer.ts"
 import type { Location } from "./location.ts"
 
@@ -24,11 +25,11 @@ export const isSignPath = ([root]: Location["path"]): boolean => root.startsWith
 
 /** The locations of `-0` in a value. */
 export const negativeZerosIn = (value: unknown, at: Location): ReadonlyArray<Location> => {
-  if (typeof value !== "object" || value === null) return Object.is(value, -0) ? [at] : []
+  if (!isObject(value)) return Object.is(value, -0) ? [at] : []
   // Skip snapshots, which never contain `-0`. They make up most of a written value.
   if (isImmutable(value)) return []
   const { locate, parts } = layerOf(value, at)
   return parts.flatMap((part, index) =>
-    (typeof part === "object" && part !== null) || Object.is(part, -0) ? negativeZerosIn(part, locate(index)) : []
+    isObject(part) || Object.is(part, -0) ? negativeZerosIn(part, locate(index)) : []
   )
 }

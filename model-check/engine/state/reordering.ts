@@ -4,6 +4,7 @@
  * @module
  */
 import { cacheLocation, markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import { type Layer, layerOf, permuted } from "./layer.ts"
 import type { Location } from "./location.ts"
 
@@ -111,9 +112,7 @@ const codeOf = (permutation: ReadonlyArray<number> = []): number | undefined => 
   return permutation.every((from, to) => from + to === length - 1) ? 1 : undefined
 }
 
-/**
- * Caches the reordered copies of one container of a snapshot, so that later trials of the order audit can reuse them.
- */
+/** Caches the copies of one set, map or object in other insertion orders, so that the order audit can reuse them. */
 class Copies {
   readonly at: Location
   readonly layer: Layer
@@ -167,7 +166,7 @@ export interface Finder {
   readonly found: Array<Container>
 }
 
-/** Reorders the snapshots of one model. */
+/** Copies interned values with their sets, maps and keys in other insertion orders. */
 export class Reorderer {
   readonly #cache = new Map<object, Copies>()
 
@@ -176,7 +175,7 @@ export class Reorderer {
    * snapshot with these containers reordered, or undefined if none was selected.
    */
   reorderable(value: unknown, at: Location, finder: Finder): Reorder | undefined {
-    if (typeof value !== "object" || value === null || value instanceof Date) return undefined
+    if (!isObject(value) || value instanceof Date) return undefined
     if (at.rank < finder.minRank) return undefined
     const copies = this.#copiesOf(value, at)
     const { locate, location, parts, size } = copies.layer
@@ -191,7 +190,7 @@ export class Reorderer {
     if (isWanted) finder.found.push(container)
     let inner: Array<Reorder | undefined> | undefined
     for (let index = 0; index < parts.length; index++) {
-      if (typeof parts[index] !== "object" || parts[index] === null) continue
+      if (!isObject(parts[index])) continue
       const reorder = this.reorderable(parts[index], locate(index), finder)
       if (reorder !== undefined) (inner ??= [])[index] = reorder
     }

@@ -131,8 +131,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // Permute a side of the bipartition as an ordinary set wherever that is correct, because existing checkpoints store
-    // orbit fingerprints that were computed this way.
+    // A network partition is stored as the set of names on one of its sides. Where permuting that set like any other
+    // gives the right result, do so: existing checkpoints hold fingerprints that were computed this way.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||

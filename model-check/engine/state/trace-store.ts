@@ -15,7 +15,7 @@ export interface TraceStore {
   push(parent: number, instance: number): void
   /** Replaces the parent of a state when a better path is found. */
   set(state: number, parent: number, instance: number): void
-  /** The path to a state: the number of the initial state, then the instances taken. */
+  /** The path to a state: the number of the initial state, then the action instances taken. */
   path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> }
 }
 
@@ -51,12 +51,11 @@ export class ChunkedTraceStore implements TraceStore {
     chunk[at + 1] = instance
   }
 
-  /** The number of states. */
   get count(): number {
     return this.#count
   }
 
-  /** The parent and instance of a state, as passed to {@link push}. */
+  /** The parent and action instance of a state, as passed to {@link push}. */
   step(state: number): Step {
     const chunk = this.#chunks[state >> TRACE_CHUNK_LOG2]
     if (chunk === undefined) return this.#readSpilled?.(state) as Step
@@ -65,8 +64,8 @@ export class ChunkedTraceStore implements TraceStore {
   }
 
   /**
-   * The parent and the instance of each of the first `count` states, in one array. It must not be called after a chunk
-   * has been spilled.
+   * The parent and the action instance of each of the first `count` states, in one array. It must not be called after a
+   * chunk has been spilled.
    */
   steps(count: number): Int32Array<ArrayBuffer> {
     const steps = new Int32Array(2 * count)

@@ -20,9 +20,8 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * When a location is found to vary, some calls have already run without a full audit of its order. This type says which
- * calls may be affected: only the `earlier` calls of this search, or `all` calls, as after merging the findings of
- * another search.
+ * The calls that must be audited again after a value is found in a second insertion order. These are the `earlier`
+ * calls of this search, or `all` calls if the finding was merged from another search.
  */
 export type MissedCalls = "earlier" | "all"
 

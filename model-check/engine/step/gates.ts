@@ -15,7 +15,7 @@ import type { Layout } from "../state/layout.ts"
 /** Lets a scan skip the gates (set or bag elements) whose action instances are all known to be disabled. */
 export interface GateFilter {
   /**
-   * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no
+   * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no action
    * instance. The count of a bag element has several bits. If only the lowest is cleared, the element is skipped only
    * when the bag holds exactly one copy.
    */
@@ -28,9 +28,9 @@ export interface GateFilter {
  */
 export class Gates {
   readonly #layout: Layout
-  /** The number of instances without a gate. They are always the first entries of {@link instances}. */
+  /** The number of action instances without a gate. They are always the first entries of {@link instances}. */
   ungated = 0
-  /** For each field of a set or bag element: the instances that have this element as their gate. */
+  /** For each field of a set or bag element: the action instances that have this element as their gate. */
   readonly #behind: Array<Array<number> | undefined> = []
   /** For each vector word: the mask of the bits that belong to gates. */
   #masks: Int32Array<ArrayBuffer>
@@ -40,9 +40,11 @@ export class Gates {
   #added: Array<number> = []
   /** The value of `layout.moves` when the gates were last indexed; -1 forces a new index. */
   #moves = -1
-  /** The instances that the last {@link scan} found. */
+  /** The action instances that the last {@link scan} found. */
   #open: Int32Array<ArrayBuffer>
-  /** For each entry of `#open`: how many copies its set or bag has of the element that the instance ranges over. */
+  /**
+   * For each entry of `#open`: how many copies its set or bag has of the element that the action instance ranges over.
+   */
   #copies: Int32Array<ArrayBuffer>
 
   constructor(layout: Layout) {
@@ -53,7 +55,9 @@ export class Gates {
     this.#copies = layout.memory.words(64)
   }
 
-  /** Adds an instance behind the gate of an element's field. If `field` is undefined, the instance has no gate. */
+  /**
+   * Adds an action instance behind the gate of an element's field. If `field` is undefined, the instance has no gate.
+   */
   add(field: number | undefined, instance: number): void {
     if (field === undefined) {
       if (this.ungated === this.#open.length) this.#grow()
@@ -62,12 +66,11 @@ export class Gates {
     } else if ((this.#behind[field] ??= []).push(instance) === 1) this.#added.push(field)
   }
 
-  /** Whether any instance is behind a gate. */
+  /** Whether any action instance is behind a gate. */
   get hasGated(): boolean {
     return this.#behind.length > 0
   }
 
-  /** Removes all instances. */
   clear(): void {
     this.ungated = 0
     this.#behind.length = 0
@@ -75,7 +78,7 @@ export class Gates {
   }
 
   /**
-   * Collects the candidate instances for the state at `words[base]` into {@link instances}.
+   * Collects the candidate action instances for the state at `words[base]` into {@link instances}.
    *
    * @returns their count.
    */
@@ -105,14 +108,14 @@ export class Gates {
     return count
   }
 
-  /** The instances that the last {@link scan} found. */
+  /** The action instances that the last {@link scan} found. */
   get instances(): Int32Array {
     return this.#open
   }
 
   /**
-   * For each entry of {@link instances}: the number of copies of the instance's set or bag element in the scanned
-   * state. It is 1 for an instance that takes no element.
+   * For each entry of {@link instances}: the number of copies of the action instance's set or bag element in the
+   * scanned state. It is 1 for an instance that takes no element.
    */
   get copies(): Int32Array {
     return this.#copies

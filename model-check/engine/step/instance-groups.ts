@@ -23,7 +23,7 @@ import type { Transitions } from "./transitions.ts"
 
 /** The estimated size of a group in bytes, without its decision tree. */
 const GROUP_BYTES = 1_200
-/** The estimated size in bytes of listing one instance in a group or a split. */
+/** The estimated size in bytes of listing one action instance in a group or a split. */
 const MEMBER_BYTES = 24
 
 /**
@@ -36,14 +36,14 @@ class CallFailed extends Error {}
 interface Family {
   readonly action: number
   readonly root: Part
-  /** The remaining budget for splits. Splitting a group costs its number of instances. */
+  /** The remaining budget for splits. Splitting a group costs its number of action instances. */
   room: number
 }
 
 /** Instances of one action that are evaluated together. */
 export interface Group {
   readonly family: Family
-  /** The numbers of the instances, in ascending order. */
+  /** The numbers of the action instances, in ascending order. */
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
   /**
@@ -52,8 +52,8 @@ export interface Group {
    */
   readonly call: MemoizedCall
   /**
-   * The ways in which this group has been split. `part` is the part of the arguments on which the instances differ.
-   * `members` lists the resulting subgroups and single instances, and is computed on demand.
+   * The ways in which this group has been split. `part` is the part of the arguments on which the action instances
+   * differ. `members` lists the resulting subgroups and single instances, and is computed on demand.
    */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /**
@@ -94,7 +94,7 @@ export class InstanceGroups {
     }
   }
 
-  /** Decodes a reference to a group. In lists that mix instances and groups, group `n` is stored as `−1 − n`. */
+  /** Decodes a reference to a group. In lists that mix action instances and groups, group `n` is stored as `−1 − n`. */
   group(member: number): Group {
     return this.#groups[-1 - member]
   }
@@ -124,7 +124,7 @@ export class InstanceGroups {
   decide(group: Group, words: Int32Array, base: number): Decision {
     const { calls } = this.#transitions
     if (group.hasFailed) {
-      // The paths that the tree learned before the failure are still valid.
+      // The action can no longer run for the whole group, but the results in the group's decision tree are still valid.
       const known = calls.trees.walk(group.call.tree, words, base)
       return known < 0 ? group.instances : this.decision(group, known)
     }
@@ -145,8 +145,8 @@ export class InstanceGroups {
   }
 
   /**
-   * The call that determines an instance's result in the state at `words[base]`. This is a group's call if that group
-   * has one result for all its instances. Otherwise it is the instance's own call.
+   * The call that determines an action instance's result in the state at `words[base]`. This is a group's call if that
+   * group has one result for all its instances. Otherwise it is the instance's own call.
    */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, calls: { trees } } = this.#transitions
@@ -223,7 +223,7 @@ export class InstanceGroups {
         // is meaningless.
         abandonIfPromise(returned)
       } catch (cause) {
-        // These errors are raised only once, so the fallback call with real arguments would miss them.
+        // Other errors are reproduced by calling the action again with its real arguments. These two would not recur.
         if (cause instanceof LimitReached || cause instanceof BindingFailed) throw cause
         if (cause !== ABORT) return -1
       }

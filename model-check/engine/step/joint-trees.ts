@@ -24,7 +24,7 @@ import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts
 import { InstanceGroups } from "./instance-groups.ts"
 import type { Transitions } from "./transitions.ts"
 
-/** Members (instances and groups) that read the same field next. */
+/** Members (action instances and groups) that read the same field next. */
 interface Branch {
   readonly field: number
   readonly members: Array<number>
@@ -38,7 +38,7 @@ interface Branch {
 
 /** The contents of a node while it is built. */
 interface Joined {
-  /** The enabled instances, each followed by its outcome. */
+  /** The enabled action instances, each followed by its outcome (its interned writes). */
   readonly enabled: Array<number>
   readonly directs: Array<number>
   readonly branches: Map<number, Branch>
@@ -59,12 +59,12 @@ const valueOnPath = (field: number, last: Branch, value: number): number => {
 
 /** The estimated size of a branch, in bytes. */
 const BRANCH_BYTES = 250
-/** The estimated size of each instance in a branch, in bytes. */
+/** The estimated size of each action instance in a branch, in bytes. */
 const INSTANCE_BYTES = 16
 
 /** The joint trees of one model, identified by number. */
 export class JointTrees {
-  /** The instances that the last {@link walk} found, in ascending order. */
+  /** The action instances that the last {@link walk} found, in ascending order. */
   instances: Int32Array<ArrayBuffer>
   /**
    * For each entry of `instances`: the instance's outcome (the number of its cached result), or -1 if the caller must
@@ -75,9 +75,9 @@ export class JointTrees {
   readonly #transitions: Transitions
   readonly #layout: Layout
   readonly #groups: InstanceGroups
-  /** For each joint tree: its members, which are instances and groups. */
+  /** For each joint tree: its members, which are action instances and groups. */
   readonly #added: Array<Array<number>> = []
-  /** For each joint tree: its number of instances, including those inside its groups. */
+  /** For each joint tree: its number of action instances, including those inside its groups. */
   readonly #sizes: Array<number> = []
   /** For each joint tree: its root node, or 0 if the root is not built yet. */
   readonly #roots: Array<number> = []
@@ -99,17 +99,19 @@ export class JointTrees {
   readonly #children: ChildTable
   #bytes = 0
   /**
-   * The stack of nodes that the current walk has yet to visit. No two of them share an instance, so the number of
-   * instances bounds the size of the stack.
+   * The stack of nodes that the current walk has yet to visit. No two of them share an action instance, so the number
+   * of instances bounds the size of the stack.
    */
   #waiting: Int32Array<ArrayBuffer>
   /** The groups that the last walk could not decide from the joint tree, and that {@link decide} must evaluate. */
   readonly #undecided: Array<number> = []
   /** The number of groups in `#undecided` that have been evaluated. */
   #decided = 0
-  /** The number of instances that the last walk has found so far. */
+  /** The number of action instances that the last walk has found so far. */
   #found = 0
-  /** Scratch space for `#sortMany`: the outcome of each instance. All entries are `DISABLED` (0) between calls. */
+  /**
+   * Scratch space for `#sortMany`: the outcome of each action instance. All entries are `DISABLED` (0) between calls.
+   */
   #sorting: Int32Array<ArrayBuffer>
 
   constructor(transitions: Transitions, groups = new InstanceGroups(transitions, false)) {
@@ -134,7 +136,7 @@ export class JointTrees {
     return this.#added.push([]) - 1
   }
 
-  /** Adds an instance or a group to a tree. */
+  /** Adds an action instance or a group to a tree. */
   add(tree: number, member: number): void {
     this.#added[tree].push(member)
     const size = this.#sizes[tree] += member < 0 ? this.#groups.group(member).instances.length : 1
@@ -146,7 +148,6 @@ export class JointTrees {
     this.#waiting = memory.grown(this.#waiting, size + 1)
   }
 
-  /** Removes all trees. */
   clear(): void {
     this.#added.length = 0
     this.#sizes.length = 0
@@ -155,7 +156,7 @@ export class JointTrees {
   }
 
   /**
-   * Looks for the instances of a tree that are, or may be, enabled in the state at `words[base]`.
+   * Looks for the action instances of a tree that are, or may be, enabled in the state at `words[base]`.
    *
    * @returns the number of instances found. If {@link isUndecided} is true afterwards, there may be more, and the
    * caller must call {@link decide}.
@@ -176,7 +177,7 @@ export class JointTrees {
   /**
    * Completes the last walk by evaluating its undecided groups.
    *
-   * @returns how many instances have been found in all.
+   * @returns how many action instances have been found in all.
    * @throws `Paused`; the next call continues.
    */
   decide(words: Int32Array, base: number): number {
@@ -269,7 +270,7 @@ export class JointTrees {
     })
   }
 
-  /** Sorts the output by instance, so that steps are taken in declaration order. */
+  /** Sorts the output by action instance, so that steps are taken in declaration order. */
   #sort(count: number): void {
     const { instances, outcomes } = this
     // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
@@ -290,7 +291,8 @@ export class JointTrees {
   }
 
   /**
-   * Sorts a long output. It stores the outcomes in `#sorting`, sorts the instances, and then reads the outcomes back.
+   * Sorts a long output. It stores the outcomes in `#sorting`, sorts the action instances, and then reads the outcomes
+   * back.
    */
   #sortMany(count: number): void {
     const { instances, outcomes } = this
@@ -323,7 +325,7 @@ export class JointTrees {
   }
 
   /**
-   * Handles members for which the joint tree has no result. An instance is added to the output for the caller to
+   * Handles members for which the joint tree has no result. An action instance is added to the output for the caller to
    * evaluate, and a group is queued for {@link decide}. Returns the new length of the output.
    */
   #addUnevaluated(members: ReadonlyArray<number>, found: number): number {
@@ -406,8 +408,8 @@ export class JointTrees {
   }
 
   /**
-   * Adds a subgroup or an instance of a group that has just split. Its decision tree starts with reads that the group
-   * has already made. Those reads are answered with the values on the current path of the joint tree.
+   * Adds a subgroup or an action instance of a group that has just split. Its decision tree starts with reads that the
+   * group has already made. Those reads are answered with the values on the current path of the joint tree.
    */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.calls

@@ -27,14 +27,17 @@ import type { Transitions } from "./transitions.ts"
 interface Table {
   readonly instances: ReadonlyArray<number>
   /**
-   * For each word of the state vector: a mask of the gates of this table's instances. A gate is the field of the set
-   * element that an instance takes. Each new row starts with a copy of these masks, so it skips no element at first.
+   * For each word of the state vector: a mask of the gates of this table's action instances. A gate is the field of the
+   * set element that an instance takes. Each new row starts with a copy of these masks, so it skips no element at
+   * first.
    */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
 
-/** The key of table 0, as an empty list of bit ranges. Table 0 is a dummy for the instances that have no table. */
+/**
+ * The key of table 0, as an empty list of bit ranges. Table 0 is a dummy for the action instances that have no table.
+ */
 const NO_TABLE = new Int32Array(0)
 
 /** The length of a table's rows, in words. */
@@ -43,13 +46,13 @@ const lengthOf = ({ instances, open }: Table): number => open.length + instances
 /** The tables of one model. */
 export class OutcomeTables {
   readonly #transitions: Transitions
-  /** The instances that may be put into tables. */
+  /** The action instances that may be put into tables. */
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
    * The rows of all tables. A row starts with one mask per word of the state vector. The masks select the *open gates*:
-   * the set elements that may enable an instance. The row continues with one cell per instance, which is the instance's
-   * `outcome + 1`, or 0 if unknown.
+   * the set elements that may enable an action instance. The row continues with one cell per instance, which is the
+   * instance's `outcome + 1`, or 0 if unknown.
    *
    * The *fallback row*, at offset 0, has all gates open and never holds an outcome. It is used for instances without a
    * table, and in place of new rows once this array has reached its size limit.
@@ -63,28 +66,30 @@ export class OutcomeTables {
   #gather: Gather = gatherer([NO_TABLE])
   /** The length of a state vector, in words, when the tables were built. */
   #stride = 0
-  /** For each instance: the number of its table, counted from 1, or 0 if it has none. */
+  /** For each action instance: the number of its table, counted from 1, or 0 if it has none. */
   #tableOf = new Int32Array(0)
-  /** For each instance: the offset of its cell within a row of its table. */
+  /** For each action instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
-  /** For each instance in a table: the columns of all instances in that table that take the same set element. */
+  /** For each action instance in a table: the columns of all instances in that table that take the same set element. */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
   /**
-   * For each word of the state vector: the bits of the set elements that the scan for enabled instances must never
-   * skip, because some instance that takes the element has no table.
+   * For each word of the state vector: the bits of the set elements that the scan for enabled action instances must
+   * never skip, because some instance that takes the element has no table.
    */
   #alwaysOpen: Int32Array<ArrayBuffer>
-  /** Per instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled. */
+  /**
+   * Per action instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled.
+   */
   #isWhole = new Uint8Array(0)
   /** The value of `Transitions.epoch` at the last check. The tables cover the read sets only while it is unchanged. */
   #epoch = -1
   /** The value of `layout.moves` when the tables were built. */
   #moves = -1
-  /** Maps the tree of each tabulated instance to that instance. */
+  /** Maps the tree of each tabulated action instance to that instance. */
   readonly #byTree = new Map<number, number>()
-  /** The tabulated instances whose trees have changed since the last check. */
+  /** The tabulated action instances whose trees have changed since the last check. */
   readonly #changed = new Set<number>()
-  /** The number of instances that `#check` has seen. Later instances are not reflected in `#alwaysOpen` yet. */
+  /** The number of action instances that `#check` has seen. Later instances are not reflected in `#alwaysOpen` yet. */
   #checked = 0
 
   constructor(transitions: Transitions) {
@@ -99,44 +104,12 @@ export class OutcomeTables {
     })
   }
 
-  /** Makes tables for some instances. */
+  /** Replaces all tables with empty ones for these action instances. */
   build(candidates: ReadonlyArray<number>): void {
-    const { instances, layout } = this.#transitions
-    const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
-    for (const number of candidates) {
-      const guardFields = this.#guardFields(number)
-      // A table must cover the guard fields: the fields that the instance reads when it is disabled. If the bit limit
-      // allows, the table also covers the instance's other reads, apart from set and bag elements. It can then often
-      // cache the results of enabled steps too.
-      if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
-      const all = guardFields.union(this.#values(number))
-      const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
-      const name = keyOfSet(fields)
-      const same = byReadSet.get(name)
-      if (same === undefined) byReadSet.set(name, { fields, instances: [number] })
-      else same.instances.push(number)
-    }
-    const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
-    // Merge instances into a wider table that covers their fields, because every table costs a look-up in every state.
-    const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
-    for (const { fields, instances } of wideFirst) {
-      const wider = tables.find((table) => fields.isSubsetOf(table.fields))
-      if (wider !== undefined) { for (const number of instances) wider.instances.push(number) }
-      else tables.push({ fields, instances })
-    }
-    const { memory } = layout
+    const { instances, layout, layout: { memory } } = this.#transitions
     this.#rows.keep(() => false)
     memory.free(this.#cells)
-    this.#tables = tables
-      // Skip tables for a single instance, whose tree is just as fast.
-      .filter(({ instances }) => instances.length > 1)
-      .toSorted((one, other) => other.instances.length - one.instances.length)
-      .slice(0, MAX_OUTCOME_TABLES)
-      .map(({ fields, instances }) => {
-        const open = new Int32Array(layout.stride)
-        for (const number of instances) this.#openGate(number, open)
-        return { instances, open, fields: this.#extended(fields, instances) }
-      })
+    this.#tables = this.#plan(candidates)
     this.#moves = layout.moves
     this.#candidates = candidates
     this.#gather = gatherer([NO_TABLE, ...this.#tables.map(({ fields }) => runsOf(layout, fields))])
@@ -174,7 +147,7 @@ export class OutcomeTables {
     this.#check()
   }
 
-  /** Rebuilds the tables if fields have moved, and evicts the instances that now read other fields. */
+  /** Rebuilds the tables if fields have moved, and evicts the action instances that now read other fields. */
   revalidate(): void {
     // The tables' keys and masks refer to bit positions in the state vector, so they are invalid once a field moves.
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
@@ -192,7 +165,10 @@ export class OutcomeTables {
     }
   }
 
-  /** For one word of the state vector: a mask of the set elements that may enable an instance in the current state. */
+  /**
+   * For one word of the state vector: a mask of the set elements that may enable an action instance in the current
+   * state.
+   */
   open(word: number): number {
     let open = this.#alwaysOpen[word]
     // If the state vector has grown since the tables were built, the rows have no masks for the new words.
@@ -217,7 +193,7 @@ export class OutcomeTables {
     return this.#cells[row + this.#columnOf[instance]] - 1
   }
 
-  /** Stores the outcome of an instance in the current state. */
+  /** Stores the outcome of an action instance in the current state. */
   learn(instance: number, copies: number, outcome: number): void {
     if (copies !== 1 || instance >= this.#tableOf.length) return
     const row = this.#entered[this.#tableOf[instance]]
@@ -251,9 +227,46 @@ export class OutcomeTables {
     })
   }
 
+  /** Decides which action instances share a table, and which fields index each table. */
+  #plan(candidates: ReadonlyArray<number>): ReadonlyArray<Table> {
+    const { instances, layout } = this.#transitions
+    const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
+    for (const number of candidates) {
+      const guardFields = this.#guardFields(number)
+      // A table must cover the guard fields: the fields that the instance reads when it is disabled. If the bit limit
+      // allows, the table also covers the instance's other reads, apart from set and bag elements. It can then often
+      // cache the results of enabled steps too.
+      if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
+      const all = guardFields.union(this.#values(number))
+      const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
+      const name = keyOfSet(fields)
+      const same = byReadSet.get(name)
+      if (same === undefined) byReadSet.set(name, { fields, instances: [number] })
+      else same.instances.push(number)
+    }
+    const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
+    // Merge instances into a wider table that covers their fields, because every table costs a look-up in every state.
+    const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
+    for (const { fields, instances } of wideFirst) {
+      const wider = tables.find((table) => fields.isSubsetOf(table.fields))
+      if (wider !== undefined) { for (const number of instances) wider.instances.push(number) }
+      else tables.push({ fields, instances })
+    }
+    return tables
+      // Skip tables for a single instance, whose tree is just as fast.
+      .filter(({ instances }) => instances.length > 1)
+      .toSorted((one, other) => other.instances.length - one.instances.length)
+      .slice(0, MAX_OUTCOME_TABLES)
+      .map(({ fields, instances }) => {
+        const open = new Int32Array(layout.stride)
+        for (const number of instances) this.#openGate(number, open)
+        return { instances, open, fields: this.#extended(fields, instances) }
+      })
+  }
+
   /**
-   * Makes a row skip the set element that an instance takes. It does so only if the row shows that all of the table's
-   * instances for that element are disabled.
+   * Makes a row skip the set element that an action instance takes. It does so only if the row shows that all of the
+   * table's instances for that element are disabled.
    */
   #close(instance: number, row: number): void {
     for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
@@ -267,7 +280,7 @@ export class OutcomeTables {
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
-  /** Revalidates incrementally: only new and changed instances are examined. */
+  /** Revalidates incrementally: only new and changed action instances are examined. */
   #check(): void {
     const { instances, layout: { memory, stride }, calls: { trees } } = this.#transitions
     this.#epoch = this.#transitions.epoch
@@ -300,7 +313,7 @@ export class OutcomeTables {
 
   /**
    * Widens a table's key, so that the table can cache more enabled steps. It adds the fields that many of the table's
-   * instances read, as long as the key fits in `OUTCOME_BITS`.
+   * action instances read, as long as the key fits in `OUTCOME_BITS`.
    */
   #extended(fields: ReadonlySet<number>, instances: ReadonlyArray<number>): ReadonlySet<number> {
     const { layout, calls: { trees } } = this.#transitions
@@ -320,8 +333,8 @@ export class OutcomeTables {
   }
 
   /**
-   * The fields that an instance reads when it turns out to be disabled, except the field of the set element that it
-   * takes.
+   * The fields that an action instance reads when it turns out to be disabled, except the field of the set element that
+   * it takes.
    */
   #guardFields(number: number): Set<number> {
     const { elementFields: [gate], call: { tree } } = this.#transitions.instances[number]
@@ -331,15 +344,15 @@ export class OutcomeTables {
   }
 
   /**
-   * The fields that an instance reads, except those of set and bag elements. For the delivery of a message, they are
-   * the state of the receiving process.
+   * The fields that an action instance reads, except those of set and bag elements. For the delivery of a message, they
+   * are the state of the receiving process.
    */
   #values(number: number): Set<number> {
     const { instances, layout, calls: { trees } } = this.#transitions
     return new Set(fieldsIn(trees.reads(instances[number].call.tree)).values().filter((field) => layout.isValue(field)))
   }
 
-  /** In the masks `open`, sets the bits of the set element that an instance takes, if it takes one. */
+  /** In the masks `open`, sets the bits of the set element that an action instance takes, if it takes one. */
   #openGate(instance: number, open: Int32Array): void {
     const { elementFields: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return

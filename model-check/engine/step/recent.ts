@@ -30,7 +30,6 @@ export class Recent {
     this.clear()
   }
 
-  /** Forgets all fingerprints. */
   clear(): void {
     this.#halves.fill(0)
     // Make bucket 0 match nothing. If it stayed zeroed, it would match the fingerprint (0, 0). That fingerprint does

@@ -45,7 +45,7 @@ export class Part {
 const shapeOf = (value: unknown): number | string | undefined =>
   Array.isArray(value) ? value.length : isPlain(value) ? JSON.stringify(Object.keys(value)) : undefined
 
-/** How far the instances agree on a part: on its `value`, only on its `shape`, or not at all. */
+/** How far the action instances agree on a part: on its `value`, only on its `shape`, or not at all. */
 type Agreement = "value" | "shape" | "none"
 
 /** Records how one call has used its shared arguments. */
@@ -85,7 +85,7 @@ const targetOf = (empty: object): Container =>
 
 const [ARRAY_TARGET, OBJECT_TARGET] = [targetOf([]), targetOf({})]
 
-/** The arguments of a group of instances. */
+/** The arguments of a group of action instances. */
 export class SharedArguments {
   readonly #all: ReadonlyArray<Bound>
   readonly #root: Part
@@ -93,8 +93,8 @@ export class SharedArguments {
   readonly #agreements = new Map<Part, Agreement>()
 
   /**
-   * @param isDeep - whether objects within the arguments may be replaced by proxies. If not, the instances agree on an
-   * object only if they all have the very same object.
+   * @param isDeep - whether objects within the arguments may be replaced by proxies. If not, the action instances agree
+   * on an object only if they all have the very same object.
    */
   constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
     this.#all = all

@@ -33,17 +33,17 @@ import type { Transitions } from "./transitions.ts"
 
 /** The step selected from a state, in a search that takes only one. */
 export interface Chosen {
-  /** The instance that takes the step, or -1 if there is none. */
+  /** The action instance that takes the step, or -1 if there is none. */
   readonly instance: number
   /**
    * A bit mask of the kinds of the enabled steps (`step-kind.ts`). It may be incomplete, because the `Choice` may stop
-   * evaluating instances once it knows that the state is not terminal.
+   * evaluating action instances once it knows that the state is not terminal.
    */
   readonly kinds: number
 }
 
 /**
- * Selects one step from the state at `words[base]`, so that the other instances need not be evaluated.
+ * Selects one step from the state at `words[base]`, so that the other action instances need not be evaluated.
  *
  * @param open - its first `count` entries are the instances that may be enabled.
  */
@@ -55,7 +55,7 @@ export interface ListingOptions {
   readonly batch?: number
   /** If given, selects one step per state instead of listing all. */
   readonly choice?: Choice | undefined
-  /** Whether to record stuttering instances and their outcomes. */
+  /** Whether to record stuttering action instances and their outcomes. */
   readonly stutters: boolean
 }
 
@@ -67,14 +67,14 @@ export class Successors implements Batch {
   count = 0
   /** A bit mask of the kinds of steps (`step-kind.ts`) that are enabled in the most recently expanded state. */
   kinds = 0
-  /** The stuttering steps of the last listed state, as pairs of instance and outcome, if they are recorded. */
+  /** The stuttering steps of the last listed state, as pairs of action instance and outcome, if they are recorded. */
   readonly stutters: Array<number> = []
   lo: Int32Array<ArrayBuffer> = new Int32Array(0)
   hi: Int32Array<ArrayBuffer> = new Int32Array(0)
   found: Int32Array<ArrayBuffer> = new Int32Array(0)
   instances: Int32Array<ArrayBuffer> = new Int32Array(0)
   outcomes: Int32Array<ArrayBuffer> = new Int32Array(0)
-  /** Per successor: the index of its parent record on the current page. */
+  /** Per successor: the index of its parent on the frontier's current page. */
   parents: Int32Array<ArrayBuffer> = new Int32Array(0)
   readonly table: TransitionTable
 
@@ -88,7 +88,7 @@ export class Successors implements Batch {
   #scratch: Int32Array
   /**
    * The batch index at which the next successor is written. It runs ahead of `count`, which advances only once all
-   * successors of a record are listed.
+   * successors of a state are listed.
    */
   #next = 0
   /**
@@ -103,8 +103,8 @@ export class Successors implements Batch {
   /** The index in `table.gates.instances` of the next action instance to list. A paused listing resumes there. */
   #gated = 0
   /**
-   * The number of entries in `table.joint.instances`: the instances that take no set element and may be enabled in the
-   * current state. It is -1 until they have been looked up.
+   * The number of entries in `table.joint.instances`: the action instances that take no set element and may be enabled
+   * in the current state. It is -1 until they have been looked up.
    */
   #walked = -1
   /**
@@ -113,7 +113,9 @@ export class Successors implements Batch {
    */
   #open = -1
   #enabled = 0
-  /** When the count of expanded states reaches this number, the instances are regrouped into new look-up tables. */
+  /**
+   * When the count of expanded states reaches this number, the action instances are regrouped into new look-up tables.
+   */
   #rebuildAt = STABLE_MIN
 
   constructor(
@@ -147,16 +149,16 @@ export class Successors implements Batch {
     return Object.fromEntries(addresses) as Record<typeof BATCHED[number], Address>
   }
 
-  /** Per instance: how often it was enabled. */
+  /** Per action instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
     return this.table.coverage()
   }
 
   /**
-   * Lists the successors of a record of the current page. `weight` is 1 to count the steps, and 0 if the record has
-   * been expanded and counted before.
+   * Lists the successors of the state at index `record` of the frontier's current page. `weight` is 1 to count the
+   * steps, and 0 if that state has been expanded and counted before.
    *
-   * @returns how many instances are enabled.
+   * @returns how many action instances are enabled.
    * @throws `Paused`; the next call resumes the same record.
    */
   list(record: number, weight: 0 | 1): number {
@@ -197,7 +199,7 @@ export class Successors implements Batch {
     this.isPaused = true
   }
 
-  /** Looks up each cluster's successor list for a record, and fills the cells that miss. */
+  /** Looks up a state in the table of each cluster of action instances, and fills the cells that miss. */
   #findLists(record: number, words: Int32Array, at: number): void {
     const { clusters, gather, cellIndices } = this.table
     gather(words, at + HEADER, cellIndices)
@@ -265,7 +267,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Repeats the successor that was just listed for each following instance with the same outcome. */
+  /** Repeats the successor that was just listed for each following action instance with the same outcome. */
   #listRepeats(weight: 0 | 1): void {
     const { enabled, joint } = this.table
     const { areFair } = this.#transitions
@@ -341,8 +343,8 @@ export class Successors implements Batch {
   }
 
   /**
-   * Handles a miss in a cluster's look-up table: evaluates the cluster's instances in the state `record`, and caches
-   * their successors. Returns the offset of the new successor list.
+   * Handles a miss in a cluster's look-up table: evaluates the cluster's action instances in the state `record`, and
+   * caches their successors. Returns the offset of the new successor list.
    */
   #fill(cluster: Cluster, cellIndex: number, record: number): number {
     const { joint } = this.table
@@ -359,8 +361,8 @@ export class Successors implements Batch {
   }
 
   /**
-   * Lists the successor of an enabled instance that is in no cluster. A stuttering step is counted, but enters the
-   * batch only if a `Choice` selected it.
+   * Lists the successor of an enabled action instance that is in no cluster. A stuttering step is counted, but enters
+   * the batch only if a `Choice` selected it.
    */
   #listUnclustered(
     instance: number,
@@ -410,7 +412,7 @@ export class Successors implements Batch {
     this.hi[count] = hi
   }
 
-  /** The outcome of an instance, usually from its decision tree. */
+  /** The outcome of an action instance, usually from its decision tree. */
   #evaluate(instance: number, record: number): number {
     const { current, stride } = this.#frontier
     const at = record * stride

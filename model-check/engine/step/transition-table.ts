@@ -27,8 +27,8 @@ import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
 /**
- * The size in words of a stuttering step: its instance and its outcome. In a successor list, the stuttering steps
- * follow the steps that change the state.
+ * The size in words of a stuttering step: its action instance and its outcome. In a successor list, the stuttering
+ * steps follow the steps that change the state.
  */
 export const STUTTER_WORDS = 2
 
@@ -36,8 +36,8 @@ export const STUTTER_WORDS = 2
 export interface Cluster {
   readonly instances: ReadonlyArray<number>
   /**
-   * The decision trees of the cluster's instances, merged into one (`joint-trees.ts`). It finds the enabled instances
-   * on a table miss.
+   * The decision trees of the cluster's action instances, merged into one (`joint-trees.ts`). It finds the enabled
+   * instances on a table miss.
    */
   readonly tree: number
   /**
@@ -57,25 +57,28 @@ interface Group {
 
 /** The look-up structures that find the enabled action instances of one model, and their steps. */
 export class TransitionTable {
-  /** Every instance is in exactly one cluster, or else in {@link gates}. */
+  /** Every action instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
   /** For each cluster: the index of its table cell, as computed by the last call of {@link TransitionTable.gather}. */
   cellIndices: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
-  /** The instances that are in no cluster, indexed by the set element that they take as an argument (their *gate*). */
+  /**
+   * The action instances that are in no cluster, indexed by the set element that they take as an argument (their
+   * *gate*).
+   */
   readonly gates: Gates
   readonly groups: InstanceGroups
-  /** The number of instances that take no set or bag element as an argument. */
+  /** The number of action instances that take no set or bag element as an argument. */
   ungated = 0
-  /** Merged decision trees, each of which evaluates many instances in one traversal. */
+  /** Merged decision trees, each of which evaluates many action instances in one traversal. */
   readonly joint: JointTrees
-  /** The merged tree, in {@link joint}, of the instances that are in no cluster and take no set element. */
+  /** The merged tree, in {@link joint}, of the action instances that are in no cluster and take no set element. */
   unclustered: number
-  /** Caches the results of the instances that are in no cluster and take a set element, such as a message. */
+  /** Caches the results of the action instances that are in no cluster and take a set element, such as a message. */
   readonly outcomes: OutcomeTables
   /**
-   * Per instance: how often it was enabled. The current clusters and the kernel keep further counts, which {@link
-   * coverage} adds.
+   * Per action instance: how often it was enabled. The current clusters and the kernel keep further counts, which
+   * {@link coverage} adds.
    */
   readonly enabled: Array<number> = []
 
@@ -83,22 +86,24 @@ export class TransitionTable {
   version = 0
 
   readonly #transitions: Transitions
-  /** For each instance that is in no cluster: how often the WebAssembly kernel has found it enabled. */
+  /** For each action instance that is in no cluster: how often the WebAssembly kernel has found it enabled. */
   #kernelCounts: Int32Array<ArrayBuffer>
   /** The value of `Transitions.epoch` at the last revalidation; -1 forces another. */
   #epoch = -1
-  /** The number of instances that the table covers. Newer ones are added by the next revalidation. */
+  /** The number of action instances that the table covers. Newer ones are added by the next revalidation. */
   #instances = 0
   /** For each instance: 1 if it is evaluated as part of a group (`instance-groups.ts`), and 0 if individually. */
   #isGrouped = new Uint8Array(0)
-  /** Maps the decision tree of each clustered instance to that instance and its cluster. */
+  /** Maps the decision tree of each clustered action instance to that instance and its cluster. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
-  /** The trees of clustered instances whose read or write sets may have grown since the last revalidation. */
+  /** The trees of clustered action instances whose read or write sets may have grown since the last revalidation. */
   readonly #changed = new Set<number>()
   /** The kernel's scratch space for the steps of one state. */
   #steps = new Int32Array(0)
 
-  /** @param listsAll - whether all steps of a state are listed, so that it pays to evaluate instances in groups. */
+  /**
+   * @param listsAll - whether all steps of a state are listed, so that it pays to evaluate action instances in groups.
+   */
   constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
     this.cellIndices = transitions.layout.memory.words(16)
@@ -121,8 +126,9 @@ export class TransitionTable {
   }
 
   /**
-   * Brings the tables up to date. A cluster is dissolved if one of its instances now uses a field that the cluster's
-   * table lacks. The outcome tables are revalidated too. New instances join no cluster until the next {@link rebuild}.
+   * Brings the tables up to date. A cluster is dissolved if one of its action instances now uses a field that the
+   * cluster's table lacks. The outcome tables are revalidated too. New instances join no cluster until the next
+   * {@link rebuild}.
    *
    * The layout must have settled, so that every field has a position.
    */
@@ -155,8 +161,8 @@ export class TransitionTable {
   }
 
   /**
-   * Clusters all instances anew, greedily. Each instance joins the cluster that has the most bits of state in common
-   * with it, among those that would stay within the size limit.
+   * Clusters all action instances anew, greedily. Each instance joins the cluster that has the most bits of state in
+   * common with it, among those that would stay within the size limit.
    */
   rebuild(): void {
     this.revalidate()
@@ -223,7 +229,7 @@ export class TransitionTable {
 
   /**
    * Fills a cell of a cluster's table with the successors of the state at `words[base]`. `enabled` holds pairs of an
-   * enabled instance and its outcome.
+   * enabled action instance and its outcome.
    *
    * An instance may turn out to use a field that the table lacks. The cell is then valid for this state only, so the
    * table becomes stale, and the cluster is dissolved before the next state.
@@ -275,7 +281,7 @@ export class TransitionTable {
     return at
   }
 
-  /** Per instance: how often it was enabled. */
+  /** Per action instance: how often it was enabled. */
   coverage(): ReadonlyArray<number> {
     const enabled = this.enabled.map((times, instance) => times + (this.#kernelCounts[instance] ?? 0))
     for (const cluster of this.clusters) this.#count(cluster, enabled)
@@ -311,8 +317,8 @@ export class TransitionTable {
   }
 
   /**
-   * Creates the merged decision tree for the instances that are in no cluster. At first it holds only the instances
-   * that are evaluated in groups; `#addUnclustered` adds individual instances.
+   * Creates the merged decision tree for the action instances that are in no cluster. At first it holds only the
+   * instances that are evaluated in groups; `#addUnclustered` adds individual instances.
    */
   #createUnclusteredTree(): number {
     const tree = this.joint.addTree()
@@ -325,15 +331,15 @@ export class TransitionTable {
     return tree
   }
 
-  /** Marks the table stale, because a clustered instance has written a field that its cluster does not cover. */
+  /** Marks the table stale, because a clustered action instance has written a field that its cluster does not cover. */
   #outgrow(instance: number): void {
     this.#changed.add(this.#transitions.instances[instance].call.tree)
     this.#epoch = -1
   }
 
   /**
-   * The fields that an instance reads or writes. Written fields are included because the change of the fingerprint
-   * depends on their old values.
+   * The fields that an action instance reads or writes. Written fields are included because the change of the
+   * fingerprint depends on their old values.
    */
   #fields({ call, writes }: Instance): Set<number> {
     const fields = new Set(writes)
@@ -341,7 +347,7 @@ export class TransitionTable {
     return fields
   }
 
-  /** Whether a cluster's table still covers an instance's read and write sets. */
+  /** Whether a cluster's table still covers an action instance's read and write sets. */
   #covers({ fields }: LookUpTable, number: number): boolean {
     const instance = this.#transitions.instances[number]
     if (instance.call.direct) return false
@@ -383,8 +389,8 @@ export class TransitionTable {
   }
 
   /**
-   * Adds a cluster's coverage to `enabled`. Each cached successor list counts how often it was used, and every instance
-   * in the list was enabled that often.
+   * Adds a cluster's coverage to `enabled`. Each cached successor list counts how often it was used, and every action
+   * instance in the list was enabled that often.
    */
   #count({ lists, used }: Cluster, enabled: Array<number>): void {
     let at = EMPTY + FIRST

@@ -38,13 +38,13 @@ import { Updates } from "./updates.ts"
 export interface Instance {
   readonly call: MemoizedCall
   /**
-   * The fields of the set or bag elements that this instance takes as arguments. The instance is disabled if any of
-   * these elements is absent.
+   * The fields of the set or bag elements that this action instance takes as arguments. The instance is disabled if any
+   * of these elements is absent.
    */
   readonly elementFields: ReadonlyArray<number>
   /**
-   * The fields that this instance has written so far, in any state. The set is no longer updated once the instance's
-   * decision tree has been abandoned.
+   * The fields that this action instance has written so far, in any state. The set is no longer updated once the
+   * instance's decision tree has been abandoned.
    */
   readonly writes: ReadonlySet<number>
   /** The index of its action in the model. */
@@ -57,10 +57,10 @@ interface BoundInstance extends Instance {
   writes: Set<number>
 }
 
-/** Shared by all instances that have written nothing; never modified. */
+/** Shared by all action instances that have written nothing; never modified. */
 const NO_WRITES = new Set<number>()
 
-/** The estimated size of an instance, in bytes. */
+/** The estimated size of an action instance, in bytes. */
 const INSTANCE_BYTES = 1_200
 
 /** Creates a `Prover`, which verifies each result of a model's functions before the result is memoised. */
@@ -110,7 +110,7 @@ export const compile = (
 const ignoresStutters = (property: Property): boolean =>
   property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
 
-/** The instances and outcomes of one model. */
+/** The action instances and outcomes of one model. */
 export class Transitions implements OutcomeMarshaller {
   /** The version of the outcomes, for the kernel's copy of them. It is constant, because an outcome never changes. */
   readonly version = 0
@@ -118,7 +118,10 @@ export class Transitions implements OutcomeMarshaller {
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
-  /** Per instance: a copy of its `isFair`. A flat array is faster to read when thousands of instances are enabled. */
+  /**
+   * Per action instance: a copy of its `isFair`. A flat array is faster to read when thousands of instances are
+   * enabled.
+   */
   readonly areFair: Array<boolean> = []
   /** Per outcome: its writes. */
   readonly outcomes: ReadonlyArray<Written>
@@ -135,7 +138,10 @@ export class Transitions implements OutcomeMarshaller {
    */
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
-  /** Per action: whether every object in its arguments is a copy that nothing else refers to. */
+  /**
+   * Per action: whether all objects in its arguments are private copies. Only such objects may be replaced by proxies,
+   * since no `===` can tell the difference.
+   */
   readonly copiesArguments: ReadonlyArray<boolean>
 
   /** Translates the return values of the model's functions into writes. */
@@ -204,7 +210,10 @@ export class Transitions implements OutcomeMarshaller {
     for (const [name, admit] of this.#samples.get(action) ?? []) if (Object.hasOwn(args, name)) admit(args[name])
   }
 
-  /** A version number for derived tables. It changes when an instance is added, a read set grows, or a field moves. */
+  /**
+   * A version number for derived tables. It changes when an action instance is added, a read set grows, or a field
+   * moves.
+   */
   get epoch(): number {
     // All three terms only grow, so the sum changes whenever one of them does.
     return this.instances.length + this.calls.trees.readSetVersion + this.layout.moves
@@ -248,7 +257,7 @@ export class Transitions implements OutcomeMarshaller {
     return address
   }
 
-  /** The outcome of an instance in a state. */
+  /** The outcome of an action instance in a state. */
   outcome(instance: number, words: Int32Array, base: number): number {
     return this.calls.evaluate(this.instances[instance].call, words, base)
   }
@@ -276,7 +285,7 @@ export class Transitions implements OutcomeMarshaller {
     })
   }
 
-  /** Replays a previously explored sequence of instances from a state, in place. */
+  /** Replays a previously explored sequence of action instances from a state, in place. */
   *#replay(words: Int32Array, taken: ReadonlyArray<number>): Iterable<Instance & { readonly outcome: number }> {
     for (const number of taken) {
       const instance = this.instances[number]
@@ -294,14 +303,17 @@ export class Transitions implements OutcomeMarshaller {
     }
   }
 
-  /** The state reached by taking these instances from `start`. */
+  /** The state reached by taking these action instances from `start`. */
   after(start: Int32Array, taken: ReadonlyArray<number>): Int32Array {
     const words = start.slice()
     for (const _ of this.#replay(words, taken));
     return words
   }
 
-  /** Builds the trace that takes these instances from `start`. {@link faultsOn} lists the faults on the same path. */
+  /**
+   * Builds the trace that takes these action instances from `start`. {@link faultsOn} lists the faults on the same
+   * path.
+   */
   trace(start: Int32Array, taken: ReadonlyArray<number>): Trace {
     const words = start.slice()
     const steps: Array<TraceStep> = [{ action: null, parameters: {}, state: this.layout.plain(words, 0) }]
@@ -311,7 +323,7 @@ export class Transitions implements OutcomeMarshaller {
     return { steps }
   }
 
-  /** The kind of each fault on the path that takes these instances from `start`. */
+  /** The kind of each fault on the path that takes these action instances from `start`. */
   faultsOn(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
     return Array.from(this.#replay(start.slice(), taken))
       .flatMap(({ action, outcome }) =>

@@ -80,7 +80,7 @@ export class CaseAnalysis {
   readonly #splits: Array<Split> = []
   /** The value of each field in the current case, or `ANY` if the case is not split by that field. */
   #values = new Int32Array(0)
-  /** How often the running check has searched the set for a full state that matches a member of the projection. */
+  /** How often the running check has had to extend a projected state to a full state, which searches the whole set. */
   #completions = 0
   /** The full state that `#complete` found last. It is reused as long as it matches the requested fields. */
   #completed: State | undefined
@@ -88,7 +88,7 @@ export class CaseAnalysis {
   constructor(transitions: Transitions, sets: StateSets) {
     this.#transitions = transitions
     this.#sets = sets
-    sets.diagrams.hold(() => [
+    sets.diagrams.protect(() => [
       this.#set,
       this.#projection,
       ...this.#splits.flatMap((split) => split.cofactors.filter((_, at) => at % 2 === 1)),
@@ -115,7 +115,6 @@ export class CaseAnalysis {
     this.#set = EMPTY
   }
 
-  /** Whether a check is running. */
   get isRunning(): boolean {
     return this.#check !== undefined
   }
@@ -275,7 +274,7 @@ export class CaseAnalysis {
      */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY
-    const release = diagrams.hold(() => [projection, ...groups.map(({ from }) => from)])
+    const release = diagrams.protect(() => [projection, ...groups.map(({ from }) => from)])
     for (let group = groups.pop(); group !== undefined; group = groups.pop()) {
       const { from, planned, width } = group
       if (planned.every(({ check }) => check.isOver())) continue

@@ -29,7 +29,7 @@ export interface Move {
   readonly cube: Cube
 }
 
-/** The approximate bytes per literal of a path, including its copies in moves and relations. */
+/** The approximate bytes per field test of a tree path, including the test's copies in the transition relation. */
 const LITERAL_BYTES = 200
 
 interface Converted {
@@ -40,7 +40,9 @@ interface Converted {
   moves?: ReadonlyArray<Move>
 }
 
-/** The cubes of a model's trees. Each tree is converted again only if it has changed. */
+/**
+ * Converts a model's decision trees to cubes (guards with writes). Each tree is converted again only if it has changed.
+ */
 export class Cubes {
   readonly #transitions: Transitions
   readonly #sets: StateSets
@@ -62,7 +64,7 @@ export class Cubes {
     return this.#convert(call).paths
   }
 
-  /** The learned steps of all instances. */
+  /** The learned steps of all action instances. */
   *moves(): Iterable<Move> {
     for (const [instance, { call }] of this.#transitions.instances.entries()) {
       const converted = this.#convert(call)

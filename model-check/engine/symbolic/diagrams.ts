@@ -6,7 +6,8 @@
  * equal if and only if their nodes are.
  *
  * No operation recurses, since a model may have thousands of levels. Long operations are {@link Task}s. Garbage is
- * collected only while a task is suspended, so a node that is used across a `yield` must be {@link Diagrams.hold | held}.
+ * collected only while a task is suspended, so a node that is used across a `yield` must be
+ * {@link Diagrams.protect | protected}.
  *
  * @module
  */
@@ -78,7 +79,7 @@ export class Diagrams {
   readonly #pending: Array<number> = []
   #top = 0
   readonly #frames: Array<number> = []
-  readonly #holders = new Set<() => Iterable<number>>()
+  readonly #roots = new Set<() => Iterable<number>>()
 
   constructor(memory: Memory) {
     this.#memory = memory
@@ -208,9 +209,9 @@ export class Diagrams {
    * Registers garbage collection roots. Each collection calls `roots`, and keeps the sets that it returns. Call the
    * returned function to unregister them.
    */
-  hold(roots: () => Iterable<number>): () => void {
-    this.#holders.add(roots)
-    return () => void this.#holders.delete(roots)
+  protect(roots: () => Iterable<number>): () => void {
+    this.#roots.add(roots)
+    return () => void this.#roots.delete(roots)
   }
 
   /** Whether enough nodes were made since the last collection to make another worthwhile. */
@@ -219,7 +220,7 @@ export class Diagrams {
   }
 
   /**
-   * Frees every node that is unreachable from the roots given to {@link hold} (mark and sweep). The surviving nodes
+   * Frees every node that is unreachable from the roots given to {@link protect} (mark and sweep). The surviving nodes
    * keep their numbers.
    */
   collect(): void {
@@ -261,11 +262,13 @@ export class Diagrams {
     this.images.clear()
   }
 
-  /** Visits the nodes of all held sets, and returns the number of words in their edges. */
+  /** Visits the nodes of all protected sets, and returns the number of words in their edges. */
   #mark(): number {
     this.startTraversal()
     const open: Array<number> = []
-    for (const roots of this.#holders) for (const root of roots()) if (root > ZEROS && this.visit(root)) open.push(root)
+    for (const listRoots of this.#roots) {
+      for (const root of listRoots()) if (root > ZEROS && this.visit(root)) open.push(root)
+    }
     let used = 0
     for (let node = open.pop(); node !== undefined; node = open.pop()) {
       used += this.end(node) - this.first(node)

@@ -20,13 +20,13 @@ import { EMPTY, type Task } from "./diagrams.ts"
 import type { State, StateSets } from "./state-sets.ts"
 
 /** A state, or a step from that state if `instance` is not -1. */
-export interface Place {
+export interface StateOrStep {
   readonly state: State
   readonly instance: number
 }
 
 /** A counterexample or witness. It has no predicate if the property is a refinement. */
-export interface Finding extends Place {
+export interface Finding extends StateOrStep {
   readonly predicate?: Predicate
 }
 
@@ -112,7 +112,7 @@ export class Examiner {
         this.undecided.set(name, `${NEEDS_GRAPH}, so it checks only the safety part of the refinement`)
       }
     }
-    sets.diagrams.hold(() => this.#checks.values().map(({ passed = EMPTY }) => passed))
+    sets.diagrams.protect(() => this.#checks.values().map(({ passed = EMPTY }) => passed))
   }
 
   /** The calls of the model's functions, including those of abstract models. */
@@ -121,7 +121,7 @@ export class Examiner {
   }
 
   /** The state or step that is being examined, for the trace of an error; `undefined` if none is. */
-  get place(): Place | undefined {
+  get place(): StateOrStep | undefined {
     if (this.#initial !== undefined) return { state: this.#initial, instance: -1 }
     return this.#cases.isRunning ? { state: this.#cases.state(), instance: this.#instance } : undefined
   }

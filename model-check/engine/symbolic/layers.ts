@@ -7,11 +7,11 @@ import { ImpureFunction } from "../../../src/model/errors.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Transitions } from "../step/transitions.ts"
 import type { Cubes } from "./cubes.ts"
-import type { Examiner, Finding, Place } from "./examiner.ts"
+import type { Examiner, Finding, StateOrStep } from "./examiner.ts"
 import { ADD, ANY, type Cube } from "./relation.ts"
 import { type State, type StateSets, successor } from "./state-sets.ts"
 
-/** A behaviour: its states, and the instance that leads from each to the next. */
+/** A behaviour: its states, and the action instance that leads from each to the next. */
 export interface Behaviour {
   readonly states: ReadonlyArray<State>
   readonly instances: ReadonlyArray<number>
@@ -50,11 +50,11 @@ export class Layers {
     this.#transitions = transitions
     this.#sets = sets
     this.#cubes = cubes
-    sets.diagrams.hold(() => this.expanded)
+    sets.diagrams.protect(() => this.expanded)
   }
 
   /** A shortest behaviour that ends with a state or step of the current layer. It calls no model function. */
-  behaviourTo({ instance, state }: Place): Behaviour {
+  behaviourTo({ instance, state }: StateOrStep): Behaviour {
     const { instances, layout, outcomes, calls: { trees } } = this.#transitions
     const states = [state]
     const taken: Array<number> = []
@@ -128,7 +128,7 @@ export class Layers {
     throw new ImpureFunction({ asked: call.callee, first, second, trace: this.trace(behaviour) })
   }
 
-  #predecessor(state: State, layer: number): Place {
+  #predecessor(state: State, layer: number): StateOrStep {
     for (const { cube, instance } of this.#cubes.moves()) {
       const pattern = predecessors(state, cube, this.#transitions.layout.fieldCount)
       const found = pattern && this.#sets.find(layer, pattern)

@@ -12,7 +12,7 @@ export function* project(diagrams: Diagrams, set: number, levels: ReadonlySet<nu
   for (const level of levels) lowest = Math.min(lowest, level)
   const results: Array<number> = []
   const projected = (node: number): number => diagrams.level(node) < lowest ? ZEROS : results[diagrams.position(node)]
-  const release = diagrams.hold(() => [set, ...results])
+  const release = diagrams.protect(() => [set, ...results])
   for (const node of diagrams.nodesOf(set, lowest)) {
     const level = diagrams.level(node)
     const end = diagrams.end(node)

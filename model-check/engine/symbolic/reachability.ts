@@ -115,7 +115,7 @@ export class Reachability {
     this.#cubes = new Cubes(transitions, sets)
     this.#layers = new Layers(transitions, sets, this.#cubes)
     this.#warmUp = new WarmUp(transitions, this.examiner.predicates, sets)
-    this.diagrams.hold(() => [this.#reached, this.#expanded])
+    this.diagrams.protect(() => [this.#reached, this.#expanded])
   }
 
   /**
@@ -202,7 +202,7 @@ export class Reachability {
 
   *#initialSet(): Task<number> {
     let set = EMPTY
-    const release = this.diagrams.hold(() => [set])
+    const release = this.diagrams.protect(() => [set])
     for (const state of this.#initial) {
       set = this.diagrams.union(set, this.#sets.singleton(state))
       yield
@@ -307,7 +307,7 @@ export class Reachability {
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
-    diagrams.hold(() => [added])
+    diagrams.protect(() => [added])
     for (let round = 1, fullRound = FIRST_FULL_ROUND; !this.#isViolated; round++) {
       added = EMPTY
       if (round === 1 || layout.fieldCount > REORDER_GROWTH * this.#ordered) this.#reorder()
@@ -371,7 +371,7 @@ export class Reachability {
     this.#extend()
     let layer = yield* this.#initialSet()
     let [reached, within] = [layer, EMPTY]
-    const release = diagrams.hold(() => [layer, reached, within])
+    const release = diagrams.protect(() => [layer, reached, within])
     for (let depth = 1, retryDepth = FIRST_RETRY_DEPTH; layer !== EMPTY; depth++) {
       this.#sets.admit(layer)
       yield* examiner.states(layer)
@@ -429,7 +429,7 @@ export class Reachability {
   }
 
   *#size(set: number): Task<bigint> {
-    const release = this.diagrams.hold(() => [set])
+    const release = this.diagrams.protect(() => [set])
     const size = yield* cardinality(this.diagrams, set)
     release()
     return size
@@ -457,7 +457,7 @@ export class Reachability {
     const changes = CHANGE | faulty(CHANGE)
     const still = yield* this.#without(expanded, changes)
     if (still === EMPTY) return
-    const release = diagrams.hold(() => [still])
+    const release = diagrams.protect(() => [still])
     const disabled = yield* this.#without(still, changes | STUTTER | faulty(STUTTER))
     totals.stuttering = rounded(yield* this.#size(diagrams.difference(still, disabled)))
     release()

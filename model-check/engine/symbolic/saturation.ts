@@ -101,7 +101,7 @@ class Firing {
   }
 
   *run(set: number, relation: Relation): Task<number> {
-    const release = this.#diagrams.hold(() => this.#roots())
+    const release = this.#diagrams.protect(() => this.#roots())
     this.result = this.#call(set, relation, this.frames.length - 1, 0)
     while (!this.#advance(DIAGRAM_WORK)) yield
     release()

@@ -85,8 +85,8 @@ export class StateSets {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
-     * For each level: the highest lower level at which the pattern requires a non-zero value. An edge that skips that
-     * lower level cannot match, since a skipped level has the value 0.
+     * Prunes the search. For each level, this is the nearest level below it at which the pattern is not 0. A diagram
+     * skips only levels whose value is 0, so no edge that skips this level can match.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
@@ -155,7 +155,6 @@ export class StateSets {
     return words
   }
 
-  /** Unpacks a vector. */
   unpack(words: Int32Array): State {
     return Int32Array.from({ length: this.#layout.fieldCount }, (_, field) => this.#layout.get(words, 0, field))
   }

@@ -10,12 +10,13 @@
  *
  * @module
  */
+import { stringsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { fieldsIn } from "../step/field-set.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { FORCE_ITERATIONS } from "../thresholds.ts"
 
-/** A hyperedge: the fields that an instance uses, with a weight for how much their closeness matters. */
+/** A hyperedge: the fields that an action instance uses, with a weight for how much their closeness matters. */
 interface Edge {
   readonly fields: ReadonlyArray<number>
   readonly weight: number
@@ -117,9 +118,9 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
 }
 
 /**
- * Estimates the width of diagrams under an order. Two fields *interact* if an instance writes one and uses the other.
- * At a cut between two levels, a diagram must remember the fields on one side that interact with the other side. The
- * estimate takes the side with fewer such fields.
+ * Estimates the width of diagrams under an order. Two fields *interact* if an action instance writes one and uses the
+ * other. At a cut between two levels, a diagram must remember the fields on one side that interact with the other side.
+ * The estimate takes the side with fewer such fields.
  */
 const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
   const positions = inverse(order)
@@ -173,14 +174,6 @@ const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): Readon
   return best
 }
 
-/** All strings in a value, at any depth. Object keys are not included. */
-const wordsIn = (value: unknown): ReadonlyArray<string> =>
-  typeof value === "string"
-    ? [value]
-    : typeof value === "object" && value !== null
-    ? Object.values(value).flatMap(wordsIn)
-    : []
-
 /**
  * A variable order that keeps the fields of each process together. The keys of the state's records are taken
  * as process names. A field belongs to each process whose name occurs in its path or its set element. Shared fields
@@ -197,7 +190,7 @@ const byOwner = (layout: Layout): ReadonlyArray<number> => {
     const element = layout.elementOf(field)
     const { from, to } = Object(element) as { readonly from?: unknown; readonly to?: unknown }
     const words = path.length === 1
-      ? wordsIn(from === undefined ? element : [from, to])
+      ? stringsIn(from === undefined ? element : [from, to])
       : ranks.has(key)
       ? [key]
       : key.split(/\W+/)

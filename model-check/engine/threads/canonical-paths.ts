@@ -216,7 +216,7 @@ export class CanonicalPaths {
 
   /**
    * Takes a step from a rebuilt state, and writes the successor to position `vector` of `store`. Returns false if the
-   * instance is disabled. It settles the layout, so fields may move.
+   * action instance is disabled. It settles the layout, so fields may move.
    */
   #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
     const { calls, transitions } = this.#exploration

@@ -32,7 +32,6 @@ export class FirstCounterexamples {
     this.#preparing = preparing
   }
 
-  /** As {@link ExplicitSearch.run}. */
   run(milliseconds: number): boolean {
     if (this.#preparing !== undefined) {
       this.#prepare(this.#preparing, performance.now() + milliseconds)
@@ -61,7 +60,6 @@ export class FirstCounterexamples {
     this.#preparing = undefined
   }
 
-  /** As {@link ExplicitSearch.stop}. */
   stop(why: Stopped): void {
     this.#preparing?.return?.()
     this.#preparing = undefined

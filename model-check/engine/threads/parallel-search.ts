@@ -106,7 +106,6 @@ export class ParallelSearch implements Search {
     this.#main = new SearchThread(model, own, this.#shared, 0, parallel.folder)
   }
 
-  /** As {@link Search.run}. */
   run(milliseconds: number): boolean {
     const startedAt = performance.now()
     try {
@@ -346,7 +345,6 @@ export class ParallelSearch implements Search {
     return before && this.#completePath({ start: before.start, steps: [...before.steps, ...steps] })
   }
 
-  /** As {@link Search.stop}. */
   stop(why: Stopped): void {
     const { barrier } = this.#main
     // If the search is already suspended, do not stop the main thread: it must still write its part of the checkpoint.
@@ -373,7 +371,6 @@ export class ParallelSearch implements Search {
     void this.#parallel.threads.end()
   }
 
-  /** As {@link ExplicitSearch.stopped}. */
   get stopped(): Stopped | undefined {
     const { barrier: { ending, suspension }, search: { stopped } } = this.#main
     if (ending === "violation" || ending === "max-states" || ending === "memory") return ending
@@ -392,7 +389,6 @@ export class ParallelSearch implements Search {
     return 1 + this.#workers.length
   }
 
-  /** As {@link Search.progress}. */
   progress(): Progress {
     const own = this.#main.progress()
     const of = (figure: keyof typeof Figure) => own[figure] + publishedTotal(this.#shared, figure, 0)
@@ -428,12 +424,10 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /** States sampled at several depths. */
   samples(): ReadonlyArray<Sample> {
     return this.#main.search.samples()
   }
 
-  /** The faults in the trace that decided a property. */
   faults(property: string): Faults {
     return this.#first?.faults(property) ?? this.#main.search.faults(property)
   }

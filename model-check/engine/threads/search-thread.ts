@@ -48,7 +48,7 @@ export class SearchThread {
   /** The checkpoint folder. It is reset to `undefined` once its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
-  /** How many properties were decided before any worker joined. */
+  /** How many properties were decided before any worker joined. Their traces are already deterministic. */
   decidedAlone = 0
 
   /**
@@ -190,7 +190,6 @@ export class SearchThread {
     this.checkpoints!.write({ number, helpers: Atomics.load(words, Word.workers), isMidLevel: true })
   }
 
-  /** Closes the checkpoint writer. */
   close(): void {
     this.checkpoints?.writer.close()
   }

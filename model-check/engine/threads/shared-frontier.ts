@@ -26,7 +26,7 @@ export interface Host {
   readonly isViolated: () => boolean
   /** Writes a batch of states to another thread's buffer. Returns false if `transfer` is undefined or too large. */
   readonly send: (thread: number, transfer: StateTransfer | undefined) => boolean
-  /** Reads the transfer in this thread's buffer, if any. */
+  /** Reads the states that another thread has sent to this one, if any. */
   readonly receive: () => StateTransfer | undefined
   readonly onReceived: StateVisitor
 }

@@ -163,7 +163,6 @@ export class Threads {
     return undefined
   }
 
-  /** Terminates all workers. */
   async end(): Promise<void> {
     await Promise.all(this.#threads.splice(0).map(({ worker }) => worker.terminate()))
   }

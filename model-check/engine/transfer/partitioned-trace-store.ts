@@ -8,7 +8,7 @@ import { ChunkedTraceStore } from "../state/trace-store.ts"
 /** State numbers from this value upwards refer to states that other threads found. */
 export const REMOTE_BASE = 2 ** 30
 
-/** A path to a state: the instances taken, starting from an initial state or from a state of another thread. */
+/** A path to a state: the action instances taken, starting from an initial state or from a state of another thread. */
 export interface TraceSegment {
   readonly start: { readonly initial: number } | { readonly thread: number; readonly state: number }
   readonly instances: ReadonlyArray<number>

@@ -19,7 +19,7 @@ interface SentField {
   readonly mask: number
   /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
   readonly element?: { readonly it: unknown; readonly most: number }
-  /** The values that the field's numbers stand for. */
+  /** The value behind each interned number that this field holds in the transferred states. */
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
 }
 

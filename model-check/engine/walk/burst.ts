@@ -27,7 +27,7 @@ interface Kind {
    * - `nothing` or `all`;
    * - `before`: the steps that were enabled before the burst;
    * - `directly`: as `before`, plus half of the steps that the first step enables;
-   * - `steps`: as `before`, plus a random quarter of all instances.
+   * - `steps`: as `before`, plus a random quarter of all action instances.
    */
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
@@ -90,7 +90,7 @@ const best = (
 
 /** A burst that is under way. */
 export interface Burst {
-  /** The instance of its first step. */
+  /** The action instance of its first step. */
   readonly first: number
   readonly kind: Kind
   /** Whether it is a fault with all its consequences: a crash, the restart, and the recovery. */
@@ -102,7 +102,7 @@ export interface Burst {
 /** Chooses the steps of walks, burst by burst. */
 export class Bursts {
   readonly #transitions: Transitions
-  /** Per instance: the hash of the process that takes it. */
+  /** Per action instance: the hash of the process that takes it. */
   readonly #actors: Array<number> = []
   /** The actions that have been seen to be faults. They can only start a burst. */
   readonly #faults = new Set<number>()

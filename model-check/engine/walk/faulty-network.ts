@@ -33,7 +33,7 @@ export class FaultyNetwork {
   readonly #random: Random
   readonly #profile: Profile
   readonly #deliveries: Candidates
-  /** The step at each index loses the message that the step at the same index of `#deliveries` delivers. */
+  /** The steps that lose a message. They list the messages in the same order as `#deliveries`. */
   readonly #losses: Candidates
   /** For each delayed delivery: the length that the walk must reach before the delivery is tried again. */
   readonly #delayedUntil = new Map<DirectStep, number>()

@@ -63,7 +63,7 @@ export class Rendezvous {
   readonly #transitions: Transitions
   readonly #initialHashes: ReadonlyArray<number>
   readonly #actionHashes: ReadonlyArray<number>
-  /** Per instance: the hash of its name and arguments. */
+  /** Per action instance: the hash of its name and arguments. */
   readonly #hashes: Array<number> = []
   /** Per action: how rare it is in this segment. */
   readonly #rarities: Array<number> = []
@@ -103,7 +103,7 @@ export class Rendezvous {
     this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
   }
 
-  /** The instance of highest rank that may be taken, or -1. */
+  /** The action instance of highest rank that may be taken, or -1. */
   pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
     const { hashes } = this
     let best = -1
@@ -120,8 +120,8 @@ export class Rendezvous {
   }
 
   /**
-   * The rank of an instance for the random number `choice`. The rank is a negated exponential variate, scaled by the
-   * instance's rarity. So the chance of ranking highest is inversely proportional to the rarity.
+   * The rank of an action instance for the random number `choice`. The rank is a negated exponential variate, scaled by
+   * the instance's rarity. So the chance of ranking highest is inversely proportional to the rarity.
    */
   #rank(choice: number, instance: number): number {
     const hash = this.#hashes[instance]
@@ -129,7 +129,9 @@ export class Rendezvous {
     return Math.log(uniform(choice, hash)) * this.#rarities[action] * rarityOf(this.#slow, hash)
   }
 
-  /** The smallest number for which `pick` chooses this instance. Finding it evaluates nearly all other instances. */
+  /**
+   * The smallest number for which `pick` chooses this action instance. Finding it evaluates nearly all other instances.
+   */
   numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
     // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
     const [candidates, enabled] = [new Set(open), new Set<number>()]
@@ -142,7 +144,7 @@ export class Rendezvous {
   }
 
   /**
-   * Finds the same number as `numberByPicks`, with fewer calls. A number is ruled out by any *rival*: an enabled
+   * Finds the same number as `numberByPicks`, with fewer calls. A number is ruled out by any *rival*: an enabled action
    * instance with a higher rank. A few rivals are enough to rule out most numbers.
    *
    * @param rivals - the rivals from earlier states, whose outcomes are probably memoised. New rivals are added.

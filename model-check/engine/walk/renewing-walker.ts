@@ -29,7 +29,9 @@ export class RenewingWalker {
     return this.#walker
   }
 
-  /** The walker for the next walk. If it is a new one, the instance numbers of earlier walks are no longer valid. */
+  /**
+   * The walker for the next walk. If it is a new one, the action instance numbers of earlier walks are no longer valid.
+   */
   next(): Walker {
     if (!this.#walker.full) return this.#walker
     this.#formerCalls = this.userCalls
@@ -50,7 +52,6 @@ export class RenewingWalker {
     return this.#formerMilestones.union(this.#walker.milestones)
   }
 
-  /** Calls of the model's functions. */
   get userCalls(): number {
     return this.#formerCalls + this.#walker.userCalls
   }

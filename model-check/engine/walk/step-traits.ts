@@ -49,17 +49,18 @@ export interface Traits {
   readonly isFault: boolean
   readonly isFair: boolean
   /**
-   * Whether the instance can be enabled only while one particular element is in a set, like the delivery of a message.
+   * Whether the action instance can be enabled only while one particular element is in a set, like the delivery of a
+   * message.
    */
   readonly isGated: boolean
   /**
-   * The number of instances that are alternatives of one choice, such as one input of one process with different
+   * The number of action instances that are alternatives of one choice, such as one input of one process with different
    * arguments. These instances share this counter. The swarm scheduler divides their weights by the count.
    */
   readonly alternatives: { count: number }
 }
 
-/** The traits of the instances of one compiled model. */
+/** The traits of the action instances of one compiled model. */
 export class StepTraits {
   readonly #model: AnyModel
   readonly #transitions: Transitions

@@ -98,8 +98,8 @@ function* phases(random: Random): Generator<Phase, never> {
 }
 
 /**
- * Makes a weighted random choice among the enabled instances, as a race of exponential clocks. An instance is evaluated
- * only if its time would beat the best so far.
+ * Makes a weighted random choice among the enabled action instances, as a race of exponential clocks. An instance is
+ * evaluated only if its time would beat the best so far.
  *
  * @param rarity - the inverse of the weight; 0 excludes an instance.
  * @param isFault - whether the step must be a fault, or must not.
@@ -125,7 +125,8 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
   let left = 0
   let last: Traits | undefined
   /**
-   * The rarity (inverse weight) of each instance in this phase, computed on demand. It is 0 for a held-back instance.
+   * The rarity (inverse weight) of each action instance in this phase, computed on demand. It is 0 for a held-back
+   * instance.
    */
   const rarities = new Map<number, number>()
 

@@ -165,7 +165,6 @@ export class WalkSearch implements Search {
     this.#over = true
   }
 
-  /** The current counts. */
   progress(): Progress {
     return {
       // Walks keep no visited set.
@@ -180,7 +179,6 @@ export class WalkSearch implements Search {
     }
   }
 
-  /** The results so far. */
   report(): Report {
     const properties = Object.entries(this.#model.properties).map(([name, { kind, sought }]): PropertyResult => ({
       ...this.#results.get(name) ?? { name, kind, verdict: "incomplete" },

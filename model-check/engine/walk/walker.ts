@@ -45,8 +45,8 @@ export interface WalkerOptions {
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
   /**
-   * Whether `follow` and `extend` continue when the path leaves a deadlocked state by a fault. The trace of an
-   * exhaustive search may contain such a step.
+   * Whether `follow` and `extend` continue from a deadlocked state if the next step of the path is a fault. The trace
+   * of an exhaustive search may contain such a step.
    */
   readonly passesDeadlocks?: boolean
   /** Creates an observer of the walks. The states of each walk are numbered from 0. */
@@ -65,7 +65,7 @@ export class Walker {
   readonly #rendezvous: Rendezvous
 
   #transitions!: Transitions
-  /** Kept to read the walk's last state, which stays on the frontier's current page even after it was dequeued. */
+  /** The search's queue of states. Its current page always holds the walk's last state. */
   #frontier!: Frontier
   /** How the next step is chosen. */
   #choose: Choice = () => END_WALK
@@ -147,7 +147,7 @@ export class Walker {
   /**
    * Makes a walk whose steps a scheduler chooses. {@link numbers} converts it into numbers.
    *
-   * @param steer - returns the next instance; -1 if none can be taken; `undefined` if the walk is long enough.
+   * @param steer - returns the next action instance; -1 if none can be taken; `undefined` if the walk is long enough.
    * @throws a ModelError.
    */
   steered(start: number, steer: (point: ChoicePoint) => number | undefined): Walk {
@@ -158,7 +158,6 @@ export class Walker {
     return this.#from(this.startOf(start))
   }
 
-  /** The compiled model. */
   get transitions(): Transitions {
     return this.#transitions
   }
@@ -168,7 +167,6 @@ export class Walker {
     return this.#transitions.milestones
   }
 
-  /** Calls of the model's functions. */
   get userCalls(): number {
     return this.#search.progress().userCalls
   }
@@ -248,7 +246,7 @@ export class Walker {
     return [...this.numbers(path, isFrugal), ...isDeadlock ? [0] : []]
   }
 
-  /** Schedules these instances as the next steps, followed by a deadlock check. */
+  /** Schedules these action instances as the next steps, followed by a deadlock check. */
   #take(taken: WalkPath["taken"], visit?: (point: ChoicePoint, position: number) => void): void {
     let next = 0
     this.#choose = (open, count, words, base) => {

@@ -8,11 +8,6 @@ import { List, Words } from "./arrays"
 export const ALLOWED = 0
 export const ALL_LIVE = 1
 export const ARITY = 1
-export const CARRIED = 4
-export const CARRIED_FIELD = 0
-export const CARRIED_FROM = 2
-export const CARRIED_NUMBER = 1
-export const CARRIED_TO = 3
 export const CHANGE = 2
 export const CHANGING = 2
 export const CHILDREN = 2
@@ -44,6 +39,11 @@ export const LISTED_LO = 2
 export const LISTED_OUTCOME = 1
 export const LO = 0
 export const LOCALS_ROOT = 1
+export const MESSAGE_WRITE = 4
+export const MESSAGE_WRITE_FIELD = 0
+export const MESSAGE_WRITE_FROM = 2
+export const MESSAGE_WRITE_NUMBER = 1
+export const MESSAGE_WRITE_TO = 3
 export const NOTHING = 1
 export const NUMBER = 2
 export const RELISTED = 3
@@ -193,7 +193,7 @@ export class AbstractStep {
 export class Removal {
   processes: List<List<i32>>
   footprints: Footprints
-  carriers: CarrierMasks
+  messageFields: MessageMasks
   ids: Children
   edges: Children
   received: Children
@@ -212,7 +212,7 @@ export class Footprints {
 }
 
 @unmanaged
-export class CarrierMasks {
+export class MessageMasks {
   masks: Words
   fields: Words
   ends: Words

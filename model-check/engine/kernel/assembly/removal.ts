@@ -6,11 +6,6 @@
  */
 import {
   ALL_LIVE,
-  CARRIED,
-  CARRIED_FIELD,
-  CARRIED_FROM,
-  CARRIED_NUMBER,
-  CARRIED_TO,
   CHANGE,
   FAULTY,
   FOOTPRINT_END,
@@ -22,6 +17,11 @@ import {
   Layout,
   LO,
   LOCALS_ROOT,
+  MESSAGE_WRITE,
+  MESSAGE_WRITE_FIELD,
+  MESSAGE_WRITE_FROM,
+  MESSAGE_WRITE_NUMBER,
+  MESSAGE_WRITE_TO,
   Removal,
   Search,
   STUTTER,
@@ -75,26 +75,26 @@ function clean(removal: Removal, layout: Layout, field: i32, number: i32, from: 
 }
 
 /**
- * Removes dead messages from the *carriers* (fields that hold messages) whose sender or receiver is `process`. It skips
- * the carriers that the step writes, which `cleanWritten` handles. Returns false on a table miss.
+ * Removes dead messages from the message fields whose sender or receiver is `process`. It skips the message fields that
+ * the step writes, which `cleanWritten` handles. Returns false on a table miss.
  */
 function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, footprint: i32, process: i32): bool {
   const pool = removal.footprints.pool
-  const carriers = removal.carriers
-  const own = carriers.masks.from(process * stride)
+  const messageFields = removal.messageFields
+  const own = messageFields.masks.from(process * stride)
   const end = pool[footprint + FOOTPRINT_END]
   for (let word = 0; word < stride; word++) {
     let bits = vector[word] & own[word]
     while (bits != 0) {
-      const field = carriers.fields[(word << 5) + 31 - clz(bits)]
+      const field = messageFields.fields[(word << 5) + 31 - clz(bits)]
       bits &= ~(layout.mask[field] << layout.shift[field])
       let isWritten = 0
-      for (let written = footprint + FOOTPRINT_HEADER; written < end; written += CARRIED) {
-        isWritten |= i32(pool[written + CARRIED_FIELD] == field)
+      for (let written = footprint + FOOTPRINT_HEADER; written < end; written += MESSAGE_WRITE) {
+        isWritten |= i32(pool[written + MESSAGE_WRITE_FIELD] == field)
       }
       if (isWritten != 0) continue
       const number = valueOf(layout, vector, field)
-      const ends = carriers.ends.from(2 * field)
+      const ends = messageFields.ends.from(2 * field)
       if (!clean(removal, layout, field, number, ends[0], ends[1])) return false
     }
   }
@@ -104,12 +104,12 @@ function cleanOwn(removal: Removal, layout: Layout, vector: Words, stride: i32, 
 /** Removes dead messages from the message fields that the step writes. Returns false on a table miss. */
 function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint: i32): bool {
   const pool = removal.footprints.pool
-  for (let at = footprint + FOOTPRINT_HEADER, end = pool[footprint + FOOTPRINT_END]; at < end; at += CARRIED) {
-    const field = pool[at + CARRIED_FIELD]
-    const written = pool[at + CARRIED_NUMBER]
+  for (let at = footprint + FOOTPRINT_HEADER, end = pool[footprint + FOOTPRINT_END]; at < end; at += MESSAGE_WRITE) {
+    const field = pool[at + MESSAGE_WRITE_FIELD]
+    const written = pool[at + MESSAGE_WRITE_NUMBER]
     if (written == 0) continue
     const number = written < 0 ? valueOf(layout, vector, field) - written : written
-    if (!clean(removal, layout, field, number, pool[at + CARRIED_FROM], pool[at + CARRIED_TO])) return false
+    if (!clean(removal, layout, field, number, pool[at + MESSAGE_WRITE_FROM], pool[at + MESSAGE_WRITE_TO])) return false
   }
   return true
 }

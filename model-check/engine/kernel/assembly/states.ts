@@ -58,7 +58,8 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
  * Builds the records of the new successors in the batch, starting at index `from`.
  *
  * @param built - the output buffer, for up to `capacity` records.
- * @param steps - receives two words for each record: the number of its parent, and the instance that leads to it.
+ * @param steps - receives two words for each record: the number of its parent, and the action instance that leads to
+ * it.
  * @param roots - the trees of the predicates that liveness evaluates on every state.
  * @param labels - receives the results of those predicates for each record.
  * @param first - the state number of the first new record.

@@ -150,7 +150,7 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
 
 /** The batch index at which the next successor of the current state is written. */
 let next = 0
-/** The number of enabled instances in the current state so far. */
+/** The number of enabled action instances in the current state so far. */
 let enabled = 0
 /** A bit mask of the kinds of steps (such as `CHANGE` or `STUTTER`) found so far for the current state. */
 let kinds = 0
@@ -207,8 +207,8 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
 }
 
 /**
- * Lists the successors for `steps`, which holds pairs of an instance and its outcome (its writes). Returns false if an
- * outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
+ * Lists the successors for `steps`, which holds pairs of an action instance and its outcome (its writes). Returns false
+ * if an outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
  */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)

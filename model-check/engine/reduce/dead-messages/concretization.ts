@@ -132,11 +132,13 @@ export class Concretization {
     for (let field = 0; field < this.#compiled.layout.fieldCount; field++) {
       const [actual, wanted] = [state[field] ?? 0, target[field] ?? 0]
       if (actual === wanted || this.#frozen.has(this.#compiled.layout.slotOf[field])) continue
-      const carrier = this.#index.carrier(field)
-      if (carrier === undefined || (!carrier.isQueue && actual < wanted)) return false
-      const { messages } = this.#index.contents(carrier, wanted)
+      const messageField = this.#index.messageField(field)
+      if (messageField === undefined || (!messageField.isQueue && actual < wanted)) return false
+      const { messages } = this.#index.contents(messageField, wanted)
       let matched = 0
-      for (const message of this.#index.contents(carrier, actual).messages) if (message === messages[matched]) matched++
+      for (const message of this.#index.contents(messageField, actual).messages) {
+        if (message === messages[matched]) matched++
+      }
       if (matched < messages.length) return false
     }
     return true

@@ -1,7 +1,7 @@
 /**
  * Footprints. An *outcome* is the interned list of writes that a step makes. Its *footprint* says which process's local
- * state it changes, and lists its writes to carriers (the fields that hold messages). Footprints are packed for the
- * kernel; `abi.ts` has their layout.
+ * state it changes, and lists its writes to message fields. Footprints are packed for the kernel; `abi.ts` has their
+ * layout.
  *
  * @module
  */
@@ -58,13 +58,13 @@ export class Footprints {
     let process = -1
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
-      const carrier = this.#index.carrier(field)
-      if (carrier === undefined) process = this.#processes.get(field) ?? process
+      const messageField = this.#index.messageField(field)
+      if (messageField === undefined) process = this.#processes.get(field) ?? process
       else {
         pool[end++] = field
         pool[end++] = writes[at + 1]!
-        pool[end++] = carrier.from
-        pool[end++] = carrier.to
+        pool[end++] = messageField.from
+        pool[end++] = messageField.to
       }
     }
     pool[offset + FOOTPRINT_PROCESS] = process

@@ -2,13 +2,13 @@
  * The local state graphs of a system's processes, as far as a search has taken their steps, and the messages that are
  * dead according to them.
  *
- * The *future* of a message in a local state summarises what delivering it can do, in that state or any reachable from
- * it. The future is *live* if some such delivery has an effect other than replying. Otherwise it is the set of possible
+ * The *summary* of a message in a local state says what delivering it can do, in that state or any reachable from it.
+ * The summary is *live* if some such delivery has an effect other than replying. Otherwise it is the set of possible
  * replies.
  *
- * Futures are the least fixed point of a backward data-flow analysis, computed on demand and updated as edges appear.
- * Under symmetry, the search explores only one state per orbit. So a future also includes the futures of the permuted
- * message in the permuted local state.
+ * Summaries are the least fixed point of a backward data-flow analysis, computed on demand and updated as edges appear.
+ * Under symmetry, the search explores only one state per orbit. So a summary also includes the summaries of the
+ * permuted message in the permuted local state.
  *
  * @module
  */
@@ -22,9 +22,9 @@ import type { Permutation } from "../../state/symmetric-names.ts"
 import { FactPermutation } from "../fact-permutation.ts"
 import type { Message, MessageIndex } from "./message-index.ts"
 
-/** The estimated size of a local state or a future, in bytes. */
+/** The estimated size of a local state or a summary, in bytes. */
 const NODE = 300
-/** The estimated size in bytes of an edge, of a link between two futures, or of a cached result of `isDead`. */
+/** The estimated size in bytes of an edge, of a link between two summaries, or of a cached result of `isDead`. */
 const LINK = 50
 
 /**
@@ -49,10 +49,11 @@ interface LocalState {
    * For each message to this process, a summary of what delivering it can do in this local state or a later one. The
    * array is indexed by `Message.column`, and padded with `undefined` to avoid holes.
    */
-  readonly futures: Array<Future | undefined>
+  readonly summaries: Array<Summary | undefined>
 }
 
-interface Future {
+/** What delivering a message can do in one local state of its receiver, or in any later one. */
+interface Summary {
   readonly local: LocalState
   readonly message: Message
   /** The replies that a delivery may send, in this local state or a later one. Undefined if the message is live. */
@@ -60,10 +61,10 @@ interface Future {
   /** The milestones (named events that a step can report as reached) of delivering the message in this local state. */
   readonly milestones: ReadonlyArray<string>
   /**
-   * The futures to which changes of this future propagate. If a dependent is a symmetric image of this future, it is
-   * paired with the transposition to apply to the replies.
+   * The summaries to which changes of this summary propagate. If a dependent is a symmetric image of this summary, it
+   * is paired with the transposition to apply to the replies.
    */
-  readonly dependents: Array<readonly [Future, Permutation | undefined]>
+  readonly dependents: Array<readonly [Summary, Permutation | undefined]>
   /** The results of `isDead` in this round, by the local state of the sender. */
   verdicts: Map<LocalState, boolean> | undefined
 }
@@ -81,12 +82,17 @@ export class LocalGraphs {
   readonly #read: ReadonlySet<number>
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
-  /** The futures that were created with no known effect other than replies. Some may have become live since. */
-  readonly #inert: Array<Future> = []
-  /** The worklist of `#solve`: new futures that do not yet include the futures of later or permuted local states. */
-  readonly #unlinked: Array<Future> = []
-  /** The futures for which `isDead` has cached a result in this round. */
-  #consulted: Array<Future> = []
+  /**
+   * The summaries of the deliveries that at first had no known effect other than replies. Some may have become live
+   * since.
+   */
+  readonly #inert: Array<Summary> = []
+  /**
+   * The worklist of `#solve`: new summaries that do not yet include the summaries of later or permuted local states.
+   */
+  readonly #unlinked: Array<Summary> = []
+  /** The summaries for which `isDead` has cached a result in this round. */
+  #consulted: Array<Summary> = []
   readonly #purityChecks = new Map<Message, number>()
 
   /**
@@ -113,7 +119,7 @@ export class LocalGraphs {
     numbers[length] = process
     const id = this.#ids.number(numbers, length + 1, this.locals.length)
     if (id === this.locals.length) {
-      this.locals.push({ id, process, numbers: numbers.slice(0, length), successors: new Set(), futures: [] })
+      this.locals.push({ id, process, numbers: numbers.slice(0, length), successors: new Set(), summaries: [] })
       this.#calls.layout.memory.take(NODE)
     }
     return this.locals[id]
@@ -124,8 +130,8 @@ export class LocalGraphs {
     if (before === after || before.successors.has(after)) return
     this.#calls.layout.memory.take(LINK)
     before.successors.add(after)
-    for (const future of before.futures) {
-      if (future?.replies !== undefined) this.#link(future, this.#future(after, future.message))
+    for (const summary of before.summaries) {
+      if (summary?.replies !== undefined) this.#link(summary, this.#summary(after, summary.message))
     }
     this.#solve()
   }
@@ -135,23 +141,23 @@ export class LocalGraphs {
    * the message is live. This is needed because rebuilding a trace must remove the same messages as the search did.
    */
   isDead(message: Message, receiver: LocalState, sender: LocalState): boolean {
-    const future = this.#future(receiver, message)
-    if (future.verdicts === undefined) {
-      if (future.replies === undefined) return false
-      future.verdicts = new Map()
-      this.#consulted.push(future)
+    const summary = this.#summary(receiver, message)
+    if (summary.verdicts === undefined) {
+      if (summary.replies === undefined) return false
+      summary.verdicts = new Map()
+      this.#consulted.push(summary)
     }
-    let verdict = future.verdicts.get(sender)
+    let verdict = summary.verdicts.get(sender)
     if (verdict === undefined) {
       this.#calls.layout.memory.take(LINK)
-      future.verdicts.set(sender, verdict = this.#isDeadNow(future, sender))
+      summary.verdicts.set(sender, verdict = this.#isDeadNow(summary, sender))
     }
     return verdict
   }
 
   /** Whether `isDead` will be false from now on, for every state of the sender. */
   isLive(message: Message, receiver: LocalState): boolean {
-    const { replies, verdicts } = this.#future(receiver, message)
+    const { replies, verdicts } = this.#summary(receiver, message)
     return replies === undefined && verdicts === undefined
   }
 
@@ -160,15 +166,15 @@ export class LocalGraphs {
    * later show that a removed message is live.
    */
   isRefuted(): boolean {
-    // Repeat until the set of carriers that are read stops growing. Evaluating a future can intern a new reply, and a
-    // property that ranges over all messages then reads that reply's carrier.
+    // Repeat until the set of message fields that are read stops growing. Evaluating a summary can intern a new reply,
+    // and a property that ranges over all messages then reads that reply's message field.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
-      for (const future of read === 0 ? [] : this.#inert) {
-        if (this.#read.has(future.message.carrier.field)) this.#include(future, undefined)
+      for (const summary of read === 0 ? [] : this.#inert) {
+        if (this.#read.has(summary.message.messageField.field)) this.#include(summary, undefined)
       }
-      for (const future of this.#consulted) {
-        for (const [sender, isDead] of future.verdicts!) if (isDead && !this.#isDeadNow(future, sender)) return true
+      for (const summary of this.#consulted) {
+        for (const [sender, isDead] of summary.verdicts!) if (isDead && !this.#isDeadNow(summary, sender)) return true
       }
     }
     return false
@@ -176,9 +182,9 @@ export class LocalGraphs {
 
   /** Starts a new round of the search, by forgetting the cached results of {@link isDead}. */
   startRound(): void {
-    for (const future of this.#consulted) {
-      this.#calls.layout.memory.give(LINK * future.verdicts!.size)
-      future.verdicts = undefined
+    for (const summary of this.#consulted) {
+      this.#calls.layout.memory.give(LINK * summary.verdicts!.size)
+      summary.verdicts = undefined
     }
     this.#consulted = []
   }
@@ -194,42 +200,44 @@ export class LocalGraphs {
     return new Set(this.#inert.flatMap(({ milestones, replies }) => replies === undefined ? [] : milestones))
   }
 
-  #isDeadNow(future: Future, sender: LocalState, echoes = 0): boolean {
+  #isDeadNow(summary: Summary, sender: LocalState, echoes = 0): boolean {
     this.#solve()
-    return future.replies !== undefined &&
-      future.replies.every((reply) =>
-        echoes < MAX_ECHOES && this.#isDeadNow(this.#future(sender, reply), future.local, echoes + 1)
+    return summary.replies !== undefined &&
+      summary.replies.every((reply) =>
+        echoes < MAX_ECHOES && this.#isDeadNow(this.#summary(sender, reply), summary.local, echoes + 1)
       )
   }
 
-  /** The future of a message in a local state. A new future covers only that state until `#solve` has run. */
-  #future(local: LocalState, message: Message): Future {
-    return (message.column < local.futures.length ? local.futures[message.column] : undefined) ??
-      this.#addFuture(local, message)
+  /** The summary of a message in a local state. A new summary covers only that state until `#solve` has run. */
+  #summary(local: LocalState, message: Message): Summary {
+    return (message.column < local.summaries.length ? local.summaries[message.column] : undefined) ??
+      this.#addSummary(local, message)
   }
 
-  #addFuture(local: LocalState, message: Message): Future {
-    this.#calls.layout.memory.take(NODE + 8 * Math.max(0, message.column - local.futures.length))
-    const delivery = this.#read.has(message.carrier.field) ? undefined : attempt(() => this.#deliver(local, message))
+  #addSummary(local: LocalState, message: Message): Summary {
+    this.#calls.layout.memory.take(NODE + 8 * Math.max(0, message.column - local.summaries.length))
+    const delivery = this.#read.has(message.messageField.field)
+      ? undefined
+      : attempt(() => this.#deliver(local, message))
     const replies = delivery && attempt(() => delivery.replies.map((item) => this.#index.reply(message, item)))
     this.#calls.layout.orders.assertUnambiguous()
     const milestones = delivery?.milestones ?? []
-    const future: Future = { local, message, replies, milestones, dependents: [], verdicts: undefined }
+    const summary: Summary = { local, message, replies, milestones, dependents: [], verdicts: undefined }
     if (replies !== undefined) {
-      this.#inert.push(future)
-      this.#unlinked.push(future)
+      this.#inert.push(summary)
+      this.#unlinked.push(summary)
     }
-    while (local.futures.length < message.column) local.futures.push(undefined)
-    return local.futures[message.column] = future
+    while (local.summaries.length < message.column) local.summaries.push(undefined)
+    return local.summaries[message.column] = summary
   }
 
   #deliver({ numbers, process }: LocalState, message: Message): InertDelivery | undefined {
     const { layout } = this.#calls
-    const { carrier, from, item, number, to } = message
+    const { messageField, from, item, number, to } = message
     const callee: ModelCall = { kind: "action", name: "deliver", parameters: { from, to, message: item } }
-    const fields = [carrier.field, ...this.fields[process]]
+    const fields = [messageField.field, ...this.fields[process]]
     const call = new HypotheticalCall(this.#calls, callee, fields, [number, ...numbers])
-    const stored = (content: any): StoredMessage => ({ from, to, item: carrier.isQueue ? content[0] : content })
+    const stored = (content: any): StoredMessage => ({ from, to, item: messageField.isQueue ? content[0] : content })
     const checks = this.#purityChecks.get(message) ?? 0
     if (checks < PURITY_CHECKS) {
       this.#purityChecks.set(message, checks + 1)
@@ -242,7 +250,7 @@ export class LocalGraphs {
     }
     const delivery = call.run(deliver)
     const textOf = (result: InertDelivery | undefined) =>
-      result && layout.encode(layout.slotOf[carrier.field], result.replies)
+      result && layout.encode(layout.slotOf[messageField.field], result.replies)
     if (delivery !== undefined) call.auditOrder(() => textOf(delivery), (values) => textOf(deliver(values)))
     return delivery
   }
@@ -260,69 +268,69 @@ export class LocalGraphs {
   }
 
   /**
-   * Makes each new future include the futures of the same message in the successor local states, and the futures of its
-   * symmetric images. That may create more futures, which are processed too.
+   * Runs the data-flow analysis to its fixed point. Each new summary of a message's effects must include that message's
+   * effects in the successor local states, and in the symmetric ones.
    */
   #solve(): void {
-    for (let future = this.#unlinked.pop(); future !== undefined; future = this.#unlinked.pop()) {
-      const { local, message } = future
+    for (let summary = this.#unlinked.pop(); summary !== undefined; summary = this.#unlinked.pop()) {
+      const { local, message } = summary
       for (const next of local.successors) {
-        if (future.replies !== undefined) this.#link(future, this.#future(next, message))
+        if (summary.replies !== undefined) this.#link(summary, this.#summary(next, message))
       }
       for (const { transposition } of this.#facts?.names.generators ?? []) {
-        if (future.replies === undefined) break
+        if (summary.replies === undefined) break
         const image = attempt(() => this.#imageOf(local, message, transposition))
-        if (image === undefined) this.#include(future, undefined)
-        else this.#link(future, image, transposition)
+        if (image === undefined) this.#include(summary, undefined)
+        else this.#link(summary, image, transposition)
       }
     }
   }
 
-  #imageOf({ numbers, process }: LocalState, message: Message, permutation: Permutation): Future {
+  #imageOf({ numbers, process }: LocalState, message: Message, permutation: Permutation): Summary {
     const facts = this.#facts!
     const image = this.#permuted(message, permutation)
     const permuted: Array<number> = []
     this.fields[process].forEach((field, at) => {
-      const position = this.fields[image.carrier.to].indexOf(facts.field(field, permutation))
+      const position = this.fields[image.messageField.to].indexOf(facts.field(field, permutation))
       permuted[position] = facts.number(field, numbers[at], permutation)
     })
-    return this.#future(this.local(image.carrier.to, permuted), image)
+    return this.#summary(this.local(image.messageField.to, permuted), image)
   }
 
-  #permuted({ carrier: { field }, number }: Message, permutation: Permutation): Message {
+  #permuted({ messageField: { field }, number }: Message, permutation: Permutation): Message {
     return this.#index.message(this.#facts!.field(field, permutation), this.#facts!.number(field, number, permutation))
   }
 
-  #link(future: Future, included: Future, transposition?: Permutation): void {
+  #link(summary: Summary, included: Summary, transposition?: Permutation): void {
     this.#calls.layout.memory.take(LINK)
-    included.dependents.push([future, transposition])
-    if (included.replies?.length !== 0) this.#include(future, this.#repliesOf(included, transposition))
+    included.dependents.push([summary, transposition])
+    if (included.replies?.length !== 0) this.#include(summary, this.#repliesOf(included, transposition))
   }
 
-  #repliesOf({ replies }: Future, transposition: Permutation | undefined): Future["replies"] {
+  #repliesOf({ replies }: Summary, transposition: Permutation | undefined): Summary["replies"] {
     return transposition ? attempt(() => replies?.map((reply) => this.#permuted(reply, transposition))) : replies
   }
 
   /**
-   * Adds replies to a future, or marks it as live if `replies` is undefined. The change propagates to all futures that
-   * depend on it.
+   * Adds replies to a summary, or marks it as live if `replies` is undefined. The change propagates to all summaries
+   * that depend on it.
    */
-  #include(start: Future, replies: Future["replies"]): void {
+  #include(start: Summary, replies: Summary["replies"]): void {
     const pending = [[start, replies] as const]
-    for (const [future, more] of pending) {
-      const known = future.replies
+    for (const [summary, more] of pending) {
+      const known = summary.replies
       if (known === undefined || more?.every((reply) => known.includes(reply))) continue
-      future.replies = more && [...new Set([...known, ...more])]
-      for (const [dependent, transposition] of future.dependents) {
-        pending.push([dependent, this.#repliesOf(future, transposition)])
+      summary.replies = more && [...new Set([...known, ...more])]
+      for (const [dependent, transposition] of summary.dependents) {
+        pending.push([dependent, this.#repliesOf(summary, transposition)])
       }
     }
   }
 }
 
 /**
- * The errors of a hypothetical delivery that must be rethrown. Other errors only keep the message live, but these
- * invalidate values and results that the search has stored.
+ * A hypothetical delivery that throws normally just keeps its message live. These errors are rethrown instead, because
+ * they invalidate values and results that the search has stored.
  */
 const FATAL_ERRORS = [LimitReached, ImpureFunction, InputMutated]
 

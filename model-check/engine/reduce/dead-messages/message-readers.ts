@@ -19,7 +19,7 @@ const matchesAll = (pattern: unknown): boolean => Object.keys(Object(pattern)).e
 
 /** Records which messages the model's own functions read during one search. Those messages must not be removed. */
 export class MessageReaders implements Watcher {
-  /** The fields of the carriers that have been read. */
+  /** The message fields that have been read. */
   readonly fields = new Set<number>()
   /** The names of the functions that read messages, for the report. */
   readonly names = new Set<string>()
@@ -106,7 +106,7 @@ export class MessageReaders implements Watcher {
   #read(field: number, reader: Reader): void {
     const slot = this.#calls.layout.slotOf[field]
     if (this.#tainted.has(slot)) this.#depend(reader, slot)
-    else if (this.#index.carrier(field) !== undefined) {
+    else if (this.#index.messageField(field) !== undefined) {
       this.fields.add(field)
       this.names.add(this.#nameOf(reader))
     }

@@ -14,25 +14,25 @@
 import { ChildTable } from "../../../../src/model/values/child-table.ts"
 import {
   ALL_LIVE,
-  CARRIED,
-  CARRIED_FIELD,
-  CARRIED_FROM,
-  CARRIED_NUMBER,
-  CARRIED_TO,
   FOOTPRINT_END,
   FOOTPRINT_HEADER,
   FOOTPRINT_PROCESS,
   LOCALS_ROOT,
+  MESSAGE_WRITE,
+  MESSAGE_WRITE_FIELD,
+  MESSAGE_WRITE_FROM,
+  MESSAGE_WRITE_NUMBER,
+  MESSAGE_WRITE_TO,
 } from "../../abi.ts"
 import type { Address, Heap } from "../../heap.ts"
 import type { Layout } from "../../state/layout.ts"
 import { after, Writes } from "../../step/outcomes.ts"
 import type { Transitions } from "../../step/transitions.ts"
 import { REMOVAL_BUDGET } from "../../thresholds.ts"
-import { CarrierMasks } from "./carrier-masks.ts"
 import { Footprints } from "./footprints.ts"
 import type { LocalGraphs } from "./local-graphs.ts"
 import type { MessageIndex } from "./message-index.ts"
+import { MessageMasks } from "./message-masks.ts"
 
 const isNever = (): boolean => false
 
@@ -53,7 +53,7 @@ export class MessageRemoval {
   readonly #index: MessageIndex
   readonly #graphs: LocalGraphs
   readonly #footprints: Footprints
-  readonly #carriers: CarrierMasks
+  readonly #messageFields: MessageMasks
   /** This table and the next four are shared with the kernel. `Removal` in `abi.ts` describes each of them. */
   readonly #ids: ChildTable
   readonly #edges: ChildTable
@@ -86,7 +86,7 @@ export class MessageRemoval {
     this.#index = index
     this.#graphs = graphs
     this.#footprints = new Footprints(transitions, index, graphs.fields)
-    this.#carriers = new CarrierMasks(this.#layout, index, graphs.fields.length)
+    this.#messageFields = new MessageMasks(this.#layout, index, graphs.fields.length)
     this.#ids = new ChildTable(memory)
     this.#edges = new ChildTable(memory)
     this.#received = new ChildTable(memory)
@@ -152,10 +152,10 @@ export class MessageRemoval {
       this.#locals[process] = this.#next
       this.#cleanOwn(process, first, end)
     }
-    for (let at = first; at < end; at += CARRIED) {
-      const field = pool[at + CARRIED_FIELD]
-      const number = after(this.#layout.get(this.#words, this.#base, field), pool[at + CARRIED_NUMBER])
-      if (number !== 0) this.#clean(field, number, pool[at + CARRIED_FROM], pool[at + CARRIED_TO])
+    for (let at = first; at < end; at += MESSAGE_WRITE) {
+      const field = pool[at + MESSAGE_WRITE_FIELD]
+      const number = after(this.#layout.get(this.#words, this.#base, field), pool[at + MESSAGE_WRITE_NUMBER])
+      if (number !== 0) this.#clean(field, number, pool[at + MESSAGE_WRITE_FROM], pool[at + MESSAGE_WRITE_TO])
     }
     if (before >= 0) this.#locals[process] = before
     return this.#removed > 0
@@ -186,7 +186,7 @@ export class MessageRemoval {
     return heap.struct("Removal", {
       processes: heap.once(fields, () => heap.list(fields.map((own) => heap.list(own)))),
       footprints: this.#footprints.marshal(heap),
-      carriers: this.#carriers.marshal(heap),
+      messageFields: this.#messageFields.marshal(heap),
       ids: children(this.#ids),
       edges: children(this.#edges),
       received: children(this.#received),
@@ -208,8 +208,8 @@ export class MessageRemoval {
    * writes are skipped, because the caller handles them. The footprint pool lists them between `first` and `end`.
    */
   #cleanOwn(process: number, first: number, end: number): void {
-    this.#carriers.update()
-    const { ends, fields, masks } = this.#carriers
+    this.#messageFields.update()
+    const { ends, fields, masks } = this.#messageFields
     const { pool } = this.#footprints
     const layout = this.#layout
     const { stride } = layout
@@ -218,7 +218,7 @@ export class MessageRemoval {
         const field = fields[(word << 5) + 31 - Math.clz32(bits)]
         bits &= ~(layout.mask[field] << layout.shift[field])
         let written = first
-        while (written < end && pool[written + CARRIED_FIELD] !== field) written += CARRIED
+        while (written < end && pool[written + MESSAGE_WRITE_FIELD] !== field) written += MESSAGE_WRITE
         if (written < end) continue
         this.#clean(field, layout.get(this.#words, this.#base, field), ends[2 * field], ends[2 * field + 1])
       }
@@ -267,7 +267,7 @@ export class MessageRemoval {
 
   #addReceived(field: number, number: number, receiver: number): number {
     const local = this.#graphs.locals[receiver]
-    const { messages } = this.#index.contents(this.#index.carrier(field)!, number)
+    const { messages } = this.#index.contents(this.#index.messageField(field)!, number)
     const entry = messages.every((message) => this.#graphs.isLive(message, local)) ? ALL_LIVE : ++this.#node
     this.novelty++
     this.#received.set(receiver + 1, this.#layout.keyBase[field] + number, entry)
@@ -275,13 +275,13 @@ export class MessageRemoval {
   }
 
   #addCleaned(entry: number, field: number, number: number): number {
-    const carrier = this.#index.carrier(field)!
-    const { messages } = this.#index.contents(carrier, number)
-    const receiver = this.#graphs.locals[this.#locals[carrier.to]]
-    const sender = this.#graphs.locals[this.#locals[carrier.from]]
+    const messageField = this.#index.messageField(field)!
+    const { messages } = this.#index.contents(messageField, number)
+    const receiver = this.#graphs.locals[this.#locals[messageField.to]]
+    const sender = this.#graphs.locals[this.#locals[messageField.from]]
     let cleaned = number
     for (let at = messages.length - 1; at >= 0; at--) {
-      if (this.#graphs.isDead(messages[at], receiver, sender)) cleaned = this.#index.without(carrier, cleaned, at)
+      if (this.#graphs.isDead(messages[at], receiver, sender)) cleaned = this.#index.without(messageField, cleaned, at)
     }
     this.novelty++
     this.#cleaned.set(entry, sender.id, cleaned + 1)

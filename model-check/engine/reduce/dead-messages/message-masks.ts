@@ -1,6 +1,6 @@
 /**
- * Bit masks over the state vector that select each process's incoming and outgoing *carriers* (the fields that hold
- * messages). An empty carrier is 0, so masking a vector leaves only the bits of non-empty carriers.
+ * Bit masks over the state vector that select each process's incoming and outgoing message fields. An empty message
+ * field is 0, so masking a vector leaves only the bits of non-empty message fields.
  *
  * @module
  */
@@ -12,12 +12,12 @@ import type { MessageIndex } from "./message-index.ts"
  * For each process, a bit mask that selects the state fields holding its incoming and outgoing messages. The masks are
  * valid from {@link update} until the next `Layout.settle`, which may move fields.
  */
-export class CarrierMasks {
-  /** The bits of the carriers from and to each process, at `process * stride + word`. */
+export class MessageMasks {
+  /** The bits of the message fields from and to each process, at `process * stride + word`. */
   masks: Int32Array<ArrayBuffer>
   /** For each bit of the state vector that stores messages, at `32 * word + bit`: the field that contains the bit. */
   fields: Int32Array<ArrayBuffer>
-  /** The sender of each carrier at `2 * field`, and its receiver at `2 * field + 1`. */
+  /** The sender of each message field at `2 * field`, and its receiver at `2 * field + 1`. */
   ends: Int32Array<ArrayBuffer>
 
   readonly #layout: Layout
@@ -32,12 +32,12 @@ export class CarrierMasks {
     this.masks = memory.words(0)
     this.fields = memory.words(0)
     this.ends = memory.words(0)
-    // Intern the empty queue first, so that it gets the number 0 and an empty carrier has no bits set. No state has
-    // been packed yet.
+    // Intern the empty queue first, so that it gets the number 0 and an empty message field has no bits set. No state
+    // has been packed yet.
     for (const { field } of index.queues) layout.number(field, [])
   }
 
-  /** Recomputes the masks if the layout has settled since the last call. It may replace the arrays. */
+  /** Recomputes the masks if fields have been added or moved since the last call. It may replace the arrays. */
   update(): void {
     if (this.#settled === this.#layout.settled) return
     const { fieldCount, mask, memory, settled, shift, stride, word } = this.#layout
@@ -45,14 +45,14 @@ export class CarrierMasks {
     this.fields = memory.grown(this.fields, 32 * stride)
     this.ends = memory.grown(this.ends, 2 * fieldCount)
     for (let field = 0; field < fieldCount; field++) {
-      const carrier = this.#index.carrier(field)
-      // Skip carriers whose sender or receiver is -1. These arise if a property looks for a message from or to an
+      const messageField = this.#index.messageField(field)
+      // Skip message fields whose sender or receiver is -1. These arise if a property looks for a message from or to an
       // unknown process.
-      if (carrier === undefined || carrier.from < 0 || carrier.to < 0) continue
-      this.ends[2 * field] = carrier.from
-      this.ends[2 * field + 1] = carrier.to
-      this.masks[carrier.from * stride + word[field]] |= mask[field] << shift[field]
-      this.masks[carrier.to * stride + word[field]] |= mask[field] << shift[field]
+      if (messageField === undefined || messageField.from < 0 || messageField.to < 0) continue
+      this.ends[2 * field] = messageField.from
+      this.ends[2 * field + 1] = messageField.to
+      this.masks[messageField.from * stride + word[field]] |= mask[field] << shift[field]
+      this.masks[messageField.to * stride + word[field]] |= mask[field] << shift[field]
       this.#layout.indexBits(field, this.fields)
     }
     this.#settled = settled
@@ -64,7 +64,7 @@ export class CarrierMasks {
    */
   marshal(heap: Heap): Address {
     this.update()
-    return heap.struct("CarrierMasks", {
+    return heap.struct("MessageMasks", {
       masks: (this.masks = heap.adopt(this.masks)).byteOffset,
       fields: (this.fields = heap.adopt(this.fields)).byteOffset,
       ends: (this.ends = heap.adopt(this.ends)).byteOffset,
