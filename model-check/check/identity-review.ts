@@ -10,9 +10,10 @@ import { IdentityDependent } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { PlainSearch } from "../engine/check/plain-search.ts"
+import { type Findings, skippedIn, suspicionsIn, unauditedOf } from "../engine/memo/audit-findings.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { PropertyResult, Report } from "../engine/report.ts"
-import type { SkippedCalls, Suspicion, VaryingLocations } from "../engine/state/varying-locations.ts"
+import type { Suspicion } from "../engine/state/varying-locations.ts"
 import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
 import { type Replay, replayOnPlainObjects } from "./plain-replay.ts"
@@ -22,24 +23,11 @@ const DECIDABLE: ReadonlySet<string | undefined> = new Set(["states", "steps", "
 
 const STATES_PER_SLICE = 8
 
-type Audits = ReadonlyArray<VaryingLocations>
 type Results = ReadonlyArray<PropertyResult>
 
 /** Says that the verdicts are unconfirmed because of these suspicions. */
 const withLimit = (report: Report, suspicions: ReadonlyArray<Suspicion>, states: number): Report =>
-  withRemarks(
-    report,
-    ...Array.from(Map.groupBy(suspicions, ({ cause }) => cause), ([kind, some]) => {
-      const functions = [...new Set(some.map(({ kind, name }) => `${kind} ${name}`))].toSorted()
-      return unauditedRemark({ kind, functions, states })
-    }),
-  )
-
-const skippedIn = (audits: Audits): ReadonlyArray<SkippedCalls> =>
-  audits.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction.values()]))
-
-const suspicionsIn = (audits: Audits): ReadonlyArray<Suspicion> =>
-  audits.flatMap(({ suspicions }) => [...suspicions.values()])
+  withRemarks(report, ...unauditedOf(suspicions, states).map(unauditedRemark))
 
 /**
  * Restores each reviewed trace whose replacement, from a follow-up search, is not confirmed on plain objects.
@@ -50,7 +38,7 @@ export function* reviewReplacedTraces(
   model: AnyModel,
   reviewed: Report,
   replaced: Report,
-  audits: Audits,
+  audits: Findings,
 ): Generator<void, Report> {
   if (suspicionsIn(audits).length === 0) return replaced
   const properties = [...reviewed.properties]
@@ -67,7 +55,7 @@ export function* reviewReplacedTraces(
  *
  * @param isSuspected - whether a trial has changed a result.
  */
-const callBudget = (model: AnyModel, report: Report, audits: Audits, isSuspected: boolean): number => {
+const callBudget = (model: AnyModel, report: Report, audits: Findings, isSuspected: boolean): number => {
   const hasLateConstant = audits.some((one) => one.hasLateConstant)
   // Trials that lacked a late constant suspect nothing, so only a short search stands in for them.
   if (!audits.some(({ auditsAll }) => auditsAll)) {
@@ -151,7 +139,7 @@ function* confirms(
 export function* reviewIdentities(
   model: AnyModel,
   report: Report,
-  audits: Audits,
+  audits: Findings,
   budget: Budget,
 ): Generator<void, Report> {
   const suspicions = suspicionsIn(audits)
@@ -160,7 +148,7 @@ export function* reviewIdentities(
   if (decided.length === 0) return withLimit(report, suspicions, 0)
   const maxCalls = callBudget(model, report, audits, suspicions.length > 0)
   // A replay is cheap, so it also stands in for the trials that the audit has skipped.
-  if (maxCalls === 0 && !skippedIn(audits).some(({ identity }) => identity > 0)) return report
+  if (maxCalls === 0 && !skippedIn(audits).some(([, { identity }]) => identity > 0)) return report
 
   const open = yield* unconfirmedOf(model, decided, suspicions)
   // An abstract model receives the results of a mapping, whose identities mean nothing.
@@ -182,7 +170,7 @@ export function* reviewIdentities(
   else if (!open.every(isDecidable)) throwIfDefined(search.divergence)
   // Every call has now run on plain objects, except those of an abstract model.
   if (Object.values(model.properties).every(({ about }) => about !== "behaviours")) {
-    for (const skipped of skippedIn(audits)) skipped.identity = 0
+    for (const [, skipped] of skippedIn(audits)) skipped.identity = 0
   }
   return withLimit(report, abstract, 0)
 }

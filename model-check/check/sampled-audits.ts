@@ -3,28 +3,18 @@
  *
  * @module
  */
+import { type Findings, sampledAuditsOf } from "../engine/memo/audit-findings.ts"
 import { withRemarks } from "../engine/remarks.ts"
-import type { Report, SampledAudit } from "../engine/report.ts"
-import type { VaryingLocations } from "../engine/state/varying-locations.ts"
+import type { Report } from "../engine/report.ts"
 
 /** Whether a verdict rests on having seen every behaviour. */
 export const claimsCompleteness = ({ properties, verdict }: Report): boolean =>
   verdict === "holds" || properties.some((one) => one.verdict !== "incomplete" && one.trace === undefined)
 
-/** Sums the skipped calls of all searches. */
-export const sampledAuditsOf = (audits: ReadonlyArray<VaryingLocations>): ReadonlyArray<SampledAudit> => {
-  const all = audits.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction]))
-  return (["purity", "order", "identity"] as const).flatMap((audit) => {
-    const some = all.filter(([, counts]) => counts[audit] > 0)
-    const skipped = some.reduce((sum, [, counts]) => sum + counts[audit], 0)
-    return skipped === 0 ? [] : [{ audit, skipped, functions: [...new Set(some.map(([name]) => name))].toSorted() }]
-  })
-}
-
 const SUBJECTS = { order: "insertion order", identity: "object identity" }
 
 /** Adds `sampledAudits` to a report, and a remark if a verdict rests on them. */
-export const withSampledAudits = (report: Report, audits: ReadonlyArray<VaryingLocations>): Report => {
+export const withSampledAudits = (report: Report, audits: Findings): Report => {
   const sampledAudits = sampledAuditsOf(audits)
   if (sampledAudits.length === 0) return report
   // Nearly every large check samples for purity, so a remark on it would teach users to ignore remarks.

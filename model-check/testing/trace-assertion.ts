@@ -73,7 +73,7 @@ export const judgeTrace = (
     isSeveral(trace) ? `   (event ${index + 1} of log ${log + 1})` : `   (event ${index + 1})`
   const message = `${model.name}: ${explainTrace(model, verdict, where)}`
   // A passing test shows no message.
-  if (verdict.verdict === "consistent" && verdict.release !== undefined) warn(message)
+  if (verdict.verdict === "consistent" && (verdict.release ?? verdict.unaudited) !== undefined) warn(message)
   return { verdict, message: [message, ...drawnNearest(model, verdict, message)].join("\n") }
 }
 

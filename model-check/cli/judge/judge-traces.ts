@@ -120,8 +120,15 @@ export const judgeTraces = Effect.fnUntraced(
         }[verdict.verdict],
       )
       if (json) {
-        const { caught } = oracle
-        const about = { files, as, events, seconds, ...(caught.length > 0 && { caught }) }
+        const { caught, sampledAudits } = oracle
+        const about = {
+          files,
+          as,
+          events,
+          seconds,
+          ...(caught.length > 0 && { caught }),
+          ...(sampledAudits.length > 0 && { sampledAudits }),
+        }
         return Console.log(
           JSON.stringify(traceResult(model, about, verdict, oracle.unseen, lineOf)),
         )

@@ -22,7 +22,7 @@ import { Constants } from "./constants.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
 import { isSignPath, negativeZerosIn, signPathOf } from "./negative-zeros.ts"
 import { holdsInstance } from "./snapshot.ts"
-import { type SkippedCalls, type Suspicion, VaryingLocations } from "./varying-locations.ts"
+import { AUDITS, type SkippedCalls, type Suspicion, VaryingLocations } from "./varying-locations.ts"
 
 /** A function whose result changes with the order of a container. */
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
@@ -146,6 +146,11 @@ export class InsertionOrders {
    */
   get isReview(): boolean {
     return this.#varying.isReview
+  }
+
+  /** What the audits have found and left out. */
+  get findings(): VaryingLocations {
+    return this.#varying
   }
 
   /** The number of locations whose insertion order is known to vary. */
@@ -285,7 +290,7 @@ export class InsertionOrders {
     this.#varying.hasLateConstant ||= identities.hasLateConstant === true
     this.trials += trials
     for (const [name, counts] of skipped ?? []) {
-      for (const audit of ["purity", "order", "identity"] as const) this.skippedCallsOf(name)[audit] += counts[audit]
+      for (const audit of AUDITS) this.skippedCallsOf(name)[audit] += counts[audit]
     }
     for (const { orders, path, trials = 0, varies } of locations) {
       const location = this.at(path)

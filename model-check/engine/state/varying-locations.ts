@@ -25,8 +25,11 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
  */
 export type MissedCalls = "earlier" | "all"
 
+/** The audits that repeat calls. */
+export const AUDITS = ["purity", "order", "identity"] as const
+
 /** The number of a function's calls that each audit has left out, although it might have found a mistake in them. */
-export type SkippedCalls = { purity: number; order: number; identity: number }
+export type SkippedCalls = { [audit in (typeof AUDITS)[number]]: number }
 
 /** A growing set of locations, by their paths. */
 export class VaryingLocations {

@@ -20,6 +20,8 @@ import type { EarlierSettings } from "../../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../../src/model/system-parts.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { type Snapshot, Snapshots } from "../../../src/model/values/snapshots.ts"
+import { sampledAuditsOf, suspicionsIn, unauditedOf } from "../../engine/memo/audit-findings.ts"
+import type { SampledAudit } from "../../engine/report.ts"
 import { caughtIn } from "../../engine/step/caught-errors.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { Variant } from "./agreement.ts"
@@ -193,7 +195,13 @@ export class Oracle {
   }
 
   #withRules(verdict: TraceVerdict): TraceVerdict {
-    return { ...verdict, ...rulesIn(this.#model), ...verdict.verdict === "inconsistent" && correctionsIn(this.#model) }
+    const unaudited = unauditedOf(suspicionsIn(this.#symmetry.findings), 0)
+    return {
+      ...verdict,
+      ...rulesIn(this.#model),
+      ...verdict.verdict === "inconsistent" && correctionsIn(this.#model),
+      ...unaudited.length > 0 && { unaudited },
+    }
   }
 
   #judge(logs: ReadonlyArray<ReadonlyArray<TraceEvent>>): TraceVerdict {
@@ -254,6 +262,12 @@ export class Oracle {
    */
   get caught(): ReadonlyArray<CaughtError> {
     return caughtIn(this.#caughtMilestones())
+  }
+
+  /** The calls of the model's functions that the audits have left out, for the traces so far. */
+  get sampledAudits(): ReadonlyArray<SampledAudit> {
+    const oracles = [this, this.#clocked, ...Object.values(this.#earlier)].filter((one) => one !== undefined)
+    return sampledAuditsOf(oracles.flatMap((one) => one.#symmetry.findings))
   }
 
   #caughtMilestones(): ReadonlySet<string> {

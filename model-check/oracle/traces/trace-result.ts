@@ -8,7 +8,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { appliedRulesOf } from "../../../src/model/shipped-rules.ts"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { asJson } from "../../report/reporters/json.ts"
-import { CaughtErrorJson, TraceJson } from "../../report/reporters/result-schema.ts"
+import { auditFields, CaughtErrorJson, TraceJson } from "../../report/reporters/result-schema.ts"
 import { appliedRulesFields } from "../../report/reporters/rules-schema.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
@@ -60,6 +60,7 @@ const TraceResult = Schema.Struct({
     description: "names that may be symmetric but had to be treated as distinct, which slows the search; and why",
   }),
   ...appliedRulesFields,
+  ...auditFields,
   maySpanUpgrade: Schema.optionalKey(Schema.Literal(true)).annotate({
     description: "the inconsistent trace needs the settings of `release`, and has a restart that may be an upgrade",
   }),
@@ -86,7 +87,7 @@ const json = (value: unknown): unknown => asJson.values({ value })["value"]
  */
 export const traceResult = (
   model: AnyModel,
-  about: Pick<TraceResult, "files" | "as" | "events" | "seconds" | "caught">,
+  about: Pick<TraceResult, "files" | "as" | "events" | "seconds" | "caught" | "sampledAudits">,
   verdict: TraceVerdict,
   unseen: CoverageGaps,
   lineOf: (log: number, index: number) => number,

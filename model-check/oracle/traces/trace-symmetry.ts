@@ -10,6 +10,7 @@ import { NotSymmetric } from "../../../src/model/errors.ts"
 import { isAsymmetry, SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import { inferSymmetry, SAMPLED } from "../../engine/reduce/symmetry-inference.ts"
 import type { PermutationBudget } from "../../engine/state/symmetric-names.ts"
+import type { VaryingLocations } from "../../engine/state/varying-locations.ts"
 import type { CompiledModel, CompiledState, CompiledStep } from "../../engine/step/compiled-model.ts"
 
 /** The budget for verifying symmetry exhaustively. A larger one would delay the verdict too long. */
@@ -19,6 +20,8 @@ type Lists = ReadonlyArray<ReadonlyArray<string>>
 
 /** Tracks the declared, inferred and refuted symmetries across traces. */
 export class TraceSymmetry {
+  /** The findings of the audits, for the model and each of its compilations for symmetry. */
+  readonly findings: Array<VaryingLocations>
   readonly #compiled: CompiledModel
   readonly #declared: Lists
   #inferred: Lists = []
@@ -32,6 +35,7 @@ export class TraceSymmetry {
   constructor(compiled: CompiledModel) {
     const { alike = [], symmetric = [] } = compiled.model
     this.#compiled = compiled
+    this.findings = [compiled.layout.orders.findings]
     this.#declared = [...symmetric, ...alike]
   }
 
@@ -69,6 +73,7 @@ export class TraceSymmetry {
   #make(lists: Lists, budget: PermutationBudget): SymmetricModel {
     const { layout: { memory }, model, transitions } = this.#compiled
     const made = new SymmetricModel(model, lists, budget, memory)
+    this.findings.push(made.compiled.layout.orders.findings)
     for (const { call: { callee } } of transitions.instances) made.compiled.admit(callee.name, callee.parameters)
     return made
   }

@@ -8,6 +8,7 @@ import type { AppliedRules } from "../../../src/model/shipped-rules.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
+import type { Unaudited } from "../../engine/report.ts"
 import type { Difference } from "./expected-event.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
@@ -91,6 +92,11 @@ export type TraceVerdict =
      * Bag`. The verdict assumes that its hidden state has not changed since.
      */
     readonly uncopied?: string
+    /**
+     * Present if functions of the model distinguish equal objects by reference, or `-0` from `0`. A state records neither,
+     * so the verdict may be wrong.
+     */
+    readonly unaudited?: ReadonlyArray<Unaudited>
   }
   & (
     | {

@@ -17,6 +17,24 @@ const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
 const Large = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 const NonNegative = Schema.Finite.check(Schema.isGreaterThanOrEqualTo(0))
 
+/** The fields of a result that say what the audits have not covered. */
+export const auditFields = {
+  unaudited: Schema.optionalKey(Schema.Array(Schema.Union([
+    Schema.Struct({ kind: Schema.Literal("checkpoint"), states: Count, audited: Count }),
+    Schema.Struct({ kind: Schema.Literal("order"), variables: Schema.Array(Schema.String) }),
+    Schema.Struct({
+      kind: Schema.Literals(["identity", "negativeZero"]),
+      functions: Schema.Array(Schema.String),
+      states: Count,
+    }),
+  ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
+  sampledAudits: Schema.optionalKey(Schema.Array(Schema.Struct({
+    audit: Schema.Literals(["purity", "order", "identity"]),
+    skipped: Count,
+    functions: Schema.Array(Schema.String),
+  }))).annotate({ description: "the calls that each audit left out, and that --audit-all includes" }),
+}
+
 /** An error that a shipped protocol caught in a user's callback, as JSON. */
 export const CaughtErrorJson = Schema.Struct({
   kind: Schema.Literals(CAUGHT_KINDS),
@@ -146,20 +164,7 @@ export const CheckResult = Schema.Struct({
     description: Schema.String,
   }))).annotate({ description: "the assumptions on which the verdicts depend; absent if there are none" }),
   ...appliedRulesFields,
-  unaudited: Schema.optionalKey(Schema.Array(Schema.Union([
-    Schema.Struct({ kind: Schema.Literal("checkpoint"), states: Count, audited: Count }),
-    Schema.Struct({ kind: Schema.Literal("order"), variables: Schema.Array(Schema.String) }),
-    Schema.Struct({
-      kind: Schema.Literals(["identity", "negativeZero"]),
-      functions: Schema.Array(Schema.String),
-      states: Count,
-    }),
-  ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
-  sampledAudits: Schema.optionalKey(Schema.Array(Schema.Struct({
-    audit: Schema.Literals(["purity", "order", "identity"]),
-    skipped: Count,
-    functions: Schema.Array(Schema.String),
-  }))).annotate({ description: "the calls that each audit left out, and that --audit-all includes" }),
+  ...auditFields,
   auditCost: Schema.optionalKey(Schema.Struct({ trials: Count, variables: Schema.Array(Schema.String) })).annotate({
     description: "the calls that were repeated in other insertion orders, if they were a large share of the search",
   }),

@@ -10,6 +10,8 @@ import type { Report } from "../../../../model-check/engine/report.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
 import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
+import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
+import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import { add, list, range, record, set, variables } from "../../../../src/index.ts"
 import { isOrderIndependent, orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
@@ -188,6 +190,36 @@ it("counts a call that reads objects from the cached copy of a numbered record",
   const [purity, identity] = checked(rows).sampledAudits!
   expect(identity.functions).toEqual(["property first", "property second"])
   expect(identity.skipped).toBeGreaterThan(0.6 * purity.skipped)
+})
+
+describe("trace validation", () => {
+  it("says that its verdict may be wrong if a function compares objects by reference", () => {
+    const { action, model } = variables({ draft: Job, saved: Job, n: Schema.Int })
+    const editor = model({
+      name: "editor",
+      initial: { draft: { size: 0 }, saved: { size: 0 }, n: 0 },
+      actions: {
+        save: action((s) => ({ saved: s.draft })),
+        warn: action((s) => s.draft !== s.saved && { n: s.n + 1 }),
+      },
+    })
+    // In plain JavaScript, `warn` is disabled after `save`.
+    const verdict = new Oracle(editor).judge([{ action: "save" }, { action: "warn" }])
+    expect(verdict).toMatchObject({
+      verdict: "consistent",
+      unaudited: [{ kind: "identity", functions: ["action warn"] }],
+    })
+    expect(explainTrace(editor, verdict)).toMatch(/The verdict may be wrong:\n {2}the result of action warn can depend/)
+  })
+
+  it("counts the calls that it has not audited", () => {
+    const oracle = new Oracle(load("identity"))
+    expect(oracle.judge(range(1, 2_040).map(() => ({ action: "tick" })))).toEqual({
+      verdict: "consistent",
+      unlogged: 0,
+    })
+    expect(oracle.sampledAudits).toMatchObject([{ audit: "purity" }, { audit: "identity", functions: ["action tick"] }])
+  })
 })
 
 describe("auditAll", () => {
