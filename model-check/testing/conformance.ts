@@ -242,17 +242,9 @@ const shrinkAndReport = Effect.fnUntraced(function*(
   const { trace } = walker.follow(path)
   const title = `${model.name}: the system diverges from the model${after === 0 ? " at the start" : ""}`
   const text = [title, ...traceLines(model, trace), ...lines].join("\n  ")
-  return [
-    text,
-    ...after === 0 ?
-      [] :
-      writeFailurePage(
-        model.name,
-        text,
-        () => tracePage(title, text, spaceTimeOf(model, trace), lines.join("; ")),
-      ),
-    `  reproduce with: { replay: [${walker.numbers(path).join(", ")}] }`,
-  ].join("\n")
+  const page = (): string => tracePage(title, text, spaceTimeOf(model, trace), lines.join("; "))
+  const diagram = after === 0 ? [] : writeFailurePage(model.name, text, page)
+  return [text, ...diagram, `  reproduce with: { replay: [${walker.numbers(path).join(", ")}] }`].join("\n")
 })
 
 /**
@@ -328,14 +320,12 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     const problems = [
       ...[...observed].filter(([, isInformative]) => !isInformative)
         .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`),
-      ...(replay === undefined ?
-        [
-          ...Object.keys(taken).filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
-            .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
-          ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
-            .map((action) => `${action} is listed as unreachable, but was reached`),
-        ] :
-        []),
+      // One replayed walk need not take every action.
+      ...Object.keys(replay === undefined ? taken : {})
+        .filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
+        .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
+      ...Object.keys(replay === undefined ? unreachable : {}).filter((action) => taken[action] !== 0)
+        .map((action) => `${action} is listed as unreachable, but was reached`),
     ]
     if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
     return { walks: walkCount, steps, taken }
@@ -355,12 +345,12 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
  * const { action, model } = variables({ on: [true, false] })
  * const lamp = model({ name: "lamp", initial: { on: false }, actions: { toggle: action((s) => ({ on: !s.on })) } })
  *
- * const told = assertConforms(lamp, {
+ * const test = assertConforms(lamp, {
  *   system: () => ({ isOn: false }),
  *   actions: { toggle: (lamp) => { lamp.isOn = true } },
  *   observe: (lamp) => ({ on: lamp.isOn }),
  * })
- * await told.catch((error: Error) => error.message)
+ * await test.catch((error: Error) => error.message)
  * // => `lamp: the system diverges from the model
  * //   0 initial state
  * //       on = false

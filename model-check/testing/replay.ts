@@ -65,7 +65,7 @@ interface Candidate {
   readonly violation: Violation | undefined
 }
 
-const courseOf = ({ last, start }: Candidate): WalkPath => {
+const pathOf = ({ last, start }: Candidate): WalkPath => {
   const taken: Array<number> = []
   for (let step = last; step !== undefined; step = step.before) taken.push(step.instance)
   return { start, taken: taken.toReversed() }
@@ -103,11 +103,11 @@ const replayPath = (given: AnyModel, path: string): Replay => {
  * import { Schema } from "effect"
  *
  * const { action, always, model } = variables({ coins: Schema.Int })
- * const purse = (most: number) =>
+ * const purse = (max: number) =>
  *   model({
  *     name: "purse",
  *     initial: { coins: 0 },
- *     actions: { earn: action((s) => s.coins < most && { coins: s.coins + 1 }) },
+ *     actions: { earn: action((s) => s.coins < max && { coins: s.coins + 1 }) },
  *     properties: { light: always((s) => s.coins < 2) },
  *   })
  * const trace = JSON.parse(`{ "steps": [
@@ -153,7 +153,7 @@ const replayExactly = (model: AnyModel, trace: Trace | TraceJson | string): Repl
     return at = { start, last, state, violation }
   }
   const goTo = (candidate: Candidate): void => {
-    if (at !== candidate) walker.follow(courseOf(candidate))
+    if (at !== candidate) walker.follow(pathOf(candidate))
     at = candidate
   }
   const started = model.initial.map((_, start) => candidateOf(start, undefined, walker.follow({ start, taken: [] })))
@@ -189,7 +189,7 @@ const replayExactly = (model: AnyModel, trace: Trace | TraceJson | string): Repl
     reached = [...new Map(next.map((one) => [encode([one.state, one.violation?.property]), one])).values()]
   }
   const end = reached.find(({ violation }) => violation !== undefined) ?? reached[0]
-  const { trace: followed } = walker.follow(courseOf(end))
+  const { trace: followed } = walker.follow(pathOf(end))
   const { loop } = given.success
   if (loop === undefined || difference !== undefined || end.violation !== undefined) {
     return { trace: followed, violation: end.violation, difference }

@@ -40,10 +40,8 @@ const isSeveral = (trace: LoggedTrace): trace is ReadonlyArray<ReadonlyArray<Tra
  * Draws the behaviour that explains the most events, if it has any steps, and returns the line with the file's path.
  */
 const drawnNearest = (model: AnyModel, verdict: TraceVerdict, message: string): ReadonlyArray<string> => {
-  const [{ next, trace } = { next: [], trace: { steps: [] } }] = verdict.verdict === "inconsistent"
-    ? verdict.nearest
-    : []
-  if (trace.steps.length < 2) return []
+  if (verdict.verdict !== "inconsistent" || (verdict.nearest[0]?.trace.steps.length ?? 0) < 2) return []
+  const [{ next, trace }] = verdict.nearest
   const end = `The model then rejects: ${next.map(({ event }) => eventText(event)).join("; or ")}`
   return writeFailurePage(model.name, message, () => tracePage(model.name, message, spaceTimeOf(model, trace), end))
 }

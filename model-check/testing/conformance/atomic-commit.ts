@@ -6,9 +6,9 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import type { Disk, NodeContext, Peer, SimulatedNode } from "../simulation/index.ts"
+import type { Disk, NodeContext, Peer, SimulatedNode, World } from "../simulation/index.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import { type Kit, type KitScenario, loadFastCheck } from "./kit.ts"
+import type { KitScenario } from "./kit.ts"
 import {
   excludedFaults,
   type NodeKitOptions,
@@ -22,7 +22,7 @@ import {
 import { type Async, attempt, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
-import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
+import { checkAtLeast, checkMethods, checkOneOf, checkShape } from "./validation.ts"
 
 /**
  * The state of a participant. One that is `prepared` has voted yes, and waits for the decision.
@@ -95,103 +95,113 @@ const workloadsOf = (fc: typeof FastCheck, size: number | undefined): FastCheck.
     ),
   })
 
-const scenarioOf =
-  (subject: AtomicCommitSubject, settings: NodeSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
-  (world, reach) => {
-    const { outageAt, scale, votes } = world.choose("workload", workloads)
-    const veto = votes.indexOf(false)
-    world.note(() => `the votes are ${votes.map((vote, id) => `p${id}: ${vote ? "yes" : "no"}`).join(", ")}`)
-    const coordinator: SimulatedNode<Runner> = world.node("coordinator", ({ disk }) => {
-      const context = { disk, participants: participants.map(({ remote }) => remote) }
-      return checkMethods("coordinator of checkAtomicCommit", subject.coordinator(context), ["run"])
-    })
-    const participants = world.cluster<object>(
-      "p",
-      votes.length,
-      (context) => subject.participant({ ...context, vote: votes[context.id], coordinator: coordinator.remote }),
-    )
-    const states = votes.map((): CommitState => "working")
-    const firstTo: { [Key in Decision]?: string } = {}
-    let result: Outcome<unknown> | undefined
+/** Follows the state of each participant, and checks the safety properties on each decision. */
+const watchDecisions = (
+  world: World,
+  subject: AtomicCommitSubject,
+  participants: ReadonlyArray<SimulatedNode<object>>,
+  veto: number,
+) => {
+  const states = participants.map((): CommitState => "working")
+  const firstTo: { [Key in Decision]?: string } = {}
 
-    const decide = (name: string, decision: Decision): void => {
-      firstTo[decision] ??= name
-      const { aborted, committed } = firstTo
-      if (committed && veto >= 0) world.fail("validity", `${name} has committed, but the vote of p${veto} is no`)
-      if (committed && aborted) world.fail("agreement", `${committed} has committed, and ${aborted} has aborted`)
-      if (aborted && veto < 0 && world.faults.length === 0) {
-        world.fail("nonTriviality", `${name} has aborted, although all votes are yes and nothing has failed`)
-      }
+  const decide = (name: string, decision: Decision): void => {
+    firstTo[decision] ??= name
+    const { aborted, committed } = firstTo
+    if (committed && veto >= 0) world.fail("validity", `${name} has committed, but the vote of p${veto} is no`)
+    if (committed && aborted) world.fail("agreement", `${committed} has committed, and ${aborted} has aborted`)
+    if (aborted && veto < 0 && world.faults.length === 0) {
+      world.fail("nonTriviality", `${name} has aborted, although all votes are yes and nothing has failed`)
     }
-
-    // Only `state` can throw here.
-    world.invariant("noUncaughtError", () => {
-      for (const [id, { instance, name }] of participants.entries()) {
-        const state = instance === undefined ? states[id] : subject.state(instance)
-        if (state === states[id]) continue
-        checkOneOf(`state of checkAtomicCommit for ${name}`, state, STATES)
-        states[id] = state
-        world.note(`${name} is ${state}`)
-        if (state === "committed" || state === "aborted") decide(name, state)
-      }
-    })
-
-    const run = async (): Promise<void> => {
-      result = await attempt(() => coordinator.local.run())
-      if (typeof result.value === "boolean") decide("the coordinator", result.value ? "committed" : "aborted")
-      // After a fault, a missing result says that the outcome is unknown.
-      else if (result.ok && (result.value !== undefined || world.faults.length === 0)) {
-        throw invalid(`run of checkAtomicCommit ${described(result)}; return true for a commit, and false for an abort`)
-      }
-    }
-
-    // A participant that was never asked to prepare need not learn of an abort.
-    const hasEnded = (): boolean =>
-      result !== undefined && states.every((state) => firstTo.committed ? state === "committed" : state !== "prepared")
-
-    /** Returns the milliseconds for which a participant was isolated. */
-    const outage = async (): Promise<number> => {
-      if (!outageAt || settings.without.some((fault) => fault === "lost" || fault === "partition")) return 0
-      const isDue = (): boolean =>
-        outageAt === "last vote" ? states.every((state) => state === "prepared") : firstTo.committed !== undefined
-      await within(ROUNDS + scale, world.until(isDue))
-      const uncertain = participants[states.indexOf("prepared")]
-      if (!isDue() || uncertain === undefined) return 0
-      const start = world.now
-      world.partition([uncertain])
-      await within(OUTAGE.milliseconds, afterSteps(world, OUTAGE.steps))
-      return world.now - start
-    }
-
-    world.process("kit", async () => {
-      const crash = subject.recovers ? [0, 0.1, 0.25] : 0
-      const crashInBroadcast = subject.recovers ? [0, 0.25] : 0
-      world.setFaults(
-        tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], crash, crashInBroadcast, maxDelay: scale }, settings),
-      )
-      void run()
-      const [isolation] = await Promise.all([outage(), sleep(ROUNDS + scale)])
-      world.endFaults()
-      // A late message may still undo a transaction that seems to have ended.
-      await sleep(ROUNDS + scale)
-      // An exponential backoff may have grown to a multiple of the outage.
-      const timeout = settings.timeout + 10 * isolation
-      const isOver = await within(timeout, world.until(hasEnded).then(() => true))
-      const isFaultFree = world.faults.length === 0
-      if (isOver ? isFaultFree && veto < 0 && !result!.ok : isFaultFree || subject.recovers) {
-        const summary = `run ${result ? described(result) : "is pending"}, and ${
-          states.map((state, id) => `p${id} is ${state}`).join(", ")
-        }`
-        world.fail(
-          "progress",
-          `${isFaultFree ? "without any fault" : `${timeout} ms after the faults`}, ${summary}`,
-        )
-      }
-      if (firstTo.committed) reach("commit")
-      if (veto >= 0) reach("veto")
-      world.stop()
-    }, { reliable: true })
   }
+
+  // Only `state` can throw here.
+  world.invariant("noUncaughtError", () => {
+    for (const [id, { instance, name }] of participants.entries()) {
+      const state = instance === undefined ? states[id] : subject.state(instance)
+      if (state === states[id]) continue
+      checkOneOf(`state of checkAtomicCommit for ${name}`, state, STATES)
+      states[id] = state
+      world.note(`${name} is ${state}`)
+      if (state === "committed" || state === "aborted") decide(name, state)
+    }
+  })
+  return { decide, firstTo, states }
+}
+
+const scenarioOf = (
+  subject: AtomicCommitSubject,
+  settings: NodeSettings,
+  { outageAt, scale, votes }: Workload,
+): KitScenario<Case> =>
+(world, reach) => {
+  const veto = votes.indexOf(false)
+  world.note(() => `the votes are ${votes.map((vote, id) => `p${id}: ${vote ? "yes" : "no"}`).join(", ")}`)
+  const coordinator: SimulatedNode<Runner> = world.node("coordinator", ({ disk }) => {
+    const context = { disk, participants: participants.map(({ remote }) => remote) }
+    return checkMethods("coordinator of checkAtomicCommit", subject.coordinator(context), ["run"])
+  })
+  const participants = world.cluster<object>(
+    "p",
+    votes.length,
+    (context) => subject.participant({ ...context, vote: votes[context.id], coordinator: coordinator.remote }),
+  )
+  const { decide, firstTo, states } = watchDecisions(world, subject, participants, veto)
+  let result: Outcome<unknown> | undefined
+
+  const run = async (): Promise<void> => {
+    result = await attempt(() => coordinator.local.run())
+    if (typeof result.value === "boolean") decide("the coordinator", result.value ? "committed" : "aborted")
+    // After a fault, a missing result says that the outcome is unknown.
+    else if (result.ok && (result.value !== undefined || world.faults.length === 0)) {
+      throw invalid(`run of checkAtomicCommit ${described(result)}; return true for a commit, and false for an abort`)
+    }
+  }
+
+  // A participant that was never asked to prepare need not learn of an abort.
+  const hasEnded = (): boolean =>
+    result !== undefined && states.every((state) => firstTo.committed ? state === "committed" : state !== "prepared")
+
+  /** Returns the milliseconds for which a participant was isolated. */
+  const outage = async (): Promise<number> => {
+    if (!outageAt || settings.without.some((fault) => fault === "lost" || fault === "partition")) return 0
+    const isDue = (): boolean =>
+      outageAt === "last vote" ? states.every((state) => state === "prepared") : firstTo.committed !== undefined
+    await within(ROUNDS + scale, world.until(isDue))
+    const uncertain = participants[states.indexOf("prepared")]
+    if (!isDue() || uncertain === undefined) return 0
+    const start = world.now
+    world.partition([uncertain])
+    await within(OUTAGE.milliseconds, afterSteps(world, OUTAGE.steps))
+    return world.now - start
+  }
+
+  const checkProgress = (isOver: boolean, timeout: number): void => {
+    const isFaultFree = world.faults.length === 0
+    // `run` may throw for an abort, but not if the transaction had to commit. Without recovery, a fault may block it.
+    const isViolated = isOver ? isFaultFree && veto < 0 && !result?.ok : isFaultFree || subject.recovers
+    if (!isViolated) return
+    const when = isFaultFree ? "without any fault" : `${timeout} ms after the faults`
+    const summary = states.map((state, id) => `p${id} is ${state}`).join(", ")
+    world.fail("progress", `${when}, run ${result ? described(result) : "is pending"}, and ${summary}`)
+  }
+
+  world.process("kit", async () => {
+    const crashes = subject.recovers && { crash: [0, 0.1, 0.25], crashInBroadcast: [0, 0.25] }
+    world.setFaults(tolerated({ lost: [0, 0.1, 0.3], late: [0, 0.1, 0.3], ...crashes, maxDelay: scale }, settings))
+    void run()
+    const [isolation] = await Promise.all([outage(), sleep(ROUNDS + scale)])
+    world.endFaults()
+    // A late message may still undo a transaction that seems to have ended.
+    await sleep(ROUNDS + scale)
+    // An exponential backoff may have grown to a multiple of the outage.
+    const timeout = settings.timeout + 10 * isolation
+    checkProgress(await within(timeout, world.until(hasEnded).then(() => true)) ?? false, timeout)
+    if (firstTo.committed) reach("commit")
+    if (veto >= 0) reach("veto")
+    world.stop()
+  }, { reliable: true })
+}
 
 /**
  * Checks one transaction of a commit protocol for `agreement`, `validity`, `nonTriviality` and `progress`, while
@@ -226,11 +236,9 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
     nodes: "integer?",
   })
   const { nodes, recovers } = subject
-  if (nodes !== undefined && nodes < 2) {
-    throw invalid(`nodes in the subject of ${name} is ${nodes}; it must be at least 2`)
-  }
+  if (nodes !== undefined) checkAtLeast(name, "nodes", nodes, 2)
   const settings = nodeSettingsOf(name, options)
-  const kit: Kit<Case> = {
+  return runNodeKit<Case, Workload>({
     name,
     properties: {
       agreement: "If one node commits, none ever aborts.",
@@ -250,14 +258,13 @@ export const checkAtomicCommit = async <Participant = any, Coordinator = any>(
       ...excludedFaults(settings),
     ],
     reference: "commit/two-phase-commit",
-  }
-  return runNodeKit(kit, settings, {
-    scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), nodes)),
     steps: STEPS,
     workloads: `one transaction of ${nodes ?? "2 or 3"} participants${
       recovers ? "" : "; crashes need { recovers: true }"
     }`,
-  })
+    generated: (fc) => workloadsOf(fc, nodes),
+    scenario: (workload) => scenarioOf(subject, settings, workload),
+  }, settings)
 }
 
 /**

@@ -6,15 +6,18 @@
  */
 import { Effect, Exit, Fiber } from "effect"
 import { setTimeout as sleep } from "node:timers/promises"
+import type { World } from "../simulation/index.ts"
 import { type BalancerCheck, MonitoredBalancer, NAMES } from "./balancer-monitor.ts"
 import type { KitScenario, WorkloadLabel } from "./kit.ts"
 import { afterSteps } from "./step-limit.ts"
 
 /** Sequential picks among backends that stay healthy. */
-export interface LongRun extends WorkloadLabel {
+export interface Picks {
   readonly weights: ReadonlyArray<number>
   readonly picks: number
 }
+
+type LongRun = Picks & WorkloadLabel
 
 /** By the Chernoff bound, a correct balancer fails the test of one count with a probability below 2 / e^28. */
 const MAX_EXPONENT = 28
@@ -41,8 +44,8 @@ const STEP_COST = 100
 /** The clock advances after this many picks, since picks that each take a step would look like a busy loop. */
 const BATCH = 500
 
-/** The sum of some weights. */
-export const totalWeight = (weights: ReadonlyArray<number>): number => weights.reduce((sum, weight) => sum + weight, 0)
+/** The sum of some weights or counts. */
+export const sumOf = (numbers: ReadonlyArray<number>): number => numbers.reduce((sum, number) => sum + number, 0)
 
 /** Tests a count. The exponent is `trials` times the relative entropy of its frequency and the probability. */
 export const isPlausible = (hits: number, trials: number, probability: number): boolean => {
@@ -50,19 +53,28 @@ export const isPlausible = (hits: number, trials: number, probability: number): 
   return term(hits, trials * probability) + term(trials - hits, trials * (1 - probability)) <= MAX_EXPONENT
 }
 
+/** Ends an execution with the test of how often each backend was picked. */
+export const checkCounts = (world: World, weights: ReadonlyArray<number>, counts: ReadonlyArray<number>): void => {
+  const [total, picks] = [weights, counts].map(sumOf)
+  const unfair = counts.findIndex((hits, index) => !isPlausible(hits, picks, weights[index] / total))
+  if (unfair < 0) return world.stop()
+  const share = Math.round(picks * weights[unfair] / total)
+  world.fail("fairShare", `${NAMES[unfair]} gets ${counts[unfair]} of ${picks} picks, but its share is ${share}`)
+}
+
 /** The error in the share of any backend that fails the test with a probability of 99 %, by the normal approximation. */
-export const detectableBias = ({ picks, weights }: Pick<LongRun, "weights" | "picks">): number => {
-  const variances = weights.map((weight) => weight / totalWeight(weights)).map((share) => share * (1 - share))
+export const detectableBias = ({ picks, weights }: Picks): number => {
+  const variances = weights.map((weight) => weight / sumOf(weights)).map((share) => share * (1 - share))
   return Math.min(1, (Math.sqrt(2 * MAX_EXPONENT) + POWER) * Math.sqrt(Math.max(...variances) / picks))
 }
 
 /** The limits of a passing result: the bias that would have been found, and the risk of a false alarm. */
 export const resolutionOf = (
-  runs: ReadonlyArray<Pick<LongRun, "weights" | "picks">>,
+  runs: ReadonlyArray<Picks>,
   picksAfterChanges: number,
   effort: number,
 ): ReadonlyArray<string> => {
-  const points = (run: Pick<LongRun, "weights" | "picks">): string => (100 * detectableBias(run)).toPrecision(2)
+  const points = (run: Picks): string => (100 * detectableBias(run)).toPrecision(2)
   const long = runs.map((run) => `${points(run)} with the weights ${run.weights.join(":")}`).join(", ")
   const short = points({ weights: [1, 1], picks: picksAfterChanges })
   return [
@@ -126,9 +138,5 @@ export const longRunScenario =
         if (++made % BATCH === 0) await sleep(1)
       }
       counted?.(made)
-      const total = totalWeight(weights)
-      const unfair = counts.findIndex((hits, index) => !isPlausible(hits, made, weights[index] / total))
-      if (unfair < 0) return world.stop()
-      const share = Math.round(made * weights[unfair] / total)
-      world.fail("fairShare", `${NAMES[unfair]} gets ${counts[unfair]} of ${made} picks, but its share is ${share}`)
+      checkCounts(world, weights, counts)
     }, { reliable: true })

@@ -5,7 +5,7 @@
  */
 import type * as FastCheck from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
-import { isPlausible, totalWeight } from "./balancer-bias.ts"
+import { checkCounts, isPlausible, sumOf } from "./balancer-bias.ts"
 import { type BalancerCheck, MonitoredBalancer, NAMES } from "./balancer-monitor.ts"
 import type { KitScenario, WorkloadLabel } from "./kit.ts"
 
@@ -55,13 +55,7 @@ export const lowTrafficScenario = (check: BalancerCheck, isWeighted: boolean): K
       picked.push(...await balancer.pick(1, { isShown: false }))
       await sleep(1)
     }
-    for (const { name, weight } of balancer.backends) {
-      const [hits, probability] = [picked.filter((one) => one === name).length, weight / totalWeight(weights)]
-      if (isPlausible(hits, picked.length, probability)) continue
-      const share = Math.round(picked.length * probability)
-      return world.fail("fairShare", `${name} gets ${hits} of ${picked.length} picks, but its share is ${share}`)
-    }
-    world.stop()
+    checkCounts(world, weights, balancer.backends.map(({ name }) => picked.filter((one) => one === name).length))
   }, { reliable: true })
 
 /** The scenario, which draws its own workload. */
@@ -82,10 +76,10 @@ export const sharesScenario = (
     const countShares = async (balancer: MonitoredBalancer, hasChanged: boolean): Promise<void> => {
       const { candidates } = balancer
       if (candidates.length > 1) reach("choice")
-      const cycle = totalWeight(candidates.map(({ weight }) => weight))
+      const cycle = sumOf(candidates.map(({ weight }) => weight))
       const cycles = isRandom && candidates.length > 1 ? Math.ceil(RANDOM_PICKS / cycle) : CYCLES
       // A change in the middle of a cycle may leave some backends permanently ahead.
-      const tolerance = hasChanged ? totalWeight(weights) : 0
+      const tolerance = hasChanged ? sumOf(weights) : 0
       const counts = new Map<unknown, number>()
       for (let done = 1; done <= cycles; done++) {
         for (const name of await balancer.pick(cycle, { concurrent, isShown: done <= 3 })) {

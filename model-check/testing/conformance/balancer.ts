@@ -3,12 +3,13 @@
  *
  * @module
  */
+import { loadFastCheck } from "../simulation/search/fast-check.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import { detectableBias, type LongRun, longRunOf, longRuns, longRunScenario, resolutionOf } from "./balancer-bias.ts"
+import { detectableBias, longRunOf, longRuns, longRunScenario, type Picks, resolutionOf } from "./balancer-bias.ts"
 import { loadScenario } from "./balancer-load.ts"
 import { type BalancerCheck, type BalancerUnderTest, NAMES } from "./balancer-monitor.ts"
 import { LOW_TRAFFIC, lowTrafficScenario, RANDOM_PICKS, sharesScenario } from "./balancer-shares.ts"
-import { KitRun, loadFastCheck } from "./kit.ts"
+import { type Kit, KitRun } from "./kit.ts"
 import { LoopGuard } from "./loop-guard.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
@@ -74,6 +75,25 @@ const ALWAYS_HEALTHY = "No backend fails a health check, because the balancer ha
 const WORKLOADS = { cycle: 100, chance: 100, load: 1_000 }
 const MAX_STEPS = 300_000
 
+const checkOf = (subject: BalancerSubject, timeout: number): BalancerCheck => {
+  const { dynamicWeights = false, policy } = subject
+  const { maxWeight, rule } = POLICIES[policy]
+  if (dynamicWeights && maxWeight === 1) {
+    throw invalid(`dynamicWeights of checkBalancer needs a weighted policy, but the policy is "${policy}"`)
+  }
+  const required = ["pick", ...rule === "load" ? ["release"] : [], ...dynamicWeights ? ["setWeight"] : []]
+  const create: BalancerCheck["create"] = (backends) => subject.create(backends)
+  return { create, required, dynamicWeights, timeout, guard: new LoopGuard(), methods: new Set(required) }
+}
+
+const propertiesOf = (rule: keyof typeof LIMITS): Kit<never>["properties"] => ({
+  onlyHealthy: "While any backend is healthy, only healthy backends are picked.",
+  ...rule === "load"
+    ? { leastLoaded: "No healthy backend has fewer active requests for its weight than the one that is picked." }
+    : { fairShare: "Each healthy backend gets picks in proportion to its weight." },
+  progress: "Every call ends, and a backend is picked if one is healthy.",
+})
+
 /**
  * Checks a load balancer for `onlyHealthy`, `fairShare` or `leastLoaded`, and `progress`, while backends fail,
  * recover and change their weights.
@@ -98,33 +118,16 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
   checkShape(`the subject of ${name}`, subject, { policy: "string", create: "function", dynamicWeights: "boolean?" })
   checkOneOf(`policy in the subject of ${name}`, subject.policy, Object.keys(POLICIES))
   const settings = settingsOf(name, options)
-  const { effort, replay, seed, timeout } = settings
+  const { effort, replay, seed } = settings
   const { maxWeight, reference, rule } = POLICIES[subject.policy]
-  const { dynamicWeights = false } = subject
   const isWeighted = maxWeight > 1
-  if (dynamicWeights && !isWeighted) {
-    throw invalid(`dynamicWeights of ${name} needs a weighted policy, but the policy is "${subject.policy}"`)
-  }
-  const required = ["pick", ...rule === "load" ? ["release"] : [], ...dynamicWeights ? ["setWeight"] : []]
-  const check: BalancerCheck = {
-    create: (backends) => subject.create(backends),
-    required,
-    dynamicWeights,
-    timeout,
-    guard: new LoopGuard(),
-    methods: new Set(required),
-  }
+  const check = checkOf(subject, settings.timeout)
+  const { dynamicWeights } = check
   // The searches add to these.
   const limits = [...LIMITS[rule], ...isWeighted && !dynamicWeights ? [FIXED_WEIGHTS] : []]
   const run = new KitRun<"choice" | "recovery">({
     name,
-    properties: {
-      onlyHealthy: "While any backend is healthy, only healthy backends are picked.",
-      ...rule === "load"
-        ? { leastLoaded: "No healthy backend has fewer active requests for its weight than the one that is picked." }
-        : { fairShare: "Each healthy backend gets picks in proportion to its weight." },
-      progress: "Every call ends, and a backend is picked if one is healthy.",
-    },
+    properties: propertiesOf(rule),
     methods: check.methods,
     faults: [],
     cases: { choice: "the balancer choose among several backends", recovery: "a backend fail and recover" },
@@ -153,6 +156,7 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
   if (result.violation !== undefined) return run.violated(result)
   const tracksHealth = check.methods.has("setHealth")
   if (!tracksHealth) limits.push(ALWAYS_HEALTHY)
+  // Least connections has no cycle that a health check could restart.
   else if (rule !== "load") {
     const result = await run.search(lowTraffic, { search: "swarm", seed, maxExecutions: 1 }, LOW_TRAFFIC.id)
     if (result.violation !== undefined) return run.violated(result, LOW_TRAFFIC)
@@ -161,7 +165,7 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
     (dynamicWeights ? ", with changing weights" : "")
   if (rule !== "chance") return run.finish("passed", workloads)
 
-  const completed: Array<Pick<LongRun, "weights" | "picks">> = []
+  const completed: Array<Picks> = []
   for (const longRun of longRuns(isWeighted, effort)) {
     let picks = 0
     const scenario = longRunScenario(check, longRun, (made) => picks = made)

@@ -6,9 +6,9 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import { faultProfiles, type NodeContext, type SimulatedNode } from "../simulation/index.ts"
+import { faultProfiles, type NodeContext, type SimulatedNode, type World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
-import { type KitScenario, loadFastCheck } from "./kit.ts"
+import type { KitScenario } from "./kit.ts"
 import {
   clusterSize,
   connected,
@@ -27,7 +27,7 @@ import {
   turnsIn,
   within,
 } from "./nodes.ts"
-import { type Async, attempt, described } from "./outcome.ts"
+import { type Async, attempt, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { checkMethods, checkShape } from "./validation.ts"
 
@@ -84,89 +84,98 @@ const workloadsOf = (fc: typeof FastCheck, size: number, settings: NodeSettings)
     faultySteps: fc.constantFrom(60, 60, 120, 200),
   })
 
-const scenarioOf =
-  (subject: ConsensusSubject, settings: NodeSettings, workloads: FastCheck.Arbitrary<Workload>): KitScenario<Case> =>
-  (world, reach) => {
-    const { faultySteps, isolatesDecider, recovery, spread, starts } = world.choose("workload", workloads)
-    const nodes = world.cluster<Proposer>(
-      "n",
-      starts.length,
-      (context) => checkMethods("node of checkConsensus", subject.node(context), ["propose"]),
-    )
-    const proposed = new Set<string>()
-    const deciders = new Set<SimulatedNode<Proposer>>()
-    const failures = new Map<SimulatedNode<Proposer>, () => string>()
-    let first: { readonly name: string; readonly value: string } | undefined
-    let pending = 0
-    let isFaulty = true
-    let hasTurns = false
+type Member = SimulatedNode<Proposer>
 
-    /** Returns whether the node has decided. */
-    const propose = async (node: SimulatedNode<Proposer>): Promise<boolean> => {
-      const { local, name } = node
-      const own = `v${proposed.size + 1}`
-      proposed.add(own)
-      if (++pending > 1) reach("contention")
-      const outcome = await attempt(() => local.propose(own))
-      pending--
-      const { value } = outcome
-      if (value === undefined || value === null) {
-        failures.set(node, () => `the last of its proposals that ended ${described(outcome)}`)
-        return false
-      }
-      if (!proposed.has(value)) world.fail("validity", `${name} decides ${shown(value)}, which no node has proposed`)
-      if (first === undefined && isFaulty) {
-        reach("decision")
-        if (isolatesDecider && !hasTurns) world.partition(...split(nodes, nodes.indexOf(node)))
-      }
-      deciders.add(node)
-      first ??= { name, value }
-      if (first.value !== value) {
-        world.fail("agreement", `${first.name} decided ${shown(first.value)}, but ${name} decides ${shown(value)}`)
-      }
-      return true
+/** Makes proposals, and checks `validity` and `agreement` on their results. */
+const proposalsOf = (world: World, reach: (reached: Case) => void, onFirstDecision: (node: Member) => void) => {
+  const proposed = new Set<string>()
+  const deciders = new Set<Member>()
+  const lastFailures = new Map<Member, Outcome<unknown>>()
+  let first: { readonly name: string; readonly value: string } | undefined
+  let pending = 0
+
+  /** Returns whether the node has decided. */
+  const propose = async (node: Member): Promise<boolean> => {
+    const { local, name } = node
+    const own = `v${proposed.size + 1}`
+    proposed.add(own)
+    if (++pending > 1) reach("contention")
+    const outcome = await attempt(() => local.propose(own))
+    pending--
+    const { value } = outcome
+    if (value === undefined || value === null) {
+      lastFailures.set(node, outcome)
+      return false
     }
-
-    /** The first retries are quick, to duel. Later ones back off, to outlast an election. */
-    const proposeWithRetries = async (node: SimulatedNode<Proposer>, shouldRetry: () => boolean): Promise<void> => {
-      for (let retry = 0; shouldRetry() && !await propose(node); retry++) {
-        await sleep(Math.min(3 ** retry, 250) * world.choose(node.name, [1, 2, 3, 4]))
-      }
+    if (!proposed.has(value)) world.fail("validity", `${name} decides ${shown(value)}, which no node has proposed`)
+    if (first === undefined) onFirstDecision(node)
+    deciders.add(node)
+    first ??= { name, value }
+    if (first.value !== value) {
+      world.fail("agreement", `${first.name} decided ${shown(first.value)}, but ${name} decides ${shown(value)}`)
     }
-
-    world.process("kit", async () => {
-      hasTurns = turnsIn(world, nodes, settings, [false, true, true], true) !== undefined
-      if (!hasTurns) world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
-      let active = nodes.length
-      const proposers = starts.map(async (start, id) => {
-        // Every quorum needs a proposer.
-        if (start !== null || hasTurns) {
-          await sleep((start ?? 0) * spread / 8).then(() => proposeWithRetries(nodes[id], () => isFaulty))
-        }
-        active--
-      })
-      let steps = 0
-      const maxSteps = (hasTurns ? TURN_STEPS : faultySteps) * nodes.length
-      await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > maxSteps))
-      isFaulty = false
-
-      const live = recover(world, nodes, recovery)
-      for (const node of live) {
-        // Only one node decides a second time: asking all again would take half of the budget.
-        const decided = proposers[nodes.indexOf(node)].then(() =>
-          proposeWithRetries(node, () => !deciders.has(node) || node === live[0])
-        ).then(() => true)
-        if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
-        const reason = failures.get(node)?.() ?? "its proposal is pending"
-        return world.fail(
-          "progress",
-          `${connected(live, settings.timeout)}, but ${node.name} does not decide: ${reason}`,
-        )
-      }
-      if (recovery.losesMinority) reach("failover")
-      world.stop()
-    }, { reliable: true })
+    return true
   }
+
+  /** The first retries are quick, to duel. Later ones back off, to outlast an election. */
+  const proposeWithRetries = async (node: Member, shouldRetry: () => boolean): Promise<void> => {
+    for (let retry = 0; shouldRetry() && !await propose(node); retry++) {
+      await sleep(Math.min(3 ** retry, 250) * world.choose(node.name, [1, 2, 3, 4]))
+    }
+  }
+  return { deciders, lastFailures, proposeWithRetries }
+}
+
+const scenarioOf = (
+  subject: ConsensusSubject,
+  settings: NodeSettings,
+  { faultySteps, isolatesDecider, recovery, spread, starts }: Workload,
+): KitScenario<Case> =>
+(world, reach) => {
+  const nodes = world.cluster<Proposer>(
+    "n",
+    starts.length,
+    (context) => checkMethods("node of checkConsensus", subject.node(context), ["propose"]),
+  )
+  let isFaulty = true
+  let hasTurns = false
+  const { deciders, lastFailures, proposeWithRetries } = proposalsOf(world, reach, (decider) => {
+    if (!isFaulty) return
+    reach("decision")
+    // Turns choose their own partitions.
+    if (isolatesDecider && !hasTurns) world.partition(...split(nodes, nodes.indexOf(decider)))
+  })
+
+  world.process("kit", async () => {
+    hasTurns = turnsIn(world, nodes, settings, [false, true, true], true) !== undefined
+    if (!hasTurns) world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
+    let active = nodes.length
+    const proposers = starts.map(async (start, id) => {
+      // Every quorum needs a proposer.
+      if (start !== null || hasTurns) {
+        await sleep((start ?? 0) * spread / 8).then(() => proposeWithRetries(nodes[id], () => isFaulty))
+      }
+      active--
+    })
+    let steps = 0
+    const maxSteps = (hasTurns ? TURN_STEPS : faultySteps) * nodes.length
+    await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > maxSteps))
+    isFaulty = false
+
+    const live = recover(world, nodes, recovery)
+    for (const node of live) {
+      // Only one node decides a second time: asking all again would take half of the budget.
+      const mustDecide = (): boolean => !deciders.has(node) || node === live[0]
+      const decided = proposers[nodes.indexOf(node)].then(() => proposeWithRetries(node, mustDecide)).then(() => true)
+      if (await within(settings.timeout + MAX_FAULTY_TIME, decided)) continue
+      const failure = lastFailures.get(node)
+      const reason = failure ? `the last of its proposals that ended ${described(failure)}` : "its proposal is pending"
+      return world.fail("progress", `${connected(live, settings.timeout)}, but ${node.name} does not decide: ${reason}`)
+    }
+    if (recovery.losesMinority) reach("failover")
+    world.stop()
+  }, { reliable: true })
+}
 
 /**
  * Checks a consensus protocol for `agreement`, `validity` and `progress`, while nodes crash and restart, the network is
@@ -192,7 +201,7 @@ export const checkConsensus = async <Node = any>(
   checkShape(`the subject of ${name}`, subject, { node: "function", nodes: "integer?" })
   const size = clusterSize(name, subject.nodes)
   const settings = nodeSettingsOf(name, options)
-  const kit = {
+  return runNodeKit<Case, Workload>({
     name,
     properties: {
       agreement: "No two proposals return different values.",
@@ -210,12 +219,11 @@ export const checkConsensus = async <Node = any>(
       ...excludedFaults(settings),
     ],
     reference: "consensus/single-decree-paxos",
-  }
-  return runNodeKit<Case>(kit, settings, {
-    scenario: scenarioOf(subject, settings, workloadsOf(await loadFastCheck(name), size, settings)),
     steps: STEPS,
     workloads: `competing proposals at ${size} nodes`,
-  })
+    generated: (fc) => workloadsOf(fc, size, settings),
+    scenario: (workload) => scenarioOf(subject, settings, workload),
+  }, settings)
 }
 
 /**

@@ -7,14 +7,14 @@
 import type { SpaceTime } from "../../report/diagram/space-time.ts"
 import { count } from "../simulation/report.ts"
 
-/** Keeps `kept` rows at each end of a simulation's diagram, and replaces the rest with one. */
-export const excerptOf = (diagram: SpaceTime, kept = 600): SpaceTime => {
+/** Keeps `margin` rows at each end of a simulation's diagram, and replaces the rest with one. */
+export const excerptOf = (diagram: SpaceTime, margin = 600): SpaceTime => {
   const { messages, rows } = diagram
-  const omitted = rows.length - 2 * kept
+  const omitted = rows.length - 2 * margin
   if (omitted <= 1) return diagram
-  const rowOf = (row: number): number => row < kept ? row : Math.max(kept, row - omitted + 1)
+  const rowOf = (row: number): number => row < margin ? row : Math.max(margin, row - omitted + 1)
   const gap = {
-    ...rows[kept + omitted - 1],
+    ...rows[margin + omitted - 1],
     says: `… ${count(omitted, "step")}`,
     changes: [],
     lanes: [],
@@ -22,8 +22,8 @@ export const excerptOf = (diagram: SpaceTime, kept = 600): SpaceTime => {
   }
   return {
     ...diagram,
-    rows: rows.toSpliced(kept, omitted, gap),
+    rows: rows.toSpliced(margin, omitted, gap),
     messages: messages.map((message) => ({ ...message, sentAt: rowOf(message.sentAt), endsAt: rowOf(message.endsAt!) }))
-      .filter(({ endsAt, sentAt }) => sentAt !== kept || endsAt !== kept),
+      .filter(({ endsAt, sentAt }) => sentAt !== margin || endsAt !== margin),
   }
 }

@@ -1,21 +1,21 @@
 /**
- * The kit for request handlers with idempotency keys. As in `spec/service/idempotency-key.ts`, each effect appends to a
- * log, and its receipt names its position there.
+ * The kit for request handlers with idempotency keys.
  *
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import { timesDone } from "../../../spec/service/idempotency-key.ts"
+import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { EffectLog } from "./idempotency-log.ts"
 import type { KitScenario } from "./kit.ts"
-import { type KitOptions, settingsOf } from "./options.ts"
+import { type KitOptions, MAX_DELAY, settingsOf, STORE_FAULTS } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import { afterSteps } from "./step-limit.ts"
-import { addProbe, clientName, isLegacyReplay, runClientKit, ZOMBIE_REQUEST } from "./store-clients.ts"
+import { addProbe, clientName, runClientKit, ZOMBIE_REQUEST } from "./store-clients.ts"
 import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
-import { checkShape } from "./validation.ts"
+import { checkFunction, checkShape } from "./validation.ts"
 
 /**
  * A request handler for {@link checkIdempotency}. The kit supplies the `effect`, such as a payment: it is not
@@ -58,15 +58,12 @@ interface Plan {
    * Whether a key that may stay blocked is retried after `timeout` and for hours, when its claim may have expired. A
    * handler that polls meanwhile takes many steps, so not all workloads do that.
    */
-  readonly retriesLate: boolean
+  readonly retriesLate?: boolean
   /** Whether each key is retried once more, shortly before its retention ends. */
   readonly retriesLast?: boolean
   /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
   readonly isSticky?: boolean
 }
-
-const MAX_DELAY = 30_000
-const FAULTS = ["lost", "crash", "late"] as const
 
 /** The caller's timeout, in milliseconds. Like an HTTP client, it then retries while its first request still runs. */
 const CLIENT_TIMEOUT = 2_000
@@ -75,79 +72,103 @@ const RETRY_DELAY = 100
 /** A sticky request is retried this often, `timeout` apart. A fault can fail one of these retries. */
 const STICKY_RETRIES = 3
 
+/** The key that only the probe uses, after the faults. */
+const NEW_KEY = "new"
+
 /** A store that truncates keys, or matches their prefixes, confuses these. */
 const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e6b8c0d${end}`)
 
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
-const receiptsOf = async <Store extends object>(
-  subject: IdempotencySubject<Store, CreatedStore<Store>>,
-  store: Store,
-  key: string,
-) => {
+type Subject = IdempotencySubject<any, unknown>
+
+/** Sends a request to a server, and returns whether that has ever returned a receipt for the key. */
+type Send = (key: string, clientTimeout?: number) => Promise<boolean>
+
+/** The state that the clients of one execution share. */
+interface Context {
+  readonly world: World
+  readonly subject: Subject
+  readonly timeout: number
+  readonly log: EffectLog
+  /** Starts a server. */
+  readonly start: (id: string) => Send
+}
+
+const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
   const outcome = await attempt(() => subject.receipts!(store, key))
-  if (Array.isArray(outcome.value)) return outcome.value as ReadonlyArray<unknown>
+  if (Array.isArray(outcome.value)) return outcome.value
   throw invalid(`receipts of checkIdempotency ${described(outcome)}; return a list`)
 }
 
-const scenarioOf = <Store extends object>(
-  subject: IdempotencySubject<Store, CreatedStore<Store>>,
+/** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
+const outwaitClaim = async ({ log, start, timeout, world }: Context, id: string, blocked: string): Promise<void> => {
+  const since = world.now
+  const send = start(id)
+  log.mayRepeat = true
+  while (log.timesDone(blocked) === 1) {
+    if (world.now > HORIZON.milliseconds) return
+    await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
+    await send(blocked)
+  }
+  // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
+  await sleep(since + world.now)
+  // A new server has no cached receipt.
+  if (!await start(id)(NEW_KEY, timeout) || log.timesDone(NEW_KEY) > 1) return
+  world.fail("atMostOnce", `the effect for ${shown(blocked)} happens twice: its claim expires before completed keys do`)
+}
+
+/** Retries every key on a new server, and makes the final checks. */
+const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
+  const { log, start, subject, timeout, world } = context
+  const keys = new Set([...plan.servers.flat(), NEW_KEY])
+  if (plan.retriesLast) await sleep(Math.max(0, 0.95 * (subject.retention ?? timeout) - world.now))
+  const send = start(id)
+  let blocked: string | undefined
+  for (const key of keys) {
+    // Unless the handler recovers, a fault may leave a key claimed forever.
+    const isRequired = key === NEW_KEY || subject.recovers || world.faults.length === 0
+    if (await send(key) || !(isRequired || plan.retriesLate)) continue
+    await sleep(timeout)
+    if (await send(key, isRequired ? timeout : CLIENT_TIMEOUT)) continue
+    if (isRequired) {
+      return world.fail("progress", `the request ${shown(key)} gets no receipt, even when retried after ${timeout} ms`)
+    }
+    if (log.timesDone(key) > 0) blocked = key
+  }
+  if (subject.receipts) { for (const key of keys) log.checkReceipts(key, await receiptsOf(subject, store, key)) }
+  if (blocked !== undefined) await Promise.race([outwaitClaim(context, id, blocked), afterSteps(world, HORIZON.steps)])
+}
+
+const scenarioOf = (
+  subject: Subject,
   connector: StoreConnector,
   timeout: number,
-  { isSticky, retriesLast, retriesLate, servers }: Plan,
+  plan: Plan,
 ): KitScenario<"duplicate" | "success"> =>
 async (world, reach) => {
-  const log: Array<string> = []
-  let mayHaveForgotten = false
-  const receiptOf = (key: string): string | undefined =>
-    log.includes(key) ? `receipt-${log.lastIndexOf(key) + 1}` : undefined
-  const perform = (key: string): string => {
-    log.push(key)
-    reach("success")
-    if (timesDone(log, key) > 1 && !mayHaveForgotten) {
-      world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
-    }
-    return receiptOf(key)!
-  }
-  const { store } = await connector.open(world, () => subject.store(perform))
+  const log = new EffectLog(world, subject.receipts !== undefined, () => reach("success"))
+  const { store } = await connector.open(world, () => subject.store(log.perform) as object)
   // With the receipts of an earlier execution, every request would be a duplicate, and pass.
-  if (subject.receipts && (await receiptsOf(subject, store, "new")).length > 0) {
+  if (subject.receipts && (await receiptsOf(subject, store, NEW_KEY)).length > 0) {
     throw invalid("receipts of checkIdempotency finds one in a new store; reset it in store, before each execution")
   }
-  const effect = world.remote("effect", async (key: string) => perform(key), { ordered: false })
+  const effect = world.remote("effect", async (key: string) => log.perform(key), { ordered: false })
   const running: Array<string> = []
-  /** The responses that must be compared with `receipts`. */
-  const responses: Array<{ readonly key: string; readonly receipt: unknown }> = []
 
-  /**
-   * Starts a server. The returned function sends a request, and reports whether the server has returned a receipt for
-   * that key.
-   */
-  const start = (id: string): (key: string, clientTimeout?: number) => Promise<boolean> => {
-    const handle = subject.handler(store, effect)
-    if (typeof handle !== "function") {
-      throw invalid(`handler of checkIdempotency returns ${shown(handle)}; it must return a function (key) => receipt`)
-    }
+  const start = (id: string): Send => {
+    const handle = checkFunction("handler of checkIdempotency", subject.handler(store, effect), "(key) => receipt")
     const answered = new Set<string>()
     const request = async (key: string): Promise<void> => {
       if (running.includes(key)) reach("duplicate")
       running.push(key)
       const outcome = await attempt(() => handle(key))
       running.splice(running.indexOf(key), 1)
-      const text = (): string => `the request ${shown(key)} ${described(outcome)}`
-      world.note(() => `${id}: ${text()}`)
+      world.note(() => `${id}: the request ${shown(key)} ${described(outcome)}`)
       if (outcome.value === undefined || outcome.value === null) return
       answered.add(key)
-      if (subject.receipts) {
-        responses.push({ key, receipt: outcome.value })
-        return reach("success")
-      }
-      const receipt = receiptOf(key)
-      if (outcome.value === receipt) return
-      const truth = receipt === undefined ? "has not happened" : `returned ${shown(receipt)}`
-      const advice = log.length === 0 ? ". If the handler writes its effect to the store itself, add receipts" : ""
-      world.fail("sameResponse", `${text()}, but effect(${shown(key)}) ${truth}${advice}`)
+      log.responded(key, outcome.value)
     }
     return (key, clientTimeout = CLIENT_TIMEOUT) =>
       new Promise((resolve) => {
@@ -160,11 +181,11 @@ async (world, reach) => {
       })
   }
 
-  for (const [index, keys] of servers.entries()) {
+  for (const [index, keys] of plan.servers.entries()) {
     world.process(clientName(index), () => {
       const send = start(clientName(index))
       return Promise.all(keys.map(async (key) => {
-        if (await send(key) || await sleep(RETRY_DELAY, key).then(send) || !isSticky) return
+        if (await send(key) || await sleep(RETRY_DELAY, key).then(send) || !plan.isSticky) return
         for (let tried = 0; tried < STICKY_RETRIES; tried++) {
           if (await sleep(timeout).then(() => send(key, timeout))) return
         }
@@ -172,61 +193,10 @@ async (world, reach) => {
       }))
     })
   }
-
-  /** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
-  const outwaitClaim = async (id: string, blocked: string, completed: string): Promise<void> => {
-    const since = world.now
-    const send = start(id)
-    mayHaveForgotten = true
-    while (timesDone(log, blocked) === 1) {
-      if (world.now > HORIZON.milliseconds) return
-      await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
-      await send(blocked)
-    }
-    // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
-    await sleep(since + world.now)
-    // A new server has no cached receipt.
-    if (!await start(id)(completed, timeout) || timesDone(log, completed) > 1) return
-    world.fail(
-      "atMostOnce",
-      `the effect for ${shown(blocked)} happens twice: its claim expires before completed keys do`,
-    )
-  }
-
-  const checkReceipts = async (key: string): Promise<void> => {
-    const receipts = await receiptsOf(subject, store, key)
-    if (receipts.length > 1) {
-      return world.fail("atMostOnce", `the effect for ${shown(key)} has the receipts ${shown(receipts)}`)
-    }
-    const wrong = responses.find((response) => response.key === key && response.receipt !== receipts[0])
-    if (wrong === undefined) return
-    const message = `the request ${shown(key)} returned ${shown(wrong.receipt)}, but its receipts are ${
-      shown(receipts)
-    }`
-    world.fail("sameResponse", message)
-  }
-
-  addProbe(world, async (id) => {
+  addProbe(world, (id) => {
+    // A request that has outlived its client's timeout may still need its connection.
     if (running.length === 0) connector.leaks.check()
-    const keys = new Set([...servers.flat(), "new"])
-    if (retriesLast) await sleep(Math.max(0, 0.95 * (subject.retention ?? timeout) - world.now))
-    const send = start(id)
-    let blocked: string | undefined
-    for (const key of keys) {
-      const isRequired = key === "new" || subject.recovers || world.faults.length === 0
-      if (await send(key) || !(isRequired || retriesLate)) continue
-      await sleep(timeout)
-      if (await send(key, isRequired ? timeout : CLIENT_TIMEOUT)) continue
-      if (isRequired) {
-        return world.fail(
-          "progress",
-          `the request ${shown(key)} gets no receipt, even when retried after ${timeout} ms`,
-        )
-      }
-      if (log.includes(key)) blocked = key
-    }
-    if (subject.receipts) { for (const key of keys) await checkReceipts(key) }
-    if (blocked !== undefined) await Promise.race([outwaitClaim(id, blocked, "new"), afterSteps(world, HORIZON.steps)])
+    return probe({ world, subject, timeout, log, start }, store, plan, id)
   })
 }
 
@@ -272,7 +242,7 @@ export const checkIdempotency = async <Store extends object>(
       `retention in the subject of ${name} is ${retention}; it must be at least timeout, ${settings.timeout}`,
     )
   }
-  const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
+  const connector = new StoreConnector(subject.remote, settings.isLegacy)
   return runClientKit<"duplicate", Plan>({
     name,
     properties: {
@@ -280,7 +250,7 @@ export const checkIdempotency = async <Store extends object>(
       sameResponse: "Every response is the receipt of the effect for its key.",
       progress: `A retried request gets a receipt${subject.recovers ? "" : ", unless a fault has blocked its key"}.`,
     },
-    faults: FAULTS,
+    faults: STORE_FAULTS,
     cases: { duplicate: "two requests with the same key overlap" },
     limits: [
       `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${
@@ -299,17 +269,17 @@ export const checkIdempotency = async <Store extends object>(
     expiry: recovers ? {} : undefined,
     reference: "service/idempotency-key",
     fixed: [
-      { plan: { servers: [["k"], ["k"]], retriesLate: false } },
-      { plan: { servers: [["k", "k", "l"]], retriesLate: false } },
-      ...FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLate: false }, fault })),
-      ...FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLate: true }, fault })),
-      ...FAULTS.map((fault) => ({ plan: { servers: [["k"], ["k"]], retriesLate: false }, fault })),
-      { plan: { servers: [SIMILAR_KEYS], retriesLate: false }, weight: 0 },
-      { plan: { servers: [["k"]], retriesLate: false, retriesLast: true }, weight: 0 },
-      { plan: { servers: [["k"], ["k"], ["k"]], retriesLate: false } },
-      { plan: { servers: [["k", "k"]], retriesLate: false }, fault: "lost" },
-      { plan: { servers: [["k"]], retriesLate: false }, fault: ZOMBIE_REQUEST, weight: 2 },
-      ...recovers ? [{ plan: { servers: [["k"]], retriesLate: false, isSticky: true }, fault: "lost" } as const] : [],
+      { plan: { servers: [["k"], ["k"]] } },
+      { plan: { servers: [["k", "k", "l"]] } },
+      ...STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"]] }, fault })),
+      ...STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLate: true }, fault })),
+      ...STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"], ["k"]] }, fault })),
+      { plan: { servers: [SIMILAR_KEYS] }, weight: 0 },
+      { plan: { servers: [["k"]], retriesLast: true }, weight: 0 },
+      { plan: { servers: [["k"], ["k"], ["k"]] } },
+      { plan: { servers: [["k", "k"]] }, fault: "lost" },
+      { plan: { servers: [["k"]] }, fault: ZOMBIE_REQUEST, weight: 2 },
+      ...recovers ? [{ plan: { servers: [["k"]], isSticky: true }, fault: "lost" } as const] : [],
     ],
     generated: (fc) => {
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })

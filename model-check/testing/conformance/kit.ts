@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type * as FastCheck from "fast-check"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { tracePage } from "../../report/reporters/page.ts"
 import { legible } from "../../report/text/string.ts"
@@ -68,14 +67,6 @@ const warningLines = (warnings: ReadonlyArray<SimulationWarning>): ReadonlyArray
 
 const listed = (heading: string, sentences: ReadonlyArray<string>): ReadonlyArray<string> =>
   sentences.length === 0 ? [] : [`  ${heading}:`, ...sentences.map((sentence) => `    ${sentence}`)]
-
-/** Loads the optional peer that generates workloads. */
-export const loadFastCheck = (kit: string): Promise<typeof FastCheck> =>
-  import("fast-check").catch((error: { readonly code?: string }) => {
-    throw error.code === "ERR_MODULE_NOT_FOUND"
-      ? invalid(`${kit} needs fast-check; run npm install --save-dev fast-check`)
-      : error
-  })
 
 /** One run of a kit. It accumulates the coverage of its searches. */
 export class KitRun<Case extends string> {

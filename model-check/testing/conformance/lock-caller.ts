@@ -41,10 +41,10 @@ const checkToken = (token: unknown): number | bigint => {
 
 /** A caller that holds the lock at most once at a time. */
 export class LockCaller {
+  readonly id: string
   /** Whether a call has failed while it held the lock, after which its client may consider it a holder still. */
   isInDoubt = false
   readonly #context: LockContext
-  readonly #id: string
   readonly #client: LockClient<unknown>
   readonly #isShared: boolean
   #handle: unknown
@@ -59,20 +59,20 @@ export class LockCaller {
 
   constructor(context: LockContext, id: string, client: LockClient<unknown>, isShared = false) {
     this.#context = context
-    this.#id = id
+    this.id = id
     this.#client = isShared ? client.shared! : client
     this.#isShared = isShared
   }
 
   get holds(): boolean {
-    return this.#context.monitor.holds(this.#id)
+    return this.#context.monitor.holds(this.id)
   }
 
   async acquire(): Promise<boolean> {
     const { contenders, method, reach, world } = this.#context
-    if (contenders.add(this.#id).size > 1 && world.faults.length === 0) reach("contention")
+    if (contenders.add(this.id).size > 1 && world.faults.length === 0) reach("contention")
     const isGranted = await (method === "withLock" ? this.#enter() : this.#acquire(method))
-    if (!isGranted) contenders.delete(this.#id)
+    if (!isGranted) contenders.delete(this.id)
     return isGranted
   }
 
@@ -87,7 +87,7 @@ export class LockCaller {
       if (done > 0) await sleep(milliseconds(percent / checks))
       if (await this.#isHeld() || isLost) continue
       isLost = true
-      monitor.release(this.#id)
+      monitor.release(this.id)
     }
     return !isLost
   }
@@ -96,7 +96,7 @@ export class LockCaller {
   async extend(): Promise<boolean> {
     const { call, isAlone, monitor, world } = this.#context
     if (this.#client.extend === undefined) return true
-    const id = this.#id
+    const id = this.id
     const since = world.now
     const outcome = await call(id, "extend", () => this.#client.extend!(this.#handle))
     world.note(() => `${id}: extend ${described(outcome)}`)
@@ -110,7 +110,7 @@ export class LockCaller {
   /** @param throws - whether the critical section of `withLock` ends with an error. */
   async release(throws = false): Promise<void> {
     const { call, contenders, monitor, world } = this.#context
-    const id = this.#id
+    const id = this.id
     const section = this.#section
     monitor.release(id)
     contenders.delete(id)
@@ -125,8 +125,8 @@ export class LockCaller {
   async #acquire(method: "tryAcquire" | "acquire"): Promise<boolean> {
     const { call, world } = this.#context
     const called = world.now
-    const outcome = await call(this.#id, method, () => this.#client[method]!())
-    world.note(() => `${this.#id}: ${this.#isShared ? "shared." : ""}${method} ${described(outcome)}`)
+    const outcome = await call(this.id, method, () => this.#client[method]!())
+    world.note(() => `${this.id}: ${this.#isShared ? "shared." : ""}${method} ${described(outcome)}`)
     const { ok, value } = outcome
     if (!ok || (method === "tryAcquire" && (value ?? false) === false)) return false
     const advice = value || value === undefined
@@ -140,7 +140,7 @@ export class LockCaller {
   /** Calls `withLock`, and returns when the critical section starts, or the call ends without it. */
   #enter(): Promise<boolean> {
     const { call, monitor, world } = this.#context
-    const id = this.#id
+    const id = this.id
     const called = world.now
     const end = Promise.withResolvers<void>()
     const entry = Promise.withResolvers<boolean>()
@@ -183,7 +183,7 @@ export class LockCaller {
 
   #grant(handle: unknown, called: number, advice = ""): void {
     const { method, monitor, reach, token, world } = this.#context
-    const owner = this.#id
+    const owner = this.id
     const isShared = this.#isShared
     const since = this.#since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
     this.#earlierFaults = world.faults.length
@@ -199,12 +199,12 @@ export class LockCaller {
   readonly #hasSteppedDown = (): boolean => {
     const { detectsLoss, world } = this.#context
     if (this.#isSynchronous) return this.#client.isHeld!(this.#handle) === false
-    return detectsLoss && world.faults.slice(this.#earlierFaults).some(({ target }) => target === this.#id)
+    return detectsLoss && world.faults.slice(this.#earlierFaults).some(({ target }) => target === this.id)
   }
 
   async #isHeld(): Promise<boolean> {
     const { call, isAlone, monitor, terms, world } = this.#context
-    const id = this.#id
+    const id = this.id
     const since = world.now
     const outcome = await call(id, "isHeld", () => {
       const result = this.#client.isHeld!(this.#handle)

@@ -6,15 +6,14 @@
  */
 import { Effect } from "effect"
 import { setTimeout as sleep } from "node:timers/promises"
-import { currentActor } from "../simulation/actor.ts"
-import type { Execution } from "../simulation/execution.ts"
+import { currentExecution } from "../simulation/execution.ts"
 import { isThenable } from "../simulation/remote/reflection.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
 import type { LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { type LockPlan, OUTAGE, RECOVERY_LEASES } from "./lock-workloads.ts"
-import { loseNextRequest, outage } from "./outage.ts"
+import { addCrashingOwner, loseNextRequest, outage } from "./scripted-faults.ts"
 import { addProbe, clientName } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { hasCrashed } from "./watchdog.ts"
@@ -34,7 +33,7 @@ export const electionScenario = (
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
-  const { agenda } = currentActor()!.environment as Execution
+  const { agenda } = currentExecution()
   const candidates = new Map<string, LockClient<unknown>>()
   const campaign = (id: string): void => void candidates.set(id, createClient(subject, store, id))
   let leaders: ReadonlyArray<string> = []
@@ -60,12 +59,9 @@ async (world, reach) => {
   }, { daemon: true, reliable: true })
 
   if (isAbandoned) {
-    // Only a node can be crashed on demand.
-    const owner = world.node("owner", (): object => {
-      if (hasCrashed(world, "owner")) return {}
-      campaign("owner")
-      void world.until(() => leaders.includes("owner")).then(() => owner.crash())
-      return {}
+    addCrashingOwner(world, (id) => {
+      campaign(id)
+      return world.until(() => leaders.includes(id))
     })
   }
   for (const [index, [arrival, [duration]]] of scripts.entries()) {

@@ -9,11 +9,11 @@ import { LockCaller, type LockContext } from "./lock-caller.ts"
 import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
 import { type AnyLockSubject, createClient, type LockClient } from "./lock-subject.ts"
 import { IDLE, type LockPlan, OUTAGE, RECOVERY_LEASES, type Script } from "./lock-workloads.ts"
-import { outage } from "./outage.ts"
+import { addCrashingOwner, outage } from "./scripted-faults.ts"
 import { afterSteps } from "./step-limit.ts"
 import { addCallers, addProbe } from "./store-clients.ts"
 import type { StoreConnector } from "./store-connector.ts"
-import { hasCrashed, watchdog } from "./watchdog.ts"
+import { watchdog } from "./watchdog.ts"
 
 /**
  * The delay before retrying a failed acquisition, as a percentage of the lease. It is shorter than a lease, so that a
@@ -40,6 +40,32 @@ const acquireAll = async (callers: ReadonlyArray<LockCaller>): Promise<boolean> 
 
 const releaseAll = async (callers: ReadonlyArray<LockCaller>): Promise<void> => {
   for (const caller of callers) await caller.release()
+}
+
+/** Makes a caller follow its script. */
+const follow = async (
+  { isAlone, terms: { isLegacy, milliseconds }, world }: LockContext,
+  { isFaultyOnce, scripts, throws }: LockPlan,
+  [arrival, ...turns]: Script,
+  caller: LockCaller,
+): Promise<void> => {
+  // A lone client must recover from a failed attempt, which may have left a flag set or a connection checked out.
+  const mustRecover = (): boolean => scripts.length === 1 && !caller.isInDoubt && !isLegacy
+  if (arrival > 0) await sleep(milliseconds(arrival))
+  for (const turn of turns) {
+    for (let retry = 0; !await caller.acquire(); retry++) {
+      if (retry < RETRIES || (retry < RECOVERY_RETRIES && mustRecover() && !isAlone())) {
+        await sleep(milliseconds(RETRY_DELAY))
+      } else if (isAlone() || mustRecover()) {
+        return world.fail("progress", `${caller.id} is the only client, but does not get the lock`)
+      } else return
+    }
+    for (const [part, duration] of turn.entries()) {
+      if ((part > 0 && !await caller.extend()) || !await caller.work(duration)) break
+    }
+    await caller.release(throws)
+    if (isFaultyOnce) world.endFaults()
+  }
 }
 
 const probe = async (context: LockContext, create: (id: string) => LockClient<unknown>, hasReaders: boolean) => {
@@ -79,11 +105,12 @@ export const lockScenario = (
   subject: AnyLockSubject,
   connector: StoreConnector,
   terms: LockTerms,
-  { isAbandoned, isFaultyOnce, isIdle, isPartitioned, readers = [], scripts, sharing, throws }: LockPlan,
+  plan: LockPlan,
   method: LockContext["method"],
 ): KitScenario<"contention" | "success"> =>
 async (world, reach) => {
-  const { isLegacy, maxDelay, milliseconds, timeout } = terms
+  const { isAbandoned, isIdle, isPartitioned, readers = [], scripts, sharing } = plan
+  const { maxDelay, milliseconds, timeout } = terms
   const { store } = await connector.open(world, () => subject.store())
   // A client may have to wait for the work of all others, and for a recovery.
   const work = scripts.flat(2).reduce((sum, percent) => sum + percent)
@@ -101,41 +128,14 @@ async (world, reach) => {
   }
   const create = (id: string): LockClient<unknown> => createClient(subject, store, id)
 
-  if (isAbandoned) {
-    // Only a node can be crashed on demand.
-    const owner = world.node("owner", (): object => {
-      if (hasCrashed(world, "owner")) return {}
-      void new LockCaller(context, "owner", create("owner")).acquire().then(() => owner.crash())
-      return {}
-    })
-  }
-
-  const follow = async ([arrival, ...turns]: Script, id: string, caller: LockCaller): Promise<void> => {
-    // A lone client must recover from a failed attempt, which may have left a flag set or a connection checked out.
-    const mustRecover = (): boolean => scripts.length === 1 && !caller.isInDoubt && !isLegacy
-    if (arrival > 0) await sleep(milliseconds(arrival))
-    for (const turn of turns) {
-      for (let retry = 0; !await caller.acquire(); retry++) {
-        if (retry < RETRIES || (retry < RECOVERY_RETRIES && mustRecover() && !context.isAlone())) {
-          await sleep(milliseconds(RETRY_DELAY))
-        } else if (context.isAlone() || mustRecover()) {
-          return world.fail("progress", `${id} is the only client, but does not get the lock`)
-        } else return
-      }
-      for (const [part, duration] of turn.entries()) {
-        if ((part > 0 && !await caller.extend()) || !await caller.work(duration)) break
-      }
-      await caller.release(throws)
-      if (isFaultyOnce) world.endFaults()
-    }
-  }
+  if (isAbandoned) addCrashingOwner(world, (id) => new LockCaller(context, id, create(id)).acquire())
   addCallers(
     world,
     sharing,
     create,
     scripts.map((script, index) => async (id, client) => {
       await Promise.all([
-        follow(script, id, new LockCaller(context, id, client, readers.includes(index))),
+        follow(context, plan, script, new LockCaller(context, id, client, readers.includes(index))),
         isPartitioned && index === 0 && outage(world, milliseconds(OUTAGE.delay), milliseconds(OUTAGE.duration)),
       ])
     }),

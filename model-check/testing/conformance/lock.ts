@@ -32,7 +32,7 @@ import {
 } from "./lock-workloads.ts"
 import { type KitOptions, settingsOf } from "./options.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { isLegacyReplay, runClientKit, sharingLimit } from "./store-clients.ts"
+import { runClientKit, sharingLimit } from "./store-clients.ts"
 import { type CreatedStore, StoreConnector } from "./store-connector.ts"
 import { checkShape } from "./validation.ts"
 
@@ -111,7 +111,8 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
 const referenceOf = ({ hasSharedMode, hasToken, methods, permits }: LockFeatures): string => {
   if (methods[0] === "isHeld") return "lock/leader-election"
   if (hasSharedMode) return "lock/reader-writer-lock"
-  return permits > 1 ? "lock/semaphore" : hasToken ? "lock/fenced-lease" : "lock/pessimistic-lock"
+  if (permits > 1) return "lock/semaphore"
+  return hasToken ? "lock/fenced-lease" : "lock/pessimistic-lock"
 }
 
 /**
@@ -142,7 +143,7 @@ export const checkLock = async <Store extends object, Handle = any>(
 ): Promise<KitResult> => {
   checkSubject(subject)
   const settings = settingsOf("checkLock", options)
-  const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
+  const connector = new StoreConnector(subject.remote, settings.isLegacy)
   const features = await featuresOf(subject, connector, settings)
   const { canExtend, detectsLoss, hasSharedMode, isLeased, methods, permits, renews } = features
   if (methods[0] === "isHeld") checkElection(subject)
@@ -155,7 +156,7 @@ export const checkLock = async <Store extends object, Handle = any>(
     maxDelay,
     milliseconds,
     timeout: settings.timeout,
-    isLegacy: isLegacyReplay(settings),
+    isLegacy: settings.isLegacy,
   }
   const others = { extend: canExtend, isHeld: detectsLoss, release: needsRelease(methods), shared: hasSharedMode }
   return runClientKit<"contention", LockPlan>({

@@ -5,12 +5,12 @@
  */
 import type * as FastCheck from "fast-check"
 import { takeTurns } from "../simulation/cluster/cluster.ts"
-import type { FaultProfile, SimulatedNode, SimulationOptions, World } from "../simulation/index.ts"
-import { isLegacyToken } from "../simulation/search/replay-token.ts"
-import { invalid } from "../simulation/simulation-error.ts"
+import type { FaultProfile, SimulatedNode, World } from "../simulation/index.ts"
+import { loadFastCheck } from "../simulation/search/fast-check.ts"
 import { type Kit, type KitScenario, runKit } from "./kit.ts"
 import { type KitFault, type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import type { KitResult } from "./result.ts"
+import { checkAtLeast } from "./validation.ts"
 
 /**
  * How a kit for nodes searches.
@@ -25,25 +25,20 @@ export interface NodeKitOptions extends KitOptions {
 /** The options with their defaults. */
 export interface NodeSettings extends KitSettings {
   readonly duplicates: boolean
-  /** Whether a token of 0.7.0 is replayed, which needs the workloads of that release. */
-  readonly isLegacy: boolean
 }
 
 /** @throws {@link SimulationError} for an unknown or invalid option. */
-export const nodeSettingsOf = (kit: string, options: NodeKitOptions = {}): NodeSettings => {
-  const settings = settingsOf(kit, options, { duplicates: "boolean?" })
-  const isLegacy = settings.replay !== undefined && isLegacyToken(settings.replay.split("/").at(-1)!)
-  return { ...settings, duplicates: options.duplicates ?? false, isLegacy }
-}
+export const nodeSettingsOf = (kit: string, options: NodeKitOptions = {}): NodeSettings => ({
+  ...settingsOf(kit, options, { duplicates: "boolean?" }),
+  duplicates: options.duplicates ?? false,
+})
 
 /** The faults of the kits for replicas. */
 export const REPLICA_FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "crash", "partition"]
 
 /** @throws {@link SimulationError} if the cluster is too small for a minority to fail. */
-export const clusterSize = (kit: string, nodes = 3, least = 3): number => {
-  if (nodes < least) {
-    throw invalid(`nodes in the subject of ${kit} is ${nodes}; it must be at least ${least}, so that one may fail`)
-  }
+export const clusterSize = (kit: string, nodes = 3, min = 3): number => {
+  checkAtLeast(kit, "nodes", nodes, min, ", so that one may fail")
   return nodes
 }
 
@@ -57,6 +52,14 @@ export const within = <A>(milliseconds: number, promise: Promise<A>): Promise<A 
     const timer = setTimeout(() => resolve(undefined), milliseconds)
     promise.then(resolve, reject).finally(() => clearTimeout(timer))
   })
+
+/** Waits for a condition, or until a timeout. After the timeout, the condition is no longer evaluated. */
+export const waitUntil = (world: World, milliseconds: number, condition: () => boolean): Promise<void> => {
+  let isOver = false
+  const wait = within(milliseconds, world.until(() => isOver || condition()))
+  void wait.then(() => isOver = true)
+  return wait
+}
 
 /** A profile without the faults that the implementation need not tolerate. No kit pauses nodes. */
 export const tolerated = (profile: FaultProfile, { duplicates, without }: NodeSettings): FaultProfile => ({
@@ -81,6 +84,7 @@ export const turnsIn = (
   odds: ReadonlyArray<boolean>,
   isOneShot = false,
 ): ((id: number) => number) | undefined => {
+  // Turns lose and delay messages, and partition the nodes, so they need all three faults.
   const isExcluded = settings.without.some((fault) => fault === "lost" || fault === "late" || fault === "partition")
   if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined
   // Turns restart nodes at rates of their own. This one is for a write after a send.
@@ -97,24 +101,29 @@ export const excludedFaults = ({ duplicates, without }: NodeSettings): Array<str
 /** Few executions are longer than this, unless the nodes make no progress. */
 const ORDINARY_STEPS = 20_000
 
-/**
- * Runs a swarm search. Executions have no faults until the scenario sets some.
- *
- * @param steps - the budget at the default effort.
- * @param workloads - a description of the generated workloads.
- */
-export const runNodeKit = <Case extends string>(
-  kit: Kit<Case>,
+/** A kit for nodes. Each execution draws a workload, and has no faults until its scenario sets some. */
+export interface NodeKit<Case extends string, Workload> extends Kit<Case> {
+  /** The budget at the default effort. */
+  readonly steps: number
+  /** A description of the generated workloads. */
+  readonly workloads: string
+  readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Workload>
+  readonly scenario: (workload: Workload) => KitScenario<Case>
+}
+
+/** Runs a kit for nodes, as a swarm search. */
+export const runNodeKit = async <Case extends string, Workload>(
+  kit: NodeKit<Case, Workload>,
   settings: KitSettings,
-  { scenario, steps, workloads }: {
-    readonly scenario: KitScenario<Case>
-    readonly steps: number
-    readonly workloads: string
-  },
 ): Promise<KitResult> => {
   const { effort, seed } = settings
-  const options: SimulationOptions = { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(steps * effort) }
-  return runKit(kit, settings, { scenario, options, ordinarySteps: ORDINARY_STEPS, workloads })
+  const generated = kit.generated(await loadFastCheck(kit.name))
+  return runKit(kit, settings, {
+    scenario: (world, reach) => kit.scenario(world.choose("workload", generated))(world, reach),
+    options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
+    ordinarySteps: ORDINARY_STEPS,
+    workloads: kit.workloads,
+  })
 }
 
 /** Rotates the nodes to start at `first`, and splits them into the largest minority and the rest. */

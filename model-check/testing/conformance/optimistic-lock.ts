@@ -8,26 +8,26 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
-import { type KitOptions, settingsOf } from "./options.ts"
-import { type Async, described } from "./outcome.ts"
+import { type KitOptions, MAX_DELAY, settingsOf, STORE_FAULTS } from "./options.ts"
+import { type Async, described, type Outcome } from "./outcome.ts"
 import { asserted, type KitResult } from "./result.ts"
 import {
   addCallers,
   addProbe,
   clientName,
   describeSharing,
-  isLegacyReplay,
   runClientKit,
   sharingLimit,
   ZOMBIE_REQUEST,
 } from "./store-clients.ts"
 import { type CreatedStore, type Sharing, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkMethods, checkShape } from "./validation.ts"
-import { watchdog } from "./watchdog.ts"
+import { watchdog, type WatchedCall } from "./watchdog.ts"
 
 /**
  * A record under an optimistic lock, for {@link checkOptimisticLock}.
@@ -79,8 +79,6 @@ interface Update {
 }
 
 const BASE = 100
-const MAX_DELAY = 30_000
-const FAULTS = ["lost", "crash", "late"] as const
 
 /** The rival stops after this many updates, or after `MAX_DELAY`, so that a client that retries forever succeeds. */
 const MAX_RIVAL_UPDATES = 25
@@ -101,24 +99,18 @@ const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [s
   return undefined
 }
 
-const scenarioOf = <Store extends object>(
-  subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
-  connector: StoreConnector,
-  timeout: number,
-  plan: Plan,
-): KitScenario<"contention" | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  // The last sleep of an exponential backoff is a multiple of the time for which the rival wrote.
-  const call = watchdog(world, timeout + (plan === "rival" ? 20 : 1) * MAX_DELAY)
+type Case = "contention" | "success"
+type Client = ReturnType<OptimisticLockSubject<object>["client"]>
+type RecordedClient = ReturnType<ReturnType<typeof recorderOf>["recorded"]>
+
+/** Records the updates of one execution, and checks the final value against them. */
+const recorderOf = (world: World, reach: (reached: Case) => void, call: WatchedCall) => {
   const updates: Array<Update> = []
   let running = 0
   let advice = ""
-  const create = (id: string) =>
-    checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
 
   /** A client whose updates are recorded. */
-  const recorded = (id: string, client = create(id)) => {
+  const recorded = (id: string, client: Client) => {
     let current: Update | undefined
     /** Returns how the call ended, unless it succeeded. */
     const update = async (onAttempt?: () => void): Promise<string | undefined> => {
@@ -154,32 +146,58 @@ async (world, reach) => {
     return { read: () => call(id, "read", () => client.read()), update, updateAlone }
   }
 
-  const addRivals = (): void => {
-    // A client may have cached the record, until a conflict or for some time.
-    const retryDelays = [1, 1_000, timeout]
-    let phase: "contention" | "rival alone" | "a alone" = "contention"
-    let attempts = 0
-    world.process("rival", async () => {
-      const { update, updateAlone } = recorded("rival")
-      for (let done = 0; done < MAX_RIVAL_UPDATES; done++) {
-        await world.until(() => attempts > done || phase !== "contention")
-        if (attempts <= done || world.now > MAX_DELAY) break
-        await update()
-      }
-      await world.until(() => phase === "rival alone")
-      await updateAlone(retryDelays)
-      phase = "a alone"
-    })
-    world.process("a", async () => {
-      const { update, updateAlone } = recorded("a")
-      await update(() => attempts++)
-      phase = "rival alone"
-      await world.until(() => phase === "a alone")
-      await updateAlone(retryDelays)
-    })
+  const checkFinalValue = (outcome: Outcome<unknown>): void => {
+    if (!outcome.ok) return world.fail("progress", `read runs alone, but ${described(outcome)}`)
+    const { value } = outcome
+    if (typeof value !== "number") throw invalid(`read of checkOptimisticLock ${described(outcome)}; return a number`)
+    const [property, reason] = problemWith(value, updates) ?? []
+    if (property !== undefined) world.fail(property, `the final value is ${value}: ${reason}${advice}`)
   }
+  return { checkFinalValue, recorded }
+}
 
-  if (plan === "rival") addRivals()
+/** The plan "rival". Afterwards each of the two must succeed alone. */
+const addRivals = (world: World, timeout: number, newClient: (id: string) => RecordedClient): void => {
+  // A client may have cached the record, until a conflict or for some time.
+  const retryDelays = [1, 1_000, timeout]
+  let phase: "contention" | "rival alone" | "a alone" = "contention"
+  let attempts = 0
+  world.process("rival", async () => {
+    const { update, updateAlone } = newClient("rival")
+    for (let done = 0; done < MAX_RIVAL_UPDATES; done++) {
+      await world.until(() => attempts > done || phase !== "contention")
+      if (attempts <= done || world.now > MAX_DELAY) break
+      await update()
+    }
+    await world.until(() => phase === "rival alone")
+    await updateAlone(retryDelays)
+    phase = "a alone"
+  })
+  world.process("a", async () => {
+    const { update, updateAlone } = newClient("a")
+    await update(() => attempts++)
+    phase = "rival alone"
+    await world.until(() => phase === "a alone")
+    await updateAlone(retryDelays)
+  })
+}
+
+const scenarioOf = <Store extends object>(
+  subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
+  connector: StoreConnector,
+  timeout: number,
+  plan: Plan,
+): KitScenario<Case> =>
+async (world, reach) => {
+  const { store } = await connector.open(world, () => subject.store())
+  // The last sleep of an exponential backoff is a multiple of the time for which the rival wrote.
+  const call = watchdog(world, timeout + (plan === "rival" ? 20 : 1) * MAX_DELAY)
+  const { checkFinalValue, recorded } = recorderOf(world, reach, call)
+  const create = (id: string) =>
+    checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
+  const newClient = (id: string): RecordedClient => recorded(id, create(id))
+
+  if (plan === "rival") addRivals(world, timeout, newClient)
   else {
     const { sharing, times } = callersOf(plan)
     const isAlone = (): boolean => times.length === 1 && world.faults.length === 0
@@ -193,10 +211,8 @@ async (world, reach) => {
         const initial = isAlone() && (await read()).value
         if (initial) {
           throw invalid(
-            `read of checkOptimisticLock returns ${
-              shown(initial)
-            } for a new store; start it at the number 0, and reset ` +
-              "a real server in store, which runs before each execution",
+            `read of checkOptimisticLock returns ${shown(initial)} for a new store; start it at the number 0, and ` +
+              "reset a real server in store, which runs before each execution",
           )
         }
         for (let done = 0; done < total; done++) await (isAlone() ? updateAlone() : update())
@@ -205,15 +221,11 @@ async (world, reach) => {
   }
 
   addProbe(world, async (id) => {
+    // The leak check assumes one client for each process.
     if (plan === "rival" || callersOf(plan).sharing === undefined) connector.leaks.check()
-    const { read, updateAlone } = recorded(id)
+    const { read, updateAlone } = newClient(id)
     await updateAlone()
-    const outcome = await read()
-    if (!outcome.ok) return world.fail("progress", `read runs alone, but ${described(outcome)}`)
-    const { value } = outcome
-    if (typeof value !== "number") throw invalid(`read of checkOptimisticLock ${described(outcome)}; return a number`)
-    const [property, reason] = problemWith(value, updates) ?? []
-    if (property !== undefined) world.fail(property, `the final value is ${value}: ${reason}${advice}`)
+    checkFinalValue(await read())
   })
 }
 
@@ -251,7 +263,7 @@ export const checkOptimisticLock = async <Store extends object>(
     remote: "object?",
   })
   const settings = settingsOf(name, options)
-  const connector = new StoreConnector(subject.remote, isLegacyReplay(settings))
+  const connector = new StoreConnector(subject.remote, settings.isLegacy)
   const sharing = await connector.sharingOf(subject)
   return runClientKit<"contention", Plan>({
     name,
@@ -261,7 +273,7 @@ export const checkOptimisticLock = async <Store extends object>(
       noEffectOnConflict: "An update that reports a conflict has no effect.",
       progress: "Every call ends, and an update that runs alone succeeds.",
     },
-    faults: FAULTS,
+    faults: STORE_FAULTS,
     cases: { contention: "two updates overlap" },
     limits: [
       `A delay lasts at most ${MAX_DELAY / 1_000} s, and a rival writes during at most ${MAX_RIVAL_UPDATES} attempts.`,
@@ -273,7 +285,7 @@ export const checkOptimisticLock = async <Store extends object>(
     fixed: [
       ...[[2], [1, 1], [1, 3], [1, 1, 1]].map((plan) => ({ plan })),
       { plan: "rival" },
-      ...FAULTS.map((fault) => ({ plan: [1, 1], fault })),
+      ...STORE_FAULTS.map((fault) => ({ plan: [1, 1], fault })),
       ...sharing ? [[1, 1], [1, 2]].map((times) => ({ plan: { sharing, times } })) : [],
       // After a failed call, the client's next update may start from what the failure left behind.
       { plan: [2, 1], fault: "lost", weight: 2 },

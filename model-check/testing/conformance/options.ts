@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isLegacyToken } from "../simulation/search/replay-token.ts"
 import { checkOneOf, checkShape } from "./validation.ts"
 
 /**
@@ -13,6 +14,12 @@ import { checkOneOf, checkShape } from "./validation.ts"
 export type KitFault = "lost" | "late" | "pause" | "crash" | "partition"
 
 const FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "pause", "crash", "partition"]
+
+/** The faults of the kits whose subjects have a store and no lease. Their order determines the generated workloads. */
+export const STORE_FAULTS = ["lost", "crash", "late"] as const
+
+/** The longest delay of a message in those kits, in virtual milliseconds. */
+export const MAX_DELAY = 30_000
 
 /**
  * How a kit searches.
@@ -35,6 +42,8 @@ export interface KitOptions {
 /** The options with their defaults. */
 export interface KitSettings extends Required<Omit<KitOptions, "replay">> {
   readonly replay: string | undefined
+  /** Whether `replay` is a token of 0.7.0 or earlier, which needs the workloads and the steps of that release. */
+  readonly isLegacy: boolean
 }
 
 /**
@@ -52,5 +61,6 @@ export const settingsOf = (kit: string, options: KitOptions = {}, further: objec
   })
   const { effort = 1, replay, seed = 1, timeout = 60_000, without = [] } = options
   for (const fault of without) checkOneOf("a fault in without", fault, FAULTS)
-  return { seed, effort, timeout, without, replay }
+  const isLegacy = replay !== undefined && isLegacyToken(replay.slice(replay.lastIndexOf("/") + 1))
+  return { seed, effort, timeout, without, replay, isLegacy }
 }

@@ -5,7 +5,7 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
-import type { Disk } from "../simulation/index.ts"
+import type { Disk, World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
@@ -14,10 +14,10 @@ import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { DOWNTIME, IF_SLOW, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
 import { asserted, type KitResult } from "./result.ts"
-import { runServiceKit } from "./service-search.ts"
+import { runServiceKit, type ServiceWorkloads } from "./service-search.ts"
 import { clientName } from "./store-clients.ts"
 import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
-import { checkShape } from "./validation.ts"
+import { checkAtLeast, checkFunction, checkShape } from "./validation.ts"
 
 /**
  * Sends the event of an order to the broker. Further arguments, such as an event id, go to the `consumer`. If it
@@ -80,60 +80,62 @@ const MAX_PUBLICATIONS = 30
 /** More than the usual batch of 100 rows. */
 const LARGE_BACKLOG = 105
 
-const checkFunction = <A>(factory: string, created: A, signature: string): A => {
-  if (typeof created === "function") return created
-  throw invalid(`${factory} of checkOutbox returns ${shown(created)}; it must return a function ${signature}`)
+/** One execution, and what the kit has seen of it. */
+interface Context {
+  readonly world: World
+  readonly reach: (reached: Case | "success") => void
+  readonly subject: OutboxSubject<any>
+  readonly plan: Plan
+  readonly timeout: number
+  readonly store: object
+  readonly services: RemoteServices
+  /** The orders whose write has started, and those whose write has succeeded. */
+  readonly placed: Set<unknown>
+  readonly written: Array<string>
+  /** The instances of the service that have not written all their orders. */
+  readonly busy: Set<string>
+  /** The orders that the broker or its consumer has applied, the calls of `publish`, and the step of the last one. */
+  readonly broker: { readonly published: Set<unknown>; calls: number; lastStep: number }
+  lastError: string
 }
 
-const scenarioOf = (
-  subject: OutboxSubject<any>,
-  connector: StoreConnector,
-  settings: KitSettings,
-  plan: Plan,
-): KitScenario<Case | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  const services = new RemoteServices(world, plan, settings)
-  const placed = new Set<unknown>()
-  const published = new Set<unknown>()
-  /** The order that each instance is writing, and the instances that have not written all theirs. */
-  const writing = new Map<string, string>()
-  const busy = new Set(plan.orders.map((_, index) => clientName(index)))
-  /** The orders whose write has succeeded. */
-  const written: Array<string> = []
-  let publications = 0
-  /** The step of the last one. */
-  let lastPublication = 0
-  let lastError = ""
-
+const addBroker = ({ broker, placed, plan, services, subject, world }: Context): Publish => {
   const apply = (order: string): void => {
     if (!placed.has(order)) world.fail("onlyCommitted", `${shown(order)} is published, but is not an order`)
-    if (!published.has(order)) services.lastProgress = world.now
+    if (!broker.published.has(order)) services.lastProgress = world.now
     else if (subject.consumer !== undefined) world.fail("once", `the consumer applies ${shown(order)} twice`)
-    published.add(order)
+    broker.published.add(order)
   }
-  const { publish } = services.add("broker", (disk) => {
+  return services.add("broker", (disk) => {
     const consume = subject.consumer
-      ? checkFunction("consumer", subject.consumer({ disk, apply }), "(order) => …")
+      ? checkFunction("consumer of checkOutbox", subject.consumer({ disk, apply }), "(order) => …")
       : apply
     return {
       async publish(order: string, ...metadata: Array<unknown>): Promise<void> {
-        lastPublication = services.steps
-        if (++publications > MAX_PUBLICATIONS * placed.size && plan.lingers) {
+        broker.lastStep = services.steps
+        // Only a plan that lingers is certain to have no faults.
+        if (++broker.calls > MAX_PUBLICATIONS * placed.size && plan.lingers) {
           world.fail("progress", `nothing has failed, but ${shown(order)} is still published at ${world.now} ms`)
         }
         const outcome = await attempt(() => consume(order, ...metadata))
         if (!outcome.ok) throw outcome.error
       },
     }
-  })
+  }).publish
+}
 
+/** Adds the instances of the service. One that restarts continues with its next order. */
+const addWriters = (context: Context, publish: Publish): void => {
+  const { busy, placed, plan, reach, services, store, subject, world, written } = context
+  /** The order that each instance is writing. */
+  const writing = new Map<string, string>()
   for (const [index, total] of plan.orders.entries()) {
     const name = clientName(index)
     let started = 0
+    busy.add(name)
     world.process(name, async () => {
       if (writing.delete(name) || started > 0) await sleep(DOWNTIME)
-      const write = checkFunction("service", subject.service(store, publish), "(order) => …")
+      const write = checkFunction("service of checkOutbox", subject.service(store, publish), "(order) => …")
       while (started < total) {
         const order = `${name}${++started}`
         placed.add(order)
@@ -151,80 +153,128 @@ async (world, reach) => {
       busy.delete(name)
     }, { restart: true, daemon: true })
   }
-
-  const { relays = 1 } = subject
-  for (let index = 0; index < relays; index++) {
-    const name = relays === 1 ? "relay" : `relay${index}`
-    let hasStarted = false
-    world.process(name, async () => {
-      if (hasStarted) await sleep(DOWNTIME)
-      hasStarted = true
-      if (plan.hasBacklog) await world.until(() => busy.size === 0)
-      const poll = checkFunction("relay", subject.relay(store, publish), "that polls the outbox")
-      for (;;) {
-        const outcome = await attempt(poll)
-        if (!outcome.ok) world.note(lastError = `a poll of ${name} ${described(outcome)}`)
-        const idle = world.now - Math.max(services.lastProgress, services.lastFailure ?? 0)
-        await sleep(Math.max(POLL_INTERVAL, Math.min(idle, settings.timeout / 4)))
-      }
-    }, { restart: true, daemon: true })
-  }
-
   world.invariant("progress", () => {
     if (writing.size === 0 || !services.isOverdue) return
-    world.fail(
-      "progress",
-      `the write of ${shown([...writing.values()][0])} has not ended after ${world.now} ms${IF_SLOW}`,
-    )
+    const [order] = writing.values()
+    world.fail("progress", `the write of ${shown(order)} has not ended after ${world.now} ms${IF_SLOW}`)
   })
+}
 
-  const readCommitted = async (): Promise<ReadonlyArray<string>> => {
-    const outcome = await attempt(() => subject.committed(store))
-    if (Array.isArray(outcome.value) && outcome.value.every((order) => placed.has(order))) return outcome.value
-    throw invalid(
-      `committed of checkOutbox ${described(outcome)}; it must return a list of the orders that service was given, ` +
-        "and store must start empty",
-    )
-  }
-
-  const isPublished = (order: string): boolean => published.has(order)
-  const watchedSteps = (): number => WATCHED_STEPS[services.isDisturbed ? "afterFault" : "otherwise"]
-
-  /** Waits until the published orders are the committed ones. */
-  const settle = async (): Promise<void> => {
-    for (let expected: ReadonlyArray<string> = written;;) {
-      await services.quiet(() => services.steps > lastPublication + 1 && expected.every(isPublished), watchedSteps)
-      // An order that commits during the read is no excuse for an event that was published before it.
-      const before = [...published]
-      const { isOverdue, lastCall } = services
-      expected = await readCommitted()
-      const phantom = before.find((order) => !expected.includes(order as string))
-      if (phantom !== undefined) {
-        return world.fail("onlyCommitted", `${shown(phantom)} is published, but its order has not committed`)
-      }
-      const lost = expected.find((order) => !isPublished(order))
-      const when = `at ${world.now} ms${lastError && `; ${lastError}`}${IF_SLOW}`
-      if (isOverdue && lost !== undefined) {
-        return world.fail("noLostEvent", `${shown(lost)} has committed, but is unpublished ${when}`)
-      }
-      if (isOverdue && world.now - lastCall < settings.timeout / 2) {
-        return world.fail("progress", `the relay still publishes old events ${when}`)
-      }
-      if (lost !== undefined || !services.areIdle || published.size > before.length) continue
-      if (expected.length > 0) reach("publication")
-      return
+const addRelay = (context: Context, name: string, publish: Publish): void => {
+  const { busy, plan, services, store, subject, timeout, world } = context
+  let hasStarted = false
+  world.process(name, async () => {
+    if (hasStarted) await sleep(DOWNTIME)
+    hasStarted = true
+    if (plan.hasBacklog) await world.until(() => busy.size === 0)
+    const poll = checkFunction("relay of checkOutbox", subject.relay(store, publish), "that polls the outbox")
+    for (;;) {
+      const outcome = await attempt(poll)
+      if (!outcome.ok) world.note(context.lastError = `a poll of ${name} ${described(outcome)}`)
+      const idle = world.now - Math.max(services.lastProgress, services.lastFailure ?? 0)
+      await sleep(Math.max(POLL_INTERVAL, Math.min(idle, timeout / 4)))
     }
-  }
+  }, { restart: true, daemon: true })
+}
 
+const readCommitted = async ({ placed, store, subject }: Context): Promise<ReadonlyArray<string>> => {
+  const outcome = await attempt(() => subject.committed(store))
+  if (Array.isArray(outcome.value) && outcome.value.every((order) => placed.has(order))) return outcome.value
+  throw invalid(
+    `committed of checkOutbox ${described(outcome)}; it must return a list of the orders that service was given, ` +
+      "and store must start empty",
+  )
+}
+
+/** Waits until the published orders are the committed ones. */
+const settle = async (context: Context): Promise<void> => {
+  const { broker, reach, services, timeout, world } = context
+  const isPublished = (order: string): boolean => broker.published.has(order)
+  const watchedSteps = (): number => WATCHED_STEPS[services.isDisturbed ? "afterFault" : "otherwise"]
+  for (let expected: ReadonlyArray<string> = context.written;;) {
+    await services.quiet(() => services.steps > broker.lastStep + 1 && expected.every(isPublished), watchedSteps)
+    // An order that commits during the read is no excuse for an event that was published before it.
+    const before = [...broker.published]
+    const { isOverdue, lastCall } = services
+    expected = await readCommitted(context)
+    const phantom = before.find((order) => !expected.includes(order as string))
+    if (phantom !== undefined) {
+      return world.fail("onlyCommitted", `${shown(phantom)} is published, but its order has not committed`)
+    }
+    const lost = expected.find((order) => !isPublished(order))
+    const when = `at ${world.now} ms${context.lastError && `; ${context.lastError}`}${IF_SLOW}`
+    if (isOverdue && lost !== undefined) {
+      return world.fail("noLostEvent", `${shown(lost)} has committed, but is unpublished ${when}`)
+    }
+    if (isOverdue && world.now - lastCall < timeout / 2) {
+      return world.fail("progress", `the relay still publishes old events ${when}`)
+    }
+    if (lost !== undefined || !services.areIdle || broker.published.size > before.length) continue
+    if (expected.length > 0) reach("publication")
+    return
+  }
+}
+
+const scenarioOf = (
+  subject: OutboxSubject<any>,
+  connector: StoreConnector,
+  settings: KitSettings,
+  plan: Plan,
+): KitScenario<Case | "success"> =>
+async (world, reach) => {
+  const { store } = await connector.open(world, () => subject.store())
+  const services = new RemoteServices(world, plan, settings)
+  const broker = { published: new Set(), calls: 0, lastStep: 0 }
+  const seen = { placed: new Set(), written: [], busy: new Set<string>(), broker, lastError: "" }
+  const context: Context = { world, reach, subject, plan, timeout: settings.timeout, store, services, ...seen }
+  const publish = addBroker(context)
+  addWriters(context, publish)
+  const { relays = 1 } = subject
+  for (let index = 0; index < relays; index++) addRelay(context, relays === 1 ? "relay" : `relay${index}`, publish)
   world.process("observer", async () => {
-    await world.until(() => busy.size === 0)
-    await settle()
-    for (let seen = 0; plan.lingers && seen < publications;) {
-      seen = publications
-      await services.linger().then(settle)
+    await world.until(() => context.busy.size === 0)
+    await settle(context)
+    for (let calls = 0; plan.lingers && calls < broker.calls;) {
+      calls = broker.calls
+      await services.linger().then(() => settle(context))
     }
     world.stop()
   }, { reliable: true })
+}
+
+const WORKLOADS: ServiceWorkloads<Plan> = {
+  plain: [
+    { orders: [1] },
+    { orders: [3], isSpaced: true, lingers: true },
+    ...[...outages(2, 1), ...outages(2)].map((outage) => ({ orders: [2], hasBacklog: true, outage })),
+    ...outages(1).map((outage) => ({ orders: [1], outage })),
+    { orders: [LARGE_BACKLOG], hasBacklog: true },
+  ],
+  fixed: [
+    ["lost", { orders: [1] }],
+    ["crash", { orders: [1] }],
+    ["late", { orders: [1, 1] }],
+    ["late", { orders: [2], isSpaced: true }],
+    ["crash", { orders: [2], hasBacklog: true }],
+    ["late", { orders: [1, 2], isSpaced: true }],
+    ["lost", { orders: [2], hasBacklog: true }],
+    ["late", { orders: [2], hasBacklog: true, timesOut: true }],
+    ["crash", { orders: [2], isSpaced: true }],
+    ["lost", { orders: [2], isSpaced: true }],
+    ["crash", { orders: [1, 1] }],
+    ["lost", { orders: [1, 1] }],
+  ],
+  racing: [{ orders: [1, 1] }, { orders: [2, 2] }],
+  generated: (fc) =>
+    fc.tuple(
+      fc.array(fc.integer({ min: 1, max: 2 }), { minLength: 1, maxLength: 3 }),
+      fc.boolean(),
+      fc.constantFrom(false, false, true),
+      servicePlans(fc, 3),
+    ).map(([orders, isSpaced, hasBacklog, failures]) => ({ orders, isSpaced, hasBacklog, ...failures })),
+  describe: ({ hasBacklog, orders }) =>
+    orders.map((total, index) => `${clientName(index)} writes ${count(total, "order")}`).join("; ") +
+    (hasBacklog ? "; then the relay starts" : ""),
 }
 
 /**
@@ -268,9 +318,7 @@ export const checkOutbox = async <Store extends object>(
     relays: "integer?",
     remote: "object?",
   })
-  if (subject.relays !== undefined && subject.relays < 1) {
-    throw invalid(`relays in the subject of ${name} is ${subject.relays}; it must be at least 1`)
-  }
+  checkAtLeast(name, "relays", subject.relays ?? 1, 1)
   const settings = settingsOf(name, options)
   const connector = new StoreConnector(subject.remote)
   return runServiceKit<Case, Plan>({
@@ -291,38 +339,7 @@ export const checkOutbox = async <Store extends object>(
     reference: "service/transactional-outbox",
     connector,
     liveness: ["noLostEvent", "progress"],
-    plain: [
-      { orders: [1] },
-      { orders: [3], isSpaced: true, lingers: true },
-      ...[...outages(2, 1), ...outages(2)].map((outage) => ({ orders: [2], hasBacklog: true, outage })),
-      ...outages(1).map((outage) => ({ orders: [1], outage })),
-      { orders: [LARGE_BACKLOG], hasBacklog: true },
-    ],
-    fixed: [
-      ["lost", { orders: [1] }],
-      ["crash", { orders: [1] }],
-      ["late", { orders: [1, 1] }],
-      ["late", { orders: [2], isSpaced: true }],
-      ["crash", { orders: [2], hasBacklog: true }],
-      ["late", { orders: [1, 2], isSpaced: true }],
-      ["lost", { orders: [2], hasBacklog: true }],
-      ["late", { orders: [2], hasBacklog: true, timesOut: true }],
-      ["crash", { orders: [2], isSpaced: true }],
-      ["lost", { orders: [2], isSpaced: true }],
-      ["crash", { orders: [1, 1] }],
-      ["lost", { orders: [1, 1] }],
-    ],
-    racing: [{ orders: [1, 1] }, { orders: [2, 2] }],
-    generated: (fc) =>
-      fc.tuple(
-        fc.array(fc.integer({ min: 1, max: 2 }), { minLength: 1, maxLength: 3 }),
-        fc.boolean(),
-        fc.constantFrom(false, false, true),
-        servicePlans(fc, 3),
-      ).map(([orders, isSpaced, hasBacklog, failures]) => ({ orders, isSpaced, hasBacklog, ...failures })),
-    describe: ({ hasBacklog, orders }) =>
-      orders.map((total, index) => `${clientName(index)} writes ${count(total, "order")}`).join("; ") +
-      (hasBacklog ? "; then the relay starts" : ""),
+    ...WORKLOADS,
     scenario: (plan) => scenarioOf(subject, connector, settings, plan),
   }, settings)
 }

@@ -31,8 +31,8 @@ export class PoolLeaks {
   /** Warns of a leak. Each process must have one client, whose calls have ended. */
   check(): void {
     const live = [...this.#users.values()].filter((user) => user?.kind === "process" && user.status !== "crashed")
-    const most = Math.max(0, ...Map.groupBy(live, (user) => user).values().map(({ length }) => length))
-    this.#dedicated ??= Math.min(1, most)
-    if (most > this.#dedicated) currentActor()!.environment.warn({ kind: "leakedConnection", message: LEAK })
+    const peak = Math.max(0, ...Map.groupBy(live, (user) => user).values().map(({ length }) => length))
+    this.#dedicated ??= Math.min(1, peak)
+    if (peak > this.#dedicated) currentActor()!.environment.warn({ kind: "leakedConnection", message: LEAK })
   }
 }

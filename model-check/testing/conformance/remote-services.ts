@@ -8,7 +8,8 @@ import { setTimeout as sleep } from "node:timers/promises"
 import type { Disk, Peer } from "../simulation/cluster/node.ts"
 import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
-import type { KitSettings } from "./options.ts"
+import { methodsOf } from "../simulation/remote/reflection.ts"
+import { type KitSettings, MAX_DELAY } from "./options.ts"
 import { attempt, type Outcome } from "./outcome.ts"
 import { afterSteps } from "./step-limit.ts"
 
@@ -34,9 +35,6 @@ interface Outage {
 
 const HANDLED = ["never", "immediately", "late"] as const
 
-/** The longest delay of a message, in virtual milliseconds. */
-export const MAX_DELAY = 30_000
-
 /** How long a crashed process is down. Its requests arrive meanwhile, unless they are late. */
 export const DOWNTIME = 1_000
 
@@ -48,7 +46,7 @@ const OUTAGE = { calls: 12, milliseconds: 600_000, steps: 1_500 }
 /** An implementation gets this many times `timeout` to recover, unless it polls for that many steps before. */
 const PATIENCE = { timeouts: 10, steps: 30_000 }
 
-/** The most steps for which the kit lingers. */
+/** The maximum number of steps for which the kit lingers. */
 const LINGERING_STEPS = 2_000
 
 /** The limits that all kits with remote services have. */
@@ -80,13 +78,6 @@ export const servicePlans = (fc: typeof FastCheck, calls: number): FastCheck.Arb
       { freq: 2, nil: undefined },
     ),
   })
-
-const methodsOf = (instance: object | null): ReadonlyArray<string> =>
-  instance === null || instance === Object.prototype ? [] : [
-    ...Object.entries(Object.getOwnPropertyDescriptors(instance))
-      .flatMap(([key, { value }]) => typeof value === "function" && key !== "constructor" ? [key] : []),
-    ...methodsOf(Object.getPrototypeOf(instance)),
-  ]
 
 const newDisk = (): Disk => {
   const stored = new Map<string, any>()

@@ -27,10 +27,24 @@ export const MIN_ELECTION = 20
 /** The longest wait for a failover that is not required, in milliseconds. */
 export const MAX_FAILOVER = 5_000
 
+/** Some nodes of the store. */
+export type Nodes = ReadonlyArray<SimulatedNode<Replica>>
+
+/** A store in one execution. */
+export interface RunningStore {
+  readonly world: World
+  readonly nodes: Nodes
+  readonly clients: Clients
+}
+
 /** Calls the nodes, and checks their results. */
 export class Clients {
-  /** The node that completed the last write. */
-  leader: SimulatedNode<Replica> | undefined
+  /** The node that completed the last write, or before that the first node. */
+  leader: SimulatedNode<Replica>
+  /** The estimated length of an election, in milliseconds. It is 0 until the first write has completed. */
+  election = 0
+  /** The keys that were written once, and successfully. */
+  readonly ownKeys: Array<Key> = []
   lastFailure: Outcome<unknown> | undefined
   /** Whether two successful calls have overlapped. */
   hadContention = false
@@ -39,7 +53,8 @@ export class Clients {
   #calls = 0
   #successes = 0
 
-  constructor(world: World) {
+  constructor(world: World, nodes: Nodes) {
+    this.leader = nodes[0]
     this.#world = world
   }
 
@@ -73,12 +88,7 @@ export class Clients {
   }
 
   /** Tries the nodes in turn, with exponentially growing timeouts. Returns whether a call succeeds in time. */
-  async retry(
-    nodes: ReadonlyArray<SimulatedNode<Replica>>,
-    method: Method,
-    key: Key,
-    timeout: number,
-  ): Promise<boolean> {
+  async retry(nodes: Nodes, method: Method, key: Key, timeout: number): Promise<boolean> {
     const deadline = this.#world.now + timeout
     this.lastFailure = undefined
     for (let round = 1; this.#world.now < deadline; round++) {
@@ -91,7 +101,7 @@ export class Clients {
   }
 
   /** Calls nodes that need not respond, but must not respond wrongly. */
-  async probe(nodes: ReadonlyArray<SimulatedNode<Replica>>): Promise<void> {
+  async probe(nodes: Nodes): Promise<void> {
     if (!await this.retry(nodes, "read", "x", MAX_FAILOVER)) return
     await this.retry(nodes, "write", "x", MIN_ELECTION)
     for (const node of nodes) await within(MIN_ELECTION, this.call(node, "read", "x"))

@@ -4,16 +4,17 @@
  *
  * @module
  */
-import type { SimulatedNode, World } from "../simulation/index.ts"
+import type { SimulatedNode } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { invalid } from "../simulation/simulation-error.ts"
-import { sleep, within } from "./nodes.ts"
-import type { KitFault } from "./options.ts"
-import { type Clients, type Key, MAX_FAILOVER, MIN_ELECTION, type Replica } from "./replica-clients.ts"
+import { sleep, waitUntil, within } from "./nodes.ts"
+import type { KitSettings } from "./options.ts"
+import { type Key, MAX_FAILOVER, MIN_ELECTION, type Nodes, type Replica, type RunningStore } from "./replica-clients.ts"
+import { runSession } from "./replica-faults.ts"
+import type { Phase } from "./replica-workloads.ts"
 import { afterSteps } from "./step-limit.ts"
 import type { Tolerance } from "./tolerance.ts"
 
-type Nodes = Array<SimulatedNode<Replica>>
 type Failure = "crash" | "restart" | "isolation"
 
 /** The length of a rejoin is unknown. In steps, it does not depend on the timeouts of the design. */
@@ -25,46 +26,45 @@ const RELAPSE_STEPS = Array.from({ length: 48 }, (_, steps) => steps)
  */
 const BURSTS: ReadonlyArray<ReadonlyArray<Key>> = [[], ["x"], ["k1", "k2", "k3"]]
 
-/** A store in one execution. */
-export interface RunningStore {
-  readonly world: World
-  readonly nodes: Nodes
-  readonly clients: Clients
-  /** Starts the concurrent sessions of a phase of the workload, if there is such a phase. */
-  readonly startSessions: (phase: number) => void
-  /** Calls the nodes that are left after a failure, and requires progress if the design guarantees it. */
-  readonly callLive: (live: Nodes) => Promise<void>
-}
-
 const isReady = ({ instance, name }: SimulatedNode<Replica>, probe: Tolerance["rejoins"]): boolean => {
   const result: unknown = typeof probe === "function" && instance !== undefined && probe(instance)
   if (typeof result === "boolean") return result
   throw invalid(`rejoins in tolerates returns ${shown(result)} for ${name}; return true or false, synchronously`)
 }
 
-/** Fails nodes, and then brings them back. Returns whether any stayed down or isolated until then. */
+/**
+ * Fails nodes, and then brings them back. Returns whether any stayed down or isolated until then.
+ *
+ * @param phases - supply concurrent sessions. Their faults are ignored.
+ * @param callLive - calls the nodes that are left after a failure, and requires progress if the design guarantees it.
+ */
 export const runFailovers = async (
-  { callLive, clients, nodes, startSessions, world }: RunningStore,
+  store: RunningStore,
+  phases: ReadonlyArray<Phase>,
   { failures, of, rejoins }: Required<Tolerance>,
-  without: ReadonlyArray<KitFault>,
+  { without }: KitSettings,
+  callLive: (live: Nodes) => Promise<void>,
 ): Promise<boolean> => {
+  const { clients, nodes, world } = store
   const kinds: ReadonlyArray<Failure> = [
     ...without.includes("crash") ? [] : ["crash", "crash", "restart"] as const,
     ...without.includes("partition") ? [] : ["isolation"] as const,
   ]
   const failed = new Map<SimulatedNode<Replica>, Failure>()
   let phase = 0
+  const startSessions = (index: number): void =>
+    phases.at(index)?.sessions.forEach((session) => void runSession(store, session, MIN_ELECTION))
 
   const failOne = async (): Promise<void> => {
     const candidates = of.map((id) => nodes[id]).filter((node) => !failed.has(node))
     const victim = world.choose("victim", [...candidates, ...candidates.filter((node) => node === clients.leader)])
     const kind = world.choose("failure", kinds)
     const keys = world.choose("burst", BURSTS)
-    await within(MAX_FAILOVER, Promise.all(keys.map((key) => clients.call(clients.leader!, "write", key))))
+    await within(MAX_FAILOVER, Promise.all(keys.map((key) => clients.call(clients.leader, "write", key))))
     // Further calls can repair what the burst has done to a backup.
     if (keys.length < 2) {
       startSessions(phase++)
-      void clients.call(clients.leader!, "write", "x").then(() => clients.call(clients.leader!, "read", "x"))
+      void clients.call(clients.leader, "write", "x").then(() => clients.call(clients.leader, "read", "x"))
     }
     await sleep(world.choose("failure time", [0, 1, 3, 5, 8, 12, MIN_ELECTION]))
     if (kind !== "isolation") victim.crash()
@@ -97,9 +97,7 @@ export const runFailovers = async (
       node.crash()
       node.restart()
     }
-    let isWaiting = true
-    await within(MAX_FAILOVER, world.until(() => !isWaiting || isReady(node, rejoins)))
-    isWaiting = false
+    await waitUntil(world, MAX_FAILOVER, () => isReady(node, rejoins))
   }
 
   startSessions(-1)

@@ -9,7 +9,7 @@ import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import type { KitScenario } from "./kit.ts"
-import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
+import { type KitOptions, type KitSettings, settingsOf, STORE_FAULTS } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
 import { DOWNTIME, IF_SLOW, outages, RemoteServices, type ServicePlan, servicePlans } from "./remote-services.ts"
 import { asserted, type KitResult } from "./result.ts"
@@ -20,7 +20,7 @@ import {
   type SagaShape,
   type SagaStepContext,
 } from "./saga-ledger.ts"
-import { FAULTS, runServiceKit } from "./service-search.ts"
+import { runServiceKit, type ServiceWorkloads } from "./service-search.ts"
 import { type CreatedStore, StoreConnector, type StoreOptions } from "./store-connector.ts"
 import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
 
@@ -92,23 +92,16 @@ const addSteps = (
     return { ...client, name }
   })
 
-const scenarioOf = (
-  subject: SagaSubject<any, any>,
-  connector: StoreConnector,
-  shape: SagaShape,
-  settings: KitSettings,
-  methods: Set<string>,
-  plan: Plan,
-): KitScenario<Case | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  const services = new RemoteServices(world, plan, settings)
-  const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
-  const steps = addSteps(world, services, subject, shape, sagas)
-  const waiting = [...sagas]
-  let hasStarted = false
-  /** The calls of this incarnation that are running, and the last call that has thrown. */
-  let running = new Set<string>()
+/** Calls the orchestrator, and checks `progress` and `nonTriviality`. */
+const observerOf = (
+  world: World,
+  reach: (reached: Case) => void,
+  services: RemoteServices,
+  sagas: ReadonlyArray<SagaLedger>,
+) => {
+  /** The calls of this incarnation that are running. */
+  const running = new Set<string>()
+  /** The last call that has thrown. */
   let lastError = ""
 
   const failProgress = (): void => {
@@ -135,16 +128,36 @@ async (world, reach) => {
     for (const { id, isComplete, wasCompensated, wasRejected } of sagas) {
       if (isComplete) reach("completion")
       if (wasCompensated) reach("compensation")
+      // Any failure allows an orchestrator to give up.
       if (isComplete || wasRejected || services.isDisturbed) continue
       world.fail("nonTriviality", `${shown(id)} does not complete${lastError && `; ${lastError}`}`)
     }
     world.stop()
   }
+  return { call, failProgress, finish, running }
+}
+
+const scenarioOf = (
+  subject: SagaSubject<any, any>,
+  connector: StoreConnector,
+  shape: SagaShape,
+  settings: KitSettings,
+  methods: Set<string>,
+  plan: Plan,
+): KitScenario<Case | "success"> =>
+async (world, reach) => {
+  const { store } = await connector.open(world, () => subject.store())
+  const services = new RemoteServices(world, plan, settings)
+  const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
+  const steps = addSteps(world, services, subject, shape, sagas)
+  const { call, failProgress, finish, running } = observerOf(world, reach, services, sagas)
+  const waiting = [...sagas]
+  let hasStarted = false
 
   world.process("orchestrator", async () => {
     const isRestart = hasStarted
     hasStarted = true
-    running = new Set()
+    running.clear()
     if (isRestart && sagas.some(({ isPartial }) => isPartial)) reach("interruption")
     if (isRestart) await sleep(DOWNTIME)
     const orchestrator = checkMethods("orchestrator of checkSaga", subject.orchestrator(store, [...steps]), ["run"])
@@ -193,6 +206,45 @@ const shapeOf = (subject: SagaSubject<any, any>): SagaShape => {
   return { steps, ordered, pivot: pivot === undefined ? steps.length : steps.indexOf(pivot) }
 }
 
+const workloadsOf = ({ pivot, steps }: SagaShape): ServiceWorkloads<Plan> => {
+  // The steps after the pivot are never rejected.
+  const rejecting = steps.slice(0, pivot + 1).map((_, step) => step)
+  const last = rejecting.length - 1
+  const outcomes = [null, ...rejecting]
+  return {
+    plain: [
+      ...outcomes.map((rejects) => ({ sagas: [rejects] })),
+      { sagas: [last, null], lingers: true },
+      { sagas: [null, last], lingers: true },
+      ...outages(steps.length).map((outage) => ({ sagas: [null], outage })),
+      ...outages(2 * last + 2).map((outage) => ({ sagas: [last], outage })),
+    ],
+    fixed: [
+      ...[last, null, ...rejecting.slice(0, -1)].flatMap((rejects) =>
+        STORE_FAULTS.map((fault) => [fault, { sagas: [rejects], timesOut: true }] as const)
+      ),
+      // Without the kit's timeout, the orchestrator's own can fire.
+      ["late", { sagas: [null] }],
+      ["late", { sagas: [last] }],
+      ...STORE_FAULTS.map((fault) => [fault, { sagas: [last, null], isConcurrent: true, timesOut: true }] as const),
+    ],
+    racing: [2, 3, 4].map((from) => ({
+      sagas: [last, null],
+      isConcurrent: true,
+      outage: { from, calls: 1, handled: "immediately" },
+    })),
+    generated: (fc) => {
+      const saga = fc.constantFrom(null, last, ...outcomes)
+      const sagas = fc.oneof({ weight: 2, arbitrary: fc.tuple(saga) }, fc.array(saga, { minLength: 2, maxLength: 3 }))
+      return fc.tuple(sagas, fc.constantFrom(true, true, false), servicePlans(fc, 2 * steps.length))
+        .map(([sagas, isConcurrent, failures]) => ({ sagas, isConcurrent, ...failures }))
+    },
+    describe: ({ isConcurrent, sagas }) =>
+      sagas.map((step, index) => `${step === null ? "no step" : steps[step]} rejects ${shown(idOf(index))}`)
+        .join(isConcurrent ? "; concurrently, " : "; then "),
+  }
+}
+
 /**
  * Checks a saga for `whole`, `once`, `inOrder`, `nonTriviality` and `progress`, while steps are rejected, fail or time
  * out, and the orchestrator crashes.
@@ -234,10 +286,7 @@ export const checkSaga = async <Store extends object, Participant extends object
   const settings = settingsOf(name, options)
   const connector = new StoreConnector(subject.remote)
   const shape = shapeOf(subject)
-  const { ordered, pivot, steps } = shape
-  const rejecting = steps.slice(0, pivot + 1).map((_, step) => step)
-  const last = rejecting.length - 1
-  const outcomes = [null, ...rejecting]
+  const { ordered, pivot } = shape
   const methods = new Set(["run"])
   return runServiceKit<Case, Plan>({
     name,
@@ -261,36 +310,7 @@ export const checkSaga = async <Store extends object, Participant extends object
     reference: "service/saga",
     connector,
     liveness: ["nonTriviality", "progress"],
-    plain: [
-      ...outcomes.map((rejects) => ({ sagas: [rejects] })),
-      { sagas: [last, null], lingers: true },
-      { sagas: [null, last], lingers: true },
-      ...outages(steps.length).map((outage) => ({ sagas: [null], outage })),
-      ...outages(2 * last + 2).map((outage) => ({ sagas: [last], outage })),
-    ],
-    fixed: [
-      ...[last, null, ...rejecting.slice(0, -1)].flatMap((rejects) =>
-        FAULTS.map((fault) => [fault, { sagas: [rejects], timesOut: true }] as const)
-      ),
-      // Without the kit's timeout, the orchestrator's own can fire.
-      ["late", { sagas: [null] }],
-      ["late", { sagas: [last] }],
-      ...FAULTS.map((fault) => [fault, { sagas: [last, null], isConcurrent: true, timesOut: true }] as const),
-    ],
-    racing: [2, 3, 4].map((from) => ({
-      sagas: [last, null],
-      isConcurrent: true,
-      outage: { from, calls: 1, handled: "immediately" },
-    })),
-    generated: (fc) => {
-      const saga = fc.constantFrom(null, last, ...outcomes)
-      const sagas = fc.oneof({ weight: 2, arbitrary: fc.tuple(saga) }, fc.array(saga, { minLength: 2, maxLength: 3 }))
-      return fc.tuple(sagas, fc.constantFrom(true, true, false), servicePlans(fc, 2 * steps.length))
-        .map(([sagas, isConcurrent, failures]) => ({ sagas, isConcurrent, ...failures }))
-    },
-    describe: ({ isConcurrent, sagas }) =>
-      sagas.map((step, index) => `${step === null ? "no step" : steps[step]} rejects ${shown(idOf(index))}`)
-        .join(isConcurrent ? "; concurrently, " : "; then "),
+    ...workloadsOf(shape),
     scenario: (plan) => scenarioOf(subject, connector, shape, settings, methods, plan),
   }, settings)
 }

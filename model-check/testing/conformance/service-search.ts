@@ -6,19 +6,17 @@
  */
 import type * as FastCheck from "fast-check"
 import type { FaultBudgets, SimulationOptions } from "../simulation/index.ts"
-import { type Kit, KitRun, type KitScenario, loadFastCheck, type WorkloadLabel } from "./kit.ts"
-import type { KitFault, KitSettings } from "./options.ts"
-import { MAX_DELAY, SERVICE_LIMITS, type ServicePlan } from "./remote-services.ts"
+import { loadFastCheck } from "../simulation/search/fast-check.ts"
+import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
+import { type KitFault, type KitSettings, MAX_DELAY, STORE_FAULTS } from "./options.ts"
+import { SERVICE_LIMITS, type ServicePlan } from "./remote-services.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 import { StoreControls } from "./store-controls.ts"
 import { decodeWorkload, encodeWorkload } from "./workload-id.ts"
 
-/** A kit whose subject has a store, and calls remote services. */
-export interface ServiceKit<Case extends string, Plan extends ServicePlan> extends Omit<Kit<Case>, "faults"> {
-  readonly connector: StoreConnector
-  /** The properties that a wait for a server's own clock could violate. */
-  readonly liveness: ReadonlyArray<string>
+/** The workloads of a kit for services. */
+export interface ServiceWorkloads<Plan> {
   /** Run once, in the plain schedule. The first must reach the case `success`, which `StoreControls` needs. */
   readonly plain: ReadonlyArray<Plan>
   /** Run with this fault or one reordering, at each step in turn. The budget may end early, so the vital come first. */
@@ -27,11 +25,17 @@ export interface ServiceKit<Case extends string, Plan extends ServicePlan> exten
   readonly racing: ReadonlyArray<Plan>
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
   readonly describe: (plan: Plan) => string
-  readonly scenario: (plan: Plan) => KitScenario<Case | "success">
 }
 
-/** The faults of these kits. */
-export const FAULTS = ["lost", "crash", "late"] as const
+/** A kit whose subject has a store, and calls remote services. */
+export interface ServiceKit<Case extends string, Plan extends ServicePlan>
+  extends Omit<Kit<Case>, "faults">, ServiceWorkloads<Plan>
+{
+  readonly connector: StoreConnector
+  /** The properties that a wait for a server's own clock could violate. */
+  readonly liveness: ReadonlyArray<string>
+  readonly scenario: (plan: Plan) => KitScenario<Case | "success">
+}
 
 /** The steps for each kind of workload. A step on a real server costs several times as much as one in memory. */
 const BUDGETS = {
@@ -39,7 +43,7 @@ const BUDGETS = {
   real: { fixed: 13_000, racing: 3_000, generated: 5_000 },
 }
 
-/** The most steps for one workload. */
+/** The maximum number of steps for one workload. */
 const SHARE = { fixed: 3_500, generated: 600 }
 
 /**
@@ -71,6 +75,7 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   let steps = 0
   /** Returns the result if it is a violation. */
   const search = async (given: Plan, faults: FaultBudgets, options: SimulationOptions) => {
+    // An outage loses calls, and may also delay them.
     const isLeftOut = without.includes("lost") || (without.includes("late") && given.outage?.handled === "late")
     const plan = isLeftOut ? { ...given, outage: undefined } : given
     const allowed = Object.entries(faults).filter(([fault]) => !without.includes(fault as KitFault))
@@ -133,12 +138,7 @@ export const runServiceKit = async <Case extends string, Plan extends ServicePla
     ...isReal ? ["On a real server the budget is about a fifth of that in memory; raise effort."] : [],
     ...controls.limits,
   ]
-  const run = new KitRun<string>({ ...kit, faults: FAULTS, limits }, settings)
-  const result = await searchWorkloads(kit, run, settings, isReal ? BUDGETS.real : BUDGETS.inMemory)
-    .catch((error: unknown) => Promise.reject(controls.explained(error)))
-  if (result.verdict !== "violated") return controls.blamedForLeak(result)
-
-  const isAboutLiveness = kit.liveness.includes(result.property!)
-  await controls.checkUnchanged(isAboutLiveness)
-  return isAboutLiveness ? controls.excusedByClock(result) : result
+  const run = new KitRun<string>({ ...kit, faults: STORE_FAULTS, limits }, settings)
+  const search = searchWorkloads(kit, run, settings, isReal ? BUDGETS.real : BUDGETS.inMemory)
+  return controls.reviewed(search, kit.liveness, {})
 }

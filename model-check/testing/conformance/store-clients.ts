@@ -9,8 +9,8 @@
 import type * as FastCheck from "fast-check"
 import { runProperty } from "../property-runner.ts"
 import type { SimulationOptions, SimulationResult, World } from "../simulation/index.ts"
-import { isLegacyToken } from "../simulation/search/replay-token.ts"
-import { type Kit, KitRun, type KitScenario, loadFastCheck, type WorkloadLabel } from "./kit.ts"
+import { loadFastCheck } from "../simulation/search/fast-check.ts"
+import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
 import type { Sharing, StoreConnector } from "./store-connector.ts"
@@ -63,10 +63,6 @@ export const sharingLimit = (sharing: Sharing | undefined): string =>
   sharing === "client"
     ? "Callers share a client only in executions without faults."
     : "Each caller has a client of its own; if callers share one, add sharedClient: true."
-
-/** Whether the option `replay` is a token of 0.7.0 or earlier. */
-export const isLegacyReplay = ({ replay }: KitSettings): boolean =>
-  replay !== undefined && isLegacyToken(replay.slice(replay.lastIndexOf("/") + 1))
 
 /** The name of the client at a position in a plan. */
 export const clientName = (index: number): string => String.fromCodePoint(0x61 + index)
@@ -190,15 +186,8 @@ export const runClientKit = async <Case extends string, Plan>(
     ...controls.limits,
   ]
   const run = new KitRun<string>({ ...kit, limits }, settings)
-  const effort = settings.effort * share
-  const result = await (settings.replay === undefined
-    ? searchWorkloads(kit, run, { ...settings, effort })
-    : replayWorkload(kit, run, settings.replay))
-    .catch((error: unknown) => Promise.reject(controls.explained(error)))
-  if (result.verdict !== "violated") return controls.blamedForLeak(result)
-
-  const isAboutProgress = result.property === "progress"
-  await controls.checkUnchanged(isAboutProgress)
-  if (!isAboutProgress || expiry === undefined) return result
-  return controls.excusedByClock(result, expiry.plan && kit.scenario(expiry.plan))
+  const search = settings.replay === undefined
+    ? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
+    : replayWorkload(kit, run, settings.replay)
+  return controls.reviewed(search, ["progress"], expiry && { control: expiry.plan && kit.scenario(expiry.plan) })
 }

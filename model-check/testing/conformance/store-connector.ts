@@ -76,15 +76,8 @@ export class StoreConnector {
     if (isPromise(created)) created = await created
     if (Effect.isEffect(created)) created = await Effect.runPromise(created as Effect.Effect<unknown, unknown>)
     const store = checkMethods("store", created as object, [])
-    const connect = (server: object, name: string): object => this.#connect(world, name, server)
     // The wrapper keeps a store with a method `then` from being awaited.
-    return {
-      store: (Array.isArray(store)
-        ? store.map((server, index) => connect(server, `store${index}`))
-        : isRecordOfClients(store) && !this.#isLegacy
-        ? Object.fromEntries(Object.entries(store).map(([name, server]) => [name, connect(server, name)]))
-        : connect(store, "store")) as Store,
-    }
+    return { store: this.#connectAll(world, store) as Store }
   }
 
   /**
@@ -98,6 +91,12 @@ export class StoreConnector {
       world.process("a", world.stop)
     }, { maxExecutions: 1 })
     return Object(this.pool?.options).max > 1 ? "pool" : undefined
+  }
+
+  #connectAll(world: World, store: object): object {
+    if (Array.isArray(store)) return store.map((server, index) => this.#connect(world, `store${index}`, server))
+    if (this.#isLegacy || !isRecordOfClients(store)) return this.#connect(world, "store", store)
+    return Object.fromEntries(Object.entries(store).map(([name, server]) => [name, this.#connect(world, name, server)]))
   }
 
   #connect(world: World, name: string, server: object): object {

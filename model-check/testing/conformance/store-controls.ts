@@ -4,8 +4,7 @@
  *
  * @module
  */
-import { currentActor } from "../simulation/actor.ts"
-import type { Execution } from "../simulation/execution.ts"
+import { currentExecution, type Execution } from "../simulation/execution.ts"
 import { simulate, SimulationError, type SimulationResult } from "../simulation/index.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
 import type { KitResult } from "./result.ts"
@@ -29,7 +28,7 @@ const OWN_CLOCK = "The store does real I/O, and a server's own clock does not fo
 const POOL_ERRORS = "The kit listens to the error events of the pool and its clients; your program must too."
 
 const scheduleOf = ({ error, result }: Control): string =>
-  error?.message ?? [...result!.schedule ?? [], result!.violation?.message ?? ""].join("\n")
+  error?.message ?? [...result?.schedule ?? [], result?.violation?.message ?? ""].join("\n")
 
 /** Runs the controls of one check. */
 export class StoreControls {
@@ -73,7 +72,7 @@ export class StoreControls {
       connector.usesEffects = connector.hasReturnedEffect
       if (connector.usesEffects) first = withEffects
     }
-    if (first.error !== undefined) throw this.explained(first.error)
+    if (first.error !== undefined) throw this.#explained(first.error)
     const second = this.#baseline = await this.#run(this.#simplest)
     if (first.hasPassed && !second.hasPassed) throw this.#survives(second)
     if (first.hasPassed || first.hasSucceeded || !(this.isReal || connector.isReused)) return
@@ -84,22 +83,36 @@ export class StoreControls {
     })
   }
 
+  /**
+   * Awaits the result of a search, and corrects it by the controls.
+   *
+   * @param liveness - the properties that leftover data could violate by making a client wait.
+   * @param expiry - present if they may also depend on the server's clock. Its `control` passes only if that is virtual.
+   */
+  async reviewed(
+    search: Promise<KitResult>,
+    liveness: ReadonlyArray<string | undefined>,
+    expiry: { readonly control?: KitScenario<string> | undefined } | undefined,
+  ): Promise<KitResult> {
+    const result = await search.catch((error: unknown) => Promise.reject(this.#explained(error)))
+    if (result.verdict !== "violated") return this.#blamedForLeak(result)
+    const isAboutProgress = liveness.includes(result.property)
+    await this.#checkUnchanged(isAboutProgress)
+    return isAboutProgress && expiry ? this.#excusedByClock(result, expiry.control) : result
+  }
+
   /** @throws {@link SimulationError} if the simplest workload no longer runs as it did before the search. */
-  async checkUnchanged(isAboutProgress: boolean): Promise<void> {
-    const baseline = this.#baseline!
-    if (!baseline.hasPassed) return
+  async #checkUnchanged(isAboutProgress: boolean): Promise<void> {
+    const baseline = this.#baseline
+    if (!baseline?.hasPassed) return
     const control = await this.#run(this.#simplest)
     // A client that waits for a leftover lease still passes, with more steps.
-    const hasChanged = !control.hasPassed || (isAboutProgress && control.result!.steps !== baseline.result!.steps)
+    const hasChanged = !control.hasPassed || (isAboutProgress && control.result?.steps !== baseline.result?.steps)
     if (hasChanged) throw this.#survives(control)
   }
 
-  /**
-   * Turns a violation of liveness into `incomplete` if the server has used its own clock.
-   *
-   * @param control - a workload that passes only if the clock that matters is virtual. Then the violation stands.
-   */
-  async excusedByClock(result: KitResult, control?: KitScenario<string>): Promise<KitResult> {
+  /** Turns a violation of liveness into `incomplete` if the server has used its own clock. */
+  async #excusedByClock(result: KitResult, control?: KitScenario<string>): Promise<KitResult> {
     const cause = this.#hasOwnClock ? OWN_CLOCK : result.warnings?.find(({ kind }) => kind === "realClock")?.message
     if (cause === undefined || (control !== undefined && (await this.#run(control)).hasPassed)) return result
     const { property: _, ...rest } = result
@@ -113,7 +126,7 @@ export class StoreControls {
    * Turns a result into a violation if a transaction or lock stayed on a pooled connection. The workloads rarely show
    * the damage, because without load a caller gets back the connection that it has just released.
    */
-  blamedForLeak(result: KitResult): KitResult {
+  #blamedForLeak(result: KitResult): KitResult {
     const { executions, warnings = [] } = result
     const leak = warnings.find(({ kind }) => kind === "leakedSession")
     // A pool of one connection may stand for a session of its own.
@@ -127,7 +140,7 @@ export class StoreControls {
   }
 
   /** Adds a kit's remedy to the error about an unrepeatable execution. */
-  explained(error: unknown): unknown {
+  #explained(error: unknown): unknown {
     if (!(error instanceof SimulationError && error.reason === "unrepeatable")) return error
     const message =
       `${error.message}\nIn a kit, ${RESET} The option for generated values is remote: { volatile: true }.`
@@ -149,7 +162,7 @@ export class StoreControls {
     let execution: Execution | undefined
     try {
       const result = await simulate((world) => {
-        execution = currentActor()!.environment as Execution
+        execution = currentExecution()
         return scenario(world, (reached) => hasSucceeded ||= reached === "success")
       }, { ...SEARCH_LIMITS, maxExecutions: 1 })
       const { violation } = result

@@ -58,9 +58,9 @@ export const toleranceOf = (kit: string, given: Tolerance, size: number): Requir
   checkOneOf(`beyond in ${what}`, beyond, ["recovers", "blocks", "unsafe"])
   for (const id of reliable) checkOneOf(`the id of a reliable node in ${what}`, id, ids)
   for (const id of of) checkOneOf(`the id of a failing node in ${what}`, id, fallible)
-  const most = Math.min(of.length, size - 1)
-  if (failures < 0 || failures > most) {
-    throw invalid(`failures in ${what} is ${shown(failures)}; it must be from 0 to ${most}`)
+  const maxFailures = Math.min(of.length, size - 1)
+  if (failures < 0 || failures > maxFailures) {
+    throw invalid(`failures in ${what} is ${shown(failures)}; it must be from 0 to ${maxFailures}`)
   }
   return { beyond, failures, of, rejoins, reliable }
 }

@@ -39,6 +39,17 @@ export const checkOneOf = (what: string, given: unknown, known: ReadonlyArray<un
   if (!known.includes(given)) throw invalid(`${what} is ${shown(given)}; expected one of: ${known.join(", ")}`)
 }
 
+/** Rejects a number in a subject that is too small. */
+export const checkAtLeast = (kit: string, key: string, given: number, min: number, reason = ""): void => {
+  if (given < min) throw invalid(`${key} in the subject of ${kit} is ${given}; it must be at least ${min}${reason}`)
+}
+
+/** Checks the function that a factory has returned. */
+export const checkFunction = <A>(factory: string, created: A, signature: string): A => {
+  if (typeof created === "function") return created
+  throw invalid(`${factory} returns ${shown(created)}; it must return a function ${signature}`)
+}
+
 /**
  * Checks the object that a factory has returned.
  *

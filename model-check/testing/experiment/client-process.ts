@@ -13,7 +13,7 @@ import { Gates } from "./gates.ts"
 import { HistoryFile } from "./history-file.ts"
 
 const settings = JSON.parse(process.argv[2]) as ClientSettings
-const { operationTimeout, client, due, hasWords, owned, plainAnswers, servers, turns } = settings
+const { operationTimeout, client, due, isTagged, owned, acknowledgements, servers, turns } = settings
 const name = `client ${client}`
 
 const notify = (message: ClientMessage, onSent = () => {}): void => void process.send?.(message, onSent)
@@ -51,7 +51,7 @@ const random = (): number => draw(seed, drawn++, 2 ** 32) / 2 ** 32
 /** Describes an invalid result, such as the handle that a lock library returns. */
 const invalidResult = (tag: string, result: unknown): string => {
   const given = result === undefined ? "nothing" : inspect(result, { depth: 0, breakLength: Infinity })
-  const plain = tag in plainAnswers ? ", or nothing, like \"async () => { await … }\"" : ""
+  const plain = tag in acknowledgements ? ", or nothing, like \"async () => { await … }\"" : ""
   return `${given} is not a result of ${tag}; its function must return { _tag: "${tag}Ok", … }${plain}`
 }
 
@@ -62,25 +62,25 @@ const call: Client["call"] = async (operation, work) => {
   }
   open = tag
   idleTicks = 0
-  let answered: unknown
   try {
     await gates.reach(turn, "before", tag)
-    answered = await history.run(
+    const result = await history.run(
       name,
       owned.includes(tag) ? { owner: name, ...operation } : operation,
       async () => {
-        const answer = work()
+        const response = work()
         // The request is now in flight. Hold back its result until the fault has been injected.
         const fault = gates.reach(turn, "during", tag)
-        const returned = await answer
+        const returned = await response
         await fault
-        const result = returned === undefined ? plainAnswers[tag] : returned
-        const isValid = hasWords ? Object(result)._tag !== undefined : result !== undefined
+        const result = returned === undefined ? acknowledgements[tag] : returned
+        const isValid = isTagged ? Object(result)._tag !== undefined : result !== undefined
         if (!isValid) end({ _tag: "Threw", turn, reason: invalidResult(tag, result) })
         return result
       },
     )
     await gates.reach(turn, "after", tag)
+    return result
   } catch (error) {
     hasFailed = true
     throw error
@@ -88,7 +88,6 @@ const call: Client["call"] = async (operation, work) => {
     open = undefined
     idleTicks = 0
   }
-  return answered
 }
 
 const takeTurns = async (take: (client: Client) => unknown): Promise<void> => {

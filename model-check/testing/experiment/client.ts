@@ -65,9 +65,9 @@ export interface ClientSettings {
   /** In milliseconds. */
   readonly operationTimeout: number
   /** Whether results must have a `_tag`, because the object declares its vocabulary. */
-  readonly hasWords: boolean
+  readonly isTagged: boolean
   /** The bare acknowledgement of each operation that has one. */
-  readonly plainAnswers: { readonly [operation: string]: unknown }
+  readonly acknowledgements: { readonly [operation: string]: unknown }
   /** The operations that have an owner. */
   readonly owned: ReadonlyArray<string>
   /** The steps at which it waits for a fault. */

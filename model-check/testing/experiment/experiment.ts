@@ -135,8 +135,8 @@ const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
 ) {
   const { operationTimeout = 5_000, clients, faults = [], maxSeconds = 600, object, seed = 0, servers = {} } = options
   const { count = 3, file, turns = 20 } = clients
-  const { owned, plainAnswers, steps } = vocabularyOf(object)
-  const plan = planOf(faults, seed, { clients: count, turns, steps, servers: Object.values(servers) })
+  const { acknowledgements, owned, tags } = vocabularyOf(object)
+  const plan = planOf(faults, seed, { clients: count, turns, tags, servers: Object.values(servers) })
   const url = yield* clientFile(file, caller)
   const concerned = new Set([...Object.values(servers), ...faults.flatMap(({ server }) => server ?? [])])
   yield* Effect.forEach(concerned, checkServer)
@@ -152,16 +152,16 @@ const runExperiment = Effect.fnUntraced(function*<Operation, Result>(
   const processes: Array<ClientProcess> = []
   for (const client of numbers) {
     const settings: ClientSettings = {
-      hasWords: steps.length > 0,
+      isTagged: tags.length > 0,
       owned,
-      plainAnswers,
+      acknowledgements,
       operationTimeout,
       client,
       due: plan.flatMap((fault) => fault.due !== undefined && (fault.client ?? client) === client ? [fault.due] : []),
       file: url,
       history,
       seed,
-      servers: connections[client]?.addresses ?? {},
+      servers: connections[client].addresses,
       turns,
     }
     processes.push(yield* startClient(settings, (fault) => injection.inject(fault, processes[client])))

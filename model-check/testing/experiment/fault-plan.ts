@@ -55,7 +55,7 @@ export interface FaultTargets {
   /** How many turns each takes. */
   readonly turns: number
   /** The object's operation tags; empty if unknown. */
-  readonly steps: ReadonlyArray<string>
+  readonly tags: ReadonlyArray<string>
   readonly servers: ReadonlyArray<Server>
 }
 
@@ -64,7 +64,7 @@ export const needsProxy = ({ _tag, restart }: InjectedFault): boolean =>
   restart !== undefined || ["Late", "Cut", "Silent"].includes(_tag)
 
 /** @throws InvalidDefinition if the fault is invalid. */
-const validate = (fault: InjectedFault, { clients, servers, steps, turns }: FaultTargets): void => {
+const validate = (fault: InjectedFault, { clients, servers, tags, turns }: FaultTargets): void => {
   const text = faultText(fault)
   const reject = (reason: string): never => {
     throw new InvalidDefinition({ reason: `${text}: ${reason}` })
@@ -89,7 +89,7 @@ const validate = (fault: InjectedFault, { clients, servers, steps, turns }: Faul
   if (needsProxy(fault) && !servers.some((server) => server === fault.server)) {
     reject(`${fault.server?.name} is not one of the \`servers\` of this experiment; add it there`)
   }
-  for (const step of steps.length === 0 ? [] : stepsOf(fault)) oneOf("step", step, steps)
+  for (const step of tags.length === 0 ? [] : stepsOf(fault)) oneOf("step", step, tags)
   if (fault._tag === "Pause" && milliseconds === undefined) reject("a pause needs milliseconds")
 }
 

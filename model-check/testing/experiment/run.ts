@@ -43,14 +43,13 @@ const rounded = (milliseconds: number): number => Math.round(milliseconds * 1_00
 /** Explains why a fault was never triggered. */
 const reasonOf = ({ client, due, fault }: PlannedFault, done: ReadonlySet<unknown>): string => {
   const undone = [due?.since, due?.step].find((step) => step !== undefined && !done.has(step))
-  const who = client === undefined ? "no client reached" : `client ${client} did not reach`
-  const why = undone === undefined ? `${who} this step from turn ${due?.turn} on` : `no client invoked ${undone}`
+  const missing = client === undefined ? "no client reached" : `client ${client} did not reach`
+  const why = undone === undefined ? `${missing} this step from turn ${due?.turn} on` : `no client invoked ${undone}`
   return `${faultText(fault)} never happened: ${why}`
 }
 
 /**
  * @param recorded - the events, with the machine's times.
- *
  * @param unanswered - the number of operations that timed out.
  * @param happened - the start time of each fault, by index.
  */

@@ -15,9 +15,29 @@ import type { SimulationWarning } from "./simulation-warning.ts"
 export type Lane = Array<PendingEvent>
 
 /** An event scheduled for an actor. The search explores the orders of these events. */
-export interface PendingEvent {
-  /** A `connection` is a hazard: it never runs, and can only be lost. */
-  readonly kind: "start" | "timer" | "task" | "request" | "reply" | "resume" | "connection"
+export type PendingEvent = PendingMessage | PendingTimer | PendingTask
+
+/** A request or reply. A `connection` is a hazard: it never runs, and can only be lost. */
+export interface PendingMessage extends EventFields {
+  readonly kind: "request" | "reply" | "connection"
+  readonly message: Message
+  readonly timer?: undefined
+}
+
+/** A timer, with its virtual times. */
+export interface PendingTimer extends EventFields {
+  readonly kind: "timer"
+  readonly timer: { readonly due: number; readonly delay: number }
+  readonly message?: undefined
+}
+
+interface PendingTask extends EventFields {
+  readonly kind: "start" | "task" | "resume"
+  readonly message?: undefined
+  readonly timer?: undefined
+}
+
+interface EventFields {
   /** The actor to which it happens; for a request, the sender. */
   readonly actor: Actor
   /** Identifies the event among those of its actor, whatever other actors did meanwhile. */
@@ -35,8 +55,6 @@ export interface PendingEvent {
   readonly preemptedAt?: number | undefined
   /** Where user code caused the event. Only captured in a traced execution. */
   readonly stack?: string | undefined
-  readonly timer?: { readonly due: number; readonly delay: number }
-  readonly message?: Message
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
   /** Present for a late message, and for the end of a pause or downtime. */
@@ -47,7 +65,6 @@ export interface PendingEvent {
   scheduledAt?: number
 }
 
-/** A request or reply. */
 interface Message {
   readonly remote: Actor
   /** Distinguishes the replies to one call, of which a subscription has several. */
@@ -116,6 +133,9 @@ export interface Environment {
 export const keepsAlive = ({ actor, isBackground, timer }: PendingEvent): boolean =>
   !isBackground && !(actor.isDaemon && timer !== undefined)
 
+/** The actor whose code an event runs. */
+export const receiverOf = ({ actor, kind, message }: PendingEvent): Actor => kind === "request" ? message.remote : actor
+
 const context = new AsyncLocalStorage<Actor | undefined>()
 
 /** A restarted process is a new actor with the same name, order and history. */
@@ -157,7 +177,7 @@ export class Actor {
       readonly order: number
       readonly restarts?: number
       readonly id?: number
-      readonly service?: string
+      readonly service?: string | undefined
       readonly isDaemon?: boolean | undefined
       readonly isReliable?: boolean | undefined
     },
@@ -205,6 +225,14 @@ export class Actor {
   crash(): void {
     this.status = "crashed"
     for (const listener of this.#crashListeners.splice(0)) listener()
+  }
+
+  /** Its next incarnation, after a crash. */
+  successor(): Actor {
+    const { environment, history, isDaemon, isReal, kind, name, order, restarts, service } = this
+    const next = new Actor(environment, kind, name, { history, isDaemon, order, restarts: restarts + 1, service })
+    next.isReal = isReal
+    return next
   }
 
   /** Runs code as this actor. */

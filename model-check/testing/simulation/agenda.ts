@@ -6,7 +6,7 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "./actor.ts"
+import type { Actor, PendingEvent, PendingMessage, PendingTimer } from "./actor.ts"
 import { type Delay, extensionOf, MAX_INSTANTS, mayEnd } from "./delay.ts"
 import type { FaultBudgets, FaultModel } from "./options.ts"
 
@@ -25,7 +25,7 @@ export type Choice =
   | { readonly action: "choose"; readonly event?: undefined; readonly actor?: undefined }
 
 /** An open connection, which the fault `lost` can break between any two steps. */
-export interface Hazard extends PendingEvent {
+export interface Hazard extends PendingMessage {
   /** Whether it can break now. Under `isolated`, this may depend only on steps that use what the break uses. */
   readonly isExposed: () => boolean
 }
@@ -46,15 +46,15 @@ const isPartOfCall = ({ actor, kind }: PendingEvent): boolean => kind === "task"
 
 /** A paused node queues its requests itself. */
 const awaitsPausedService = ({ kind, message }: PendingEvent): boolean =>
-  kind === "request" && message!.remote.isPaused && message!.remote.service !== undefined
+  kind === "request" && message.remote.isPaused && message.remote.service !== undefined
 
 /** Whether a pause of its actor holds an event back. A request has left its sender. */
 const isPausable = ({ kind }: PendingEvent): boolean => kind !== "request" && kind !== "resume"
 
 /** Whether a message may never have been sent, because its sender crashed or gave up. */
-const mayBeUnsent = ({ actor, kind, message }: PendingEvent): boolean =>
-  actor.status === "crashed" || message!.isAbandoned === true ||
-  (kind === "reply" && message!.remote.service !== undefined && message!.remote.status === "crashed")
+const mayBeUnsent = ({ actor, kind, message }: PendingMessage): boolean =>
+  actor.status === "crashed" || message.isAbandoned === true ||
+  (kind === "reply" && message.remote.service !== undefined && message.remote.status === "crashed")
 
 /** Holds the pending events of one execution, and lists the choices for its next step. */
 export class Agenda {
@@ -77,7 +77,6 @@ export class Agenda {
   /** The remaining fault budgets. */
   readonly budgets: { -readonly [Fault in keyof FaultBudgets]-?: number }
   readonly #delaysAnyEvent: boolean
-
   readonly #model: FaultModel
 
   constructor(model: FaultModel, delaysAnyEvent: boolean) {
@@ -87,15 +86,15 @@ export class Agenda {
   }
 
   add(event: PendingEvent): void {
-    const events = event.kind === "connection" ? this.hazards : this.events
+    const events: Array<PendingEvent> = event.kind === "connection" ? this.hazards : this.events
     let index = events.length
-    for (; index > 0 && precedes(event, events[index - 1]); index--) events[index] = events[index - 1]!
+    for (; index > 0 && precedes(event, events[index - 1]); index--) events[index] = events[index - 1]
     events[index] = event
     event.lane?.push(event)
   }
 
   remove(event: PendingEvent): void {
-    remove(event.kind === "connection" ? this.hazards : this.events, event)
+    remove<PendingEvent>(event.kind === "connection" ? this.hazards : this.events, event)
     if (event.lane !== undefined) remove(event.lane, event)
   }
 
@@ -205,9 +204,9 @@ export class Agenda {
 
   /** Whether an event waits for another one, or for the end of a pause. */
   #isBlocked(event: PendingEvent): boolean {
-    const { actor, lane, timer } = event
+    const { actor, lane } = event
     return (lane !== undefined && lane[0] !== event) || (actor.isPaused && isPausable(event)) ||
-      awaitsPausedService(event) || (timer !== undefined && this.#followsAnotherTimer(event))
+      awaitsPausedService(event) || (event.kind === "timer" && this.#followsAnotherTimer(event))
   }
 
   /** Adds the late messages and the pauses that hold back one of the first `due` choices. */
@@ -231,7 +230,7 @@ export class Agenda {
 
   /** A pause of a service also holds back the requests for it, so it must be possible before such a plain choice. */
   #addCalleePause(choices: Array<Choice>, due: number): void {
-    const callee = choices[0].event?.kind === "request" ? choices[0].event.message!.remote : undefined
+    const callee = choices[0].event?.kind === "request" ? choices[0].event.message.remote : undefined
     if (
       !this.#delaysAnyEvent && callee?.service !== undefined && this.#canPause(callee) &&
       choices.slice(1, due).some(({ actor, event }) => actor === callee && isPausable(event!))
@@ -251,7 +250,7 @@ export class Agenda {
   #addLosses(choices: Array<Choice>, steps: number): void {
     for (let index = 0; index < steps; index++) {
       const { event } = choices[index]
-      if (event?.message?.lose === undefined) continue
+      if (event?.message === undefined || event.message.lose === undefined) continue
       const { actor } = event
       if (mayBeUnsent(event)) choices.push({ action: "drop", event, actor })
       else if (this.budgets.lost > 0 && !actor.isReliable) choices.push({ action: "lost", event, actor })
@@ -267,8 +266,7 @@ export class Agenda {
   }
 
   /** Node fires the timers of a process by due time, and guarantees an order among equal ones only for equal delays. */
-  #followsAnotherTimer({ actor, serial, timer }: PendingEvent): boolean {
-    const { delay, due } = timer!
+  #followsAnotherTimer({ actor, serial, timer: { delay, due } }: PendingTimer): boolean {
     return this.events.some((other) =>
       other.actor === actor && other.timer !== undefined &&
       (other.timer.due < due || (other.timer.due === due && other.timer.delay === delay && other.serial < serial))

@@ -176,7 +176,7 @@ export class Assumptions {
   /** Notes a timer or call of an actor that should be standing still, but that another has woken through a promise. */
   caused({ actor, kind, message }: PendingEvent, stepping: Actor | undefined): void {
     if (!(actor.isPaused || actor.status === "crashed") || actor === stepping || actor !== currentActor()) return
-    if (kind !== "timer" && !(kind === "request" && message!.lose !== undefined)) return
+    if (kind !== "timer" && !(kind === "request" && message.lose !== undefined)) return
     this.add(
       `${actor.name} still runs while it is ${actor.isPaused ? "paused" : "crashed"}, if another process resolves a ` +
         "promise that it awaits; to lift this, let them communicate through a remote.",

@@ -3,8 +3,9 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "./actor.ts"
+import type { Actor } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
+import type { Delay } from "./delay.ts"
 import type { Monitors } from "./monitors.ts"
 import type { Network } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
@@ -30,7 +31,7 @@ export interface Controller extends Network {
   /** Adds a fault to the log. */
   injected(kind: SimulatedFault["kind"], target: string): void
   crash(actor: Actor): void
-  pause(actor: Actor, interval: PendingEvent["held"]): void
+  pause(actor: Actor, interval: Delay): void
   endFaults(): void
   fail(property: string, message: string): void
   stop(): void

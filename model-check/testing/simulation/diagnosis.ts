@@ -33,12 +33,14 @@ export const thrown = ({ trace }: Stopped, error: unknown): string =>
     : `: ${shown(error)}`
 
 /** How to bring the I/O with this stack under control. */
-export const remedyForIo = (stack: string): string =>
-  /node_modules[\\/]pg(?:-pool)?[\\/]/.test(stack)
-    ? "Give the pool to world.postgres, so that its statements are scheduled."
-    : /node_modules[\\/](?:ioredis|@redis)[\\/]/.test(stack)
+export const remedyForIo = (stack: string): string => {
+  if (/node_modules[\\/]pg(?:-pool)?[\\/]/.test(stack)) {
+    return "Give the pool to world.postgres, so that its statements are scheduled."
+  }
+  return /node_modules[\\/](?:ioredis|@redis)[\\/]/.test(stack)
     ? "Give the client to world.redis, so that its commands are scheduled."
     : "Put the client behind world.remote, so that its calls are scheduled."
+}
 
 /** The call or `await` on which each unfinished process is blocked, with its stack. */
 export const waitingIn = ({ openCalls, population, trace }: Stopped): ReadonlyArray<Waiting> =>
@@ -60,7 +62,7 @@ export const whyStale = ({ openCalls, population }: Stopped): string | undefined
     !calls.some(({ request }) => request.actor === remote)
   )
   return stale && `${stale.remote.name} kept its memory in a crash, and then never responded to ` +
-      `${stale.request.message!.label()}; reset that memory with the option restart of world.fetch`
+      `${stale.request.message.label()}; reset that memory with the option restart of world.fetch`
 }
 
 /** Explains why an execution was still alive at `maxSteps`. */
@@ -71,13 +73,10 @@ export const whyCut = (execution: Stopped): string => {
   // The timer of a long poll belongs to the remote, but it is the daemon that keeps calling.
   const polls = [...execution.openCalls].map(({ request }) => request).filter(({ actor }) => actor.isDaemon)
   const alive = execution.agenda.events.find(keepsAlive)
-  const pending = polls.find(({ message }) => message!.remote === alive?.actor) ?? alive
+  const pending = polls.find(({ message }) => message.remote === alive?.actor) ?? alive
   if (pending === undefined) return cut
-  const advice = pending.kind === "timer"
-    ? "; clear it or unref it"
-    : pending.actor.isDaemon
-    ? "; call world.stop()"
-    : ""
-  const cause = `${pending.actor.name} still has a ${pending.kind}${atPlace(pending.stack)}`
-  return `${cut}: all processes have returned, but ${cause}${advice}`
+  const { actor, kind, stack } = pending
+  const text = `${cut}: all processes have returned, but ${actor.name} still has a ${kind}${atPlace(stack)}`
+  if (kind === "timer") return `${text}; clear it or unref it`
+  return actor.isDaemon ? `${text}; call world.stop()` : text
 }

@@ -4,11 +4,12 @@
  *
  * @module
  */
-import { type Actor, currentActor, type PendingEvent } from "./actor.ts"
+import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "./actor.ts"
 import { Agenda, type Choice, type Hazard } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
 import { expectStragglers } from "./control/stragglers.ts"
 import type { Controller } from "./controller.ts"
+import type { Delay } from "./delay.ts"
 import { remedyForIo, thrown } from "./diagnosis.ts"
 import type { SimulatedViolation } from "./ending.ts"
 import type { EventLoop } from "./event-loop.ts"
@@ -168,7 +169,7 @@ export class Execution implements Controller {
     if (event.kind !== "reply" && event.kind !== "start") this.watchdog.running(currentActor(), this.current)
     if (this.faults.length > 0 && !this.isOver) this.session.assumptions.caused(event, this.current?.actor)
     // The network itself may still act for a crashed process: it duplicates a request, or closes a connection.
-    const outlivesSender = event.kind === "request" && event.message!.lose === undefined
+    const outlivesSender = event.kind === "request" && event.message.lose === undefined
     if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
     this.agenda.add(event)
     this.fresh.push(event)
@@ -183,8 +184,8 @@ export class Execution implements Controller {
     if (index >= 0) this.fresh.splice(index, 1)
   }
 
-  reply(event: PendingEvent): void {
-    if (!event.message!.remote.isReal) return this.schedule(event)
+  reply(event: PendingMessage): void {
+    if (!event.message.remote.isReal) return this.schedule(event)
     this.arrivals.push(event)
     this.wake()
   }
@@ -318,7 +319,7 @@ export class Execution implements Controller {
     this.population.crash(actor)
   }
 
-  pause(actor: Actor, held: PendingEvent["held"]): void {
+  pause(actor: Actor, held: Delay): void {
     actor.isPaused = true
     this.schedule({
       kind: "resume",
@@ -365,3 +366,6 @@ export class Execution implements Controller {
     if (actor.status === "running") actor.status = "returned"
   }
 }
+
+/** The execution whose code is running. */
+export const currentExecution = (): Execution => currentActor()!.environment as Execution

@@ -51,7 +51,7 @@ export interface FaultProfile {
 /** The values that an execution has drawn from a profile. */
 export type Rates = { readonly [Key in keyof FaultProfile]-?: number }
 
-/** The defaults of a profile. */
+/** The defaults of a profile. Rates are drawn in this order, on which replay tokens depend. */
 export const NO_FAULTS: Rates = {
   lost: 0,
   late: 0,

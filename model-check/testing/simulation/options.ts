@@ -122,11 +122,18 @@ const check = <A>(name: string, value: A, isValid: boolean, expected: string): A
 const integer = (name: string, value: number, min: number): number =>
   check(name, value, Number.isSafeInteger(value) && value >= min, `an integer of at least ${min}`)
 
-const limit = (name: string, value: number, min: number): number =>
-  value === Infinity ? value : integer(name, value, min)
-
-const seconds = (name: string, value: number): number =>
-  check(name, value, typeof value === "number" && value > 0, "a positive number")
+const budgetsOf = (faults: FaultBudgets): Required<FaultBudgets> => {
+  const budget = (fault: keyof FaultBudgets, fallback = 0, min = 0): number =>
+    integer(`faults.${fault}`, faults[fault] ?? fallback, min)
+  return {
+    late: budget("late"),
+    lost: budget("lost"),
+    pause: budget("pause"),
+    crash: budget("crash"),
+    duplicate: budget("duplicate"),
+    maxDelay: budget("maxDelay", 60_000, 1),
+  }
+}
 
 /** @throws {@link SimulationError} for an unknown or invalid option. */
 export const settingsOf = (options: SimulationOptions): Settings => {
@@ -141,25 +148,26 @@ export const settingsOf = (options: SimulationOptions): Settings => {
     if (options[name] !== undefined) throw invalid(`${name} has no effect on the ${search} search; remove it`)
   }
   const isEndless = search !== "exhaustive" && options.maxTotalSteps === undefined
+  const limit = (name: keyof Settings & `max${string}`, min: number, fallback = Infinity): number => {
+    const value = options[name] ?? fallback
+    return value === Infinity ? value : integer(name, value, min)
+  }
+  const seconds = (name: "maxSeconds" | "stallSeconds", fallback: number): number => {
+    const value = options[name] ?? fallback
+    return check(name, value, typeof value === "number" && value > 0, "a positive number")
+  }
   return {
-    faults: {
-      late: integer("faults.late", faults.late ?? 0, 0),
-      lost: integer("faults.lost", faults.lost ?? 0, 0),
-      pause: integer("faults.pause", faults.pause ?? 0, 0),
-      crash: integer("faults.crash", faults.crash ?? 0, 0),
-      duplicate: integer("faults.duplicate", faults.duplicate ?? 0, 0),
-      maxDelay: integer("faults.maxDelay", faults.maxDelay ?? 60_000, 1),
-    },
+    faults: budgetsOf(faults),
     prolongsDelays: faults.maxDelay === undefined,
     isLegacy: false,
-    maxDeviations: limit("maxDeviations", options.maxDeviations ?? Infinity, 0),
-    maxExecutions: limit("maxExecutions", options.maxExecutions ?? (isEndless ? 1_000 : Infinity), 1),
-    maxSeconds: seconds("maxSeconds", options.maxSeconds ?? 60),
+    maxDeviations: limit("maxDeviations", 0),
+    maxExecutions: limit("maxExecutions", 1, isEndless ? 1_000 : Infinity),
+    maxSeconds: seconds("maxSeconds", 60),
     maxSteps: integer("maxSteps", options.maxSteps ?? 5_000, 1),
-    maxTotalSteps: limit("maxTotalSteps", options.maxTotalSteps ?? Infinity, 1),
-    maxStepsPerInstant: limit("maxStepsPerInstant", options.maxStepsPerInstant ?? Infinity, 1),
-    maxLines: limit("maxLines", options.maxLines ?? Infinity, 5),
-    stallSeconds: seconds("stallSeconds", options.stallSeconds ?? 20),
+    maxTotalSteps: limit("maxTotalSteps", 1),
+    maxStepsPerInstant: limit("maxStepsPerInstant", 1),
+    maxLines: limit("maxLines", 5),
+    stallSeconds: seconds("stallSeconds", 20),
     isolated: check("isolated", isolated, typeof isolated === "boolean", "true or false"),
     search,
     profiles: check("profiles", profiles, Array.isArray(profiles) && profiles.length > 0, "a list that is not empty")

@@ -62,6 +62,32 @@ const reportDeadlock = async (execution: Execution, idleness: Idleness | undefin
   execution.violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
 }
 
+/** Validates what the setup has built, schedules its processes, and returns its final check. */
+const finishSetup = ({ agenda, population, session }: Execution, check: unknown): (() => unknown) | undefined => {
+  if (check !== undefined && typeof check !== "function") {
+    throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
+  }
+  population.start()
+  session.assumptions.started(population)
+  if (agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
+    throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
+  }
+  return check as (() => unknown) | undefined
+}
+
+/**
+ * Returns the reason if the oracle cannot decide a history. A prefix of a linearizable history is linearizable, so one
+ * that was cut off can be checked too.
+ */
+const checkHistories = (execution: Execution): string | undefined => {
+  for (const recording of execution.hasFailed ? [] : execution.population.recordings) {
+    const problem = recording.problem()
+    if (problem?.isUndecided) return problem.explanation
+    if (problem !== undefined) execution.violation ??= { kind: "history", message: problem.explanation }
+  }
+  return undefined
+}
+
 /** Runs all phases before the teardown. */
 const runPhases = async (execution: Execution): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
@@ -69,16 +95,7 @@ const runPhases = async (execution: Execution): Promise<Ending> => {
   const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
   if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
   if (execution.hasFailed) return { type: "abandoned" }
-  const check = setup?.value
-  if (check !== undefined && typeof check !== "function") {
-    throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
-  }
-  population.start()
-  assumptions.started(population)
-
-  if (agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
-    throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
-  }
+  const check = finishSetup(execution, setup?.value)
   execution.isScheduling = true
   population.cluster.boot()
   const scheduler = new Scheduler(execution)
@@ -93,14 +110,8 @@ const runPhases = async (execution: Execution): Promise<Ending> => {
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
-  if (stop === "finished" && check !== undefined) await runCheck(execution, check as () => unknown)
-  // A prefix of a linearizable history is linearizable, so one that was cut off can be checked too.
-  for (const recording of execution.hasFailed ? [] : population.recordings) {
-    const problem = recording.problem()
-    if (problem?.isUndecided) return { type: "cut", reason: problem.explanation }
-    if (problem !== undefined) execution.violation ??= { kind: "history", message: problem.explanation }
-  }
-  const reason = stop === "cut" ? whyCut(execution) : staleness
+  if (stop === "finished" && check !== undefined) await runCheck(execution, check)
+  const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
   return reason === undefined ? { type: "passed" } : { type: "cut", reason }
 }
 

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "./actor.ts"
+import type { Actor, PendingTimer } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
 import type { EventLoop } from "./event-loop.ts"
 import type { Settings } from "./options.ts"
@@ -108,10 +108,10 @@ export class RealTime {
       await this.#drained()
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
-      const remaining = timer === undefined ? Infinity : timer.timer!.due - this.#agenda.now - idle
+      const remaining = timer === undefined ? Infinity : timer.timer.due - this.#agenda.now - idle
       if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
         idle = 0
-        this.#agenda.now = Math.max(this.#agenda.now, timer.timer!.due)
+        this.#agenda.now = Math.max(this.#agenda.now, timer.timer.due)
         this.#agenda.remove(timer)
         this.#run(timer.actor, timer.run)
         continue
@@ -130,38 +130,23 @@ export class RealTime {
 
   /** Waits until every call of a real server has completed or is blocked. */
   async servers(calls: ReadonlySet<OpenCall>): Promise<void> {
-    const inProgress = (): Array<OpenCall> => [...calls].filter(isInProgress)
     let probe: Probe | undefined
     for (let waited = 0;;) {
       await this.#drained()
-      const open = inProgress()
+      const open = [...calls].filter(isInProgress)
       this.hasWaited ||= open.length > 0
       // The next probe, or the setup, may use the same connection as this one.
       const isProbing = probe !== undefined && probe.areBlocked === undefined && waited < this.#limit
       if ((open.length === 0 && !isProbing) || this.#hasFailed()) return
-      for (const { connection, remote } of open) {
-        // Any other remote than a handler may have sent a call that it does not await.
-        const conflict = connection.isHandler || waited >= this.#limit ? this.conflictOf(remote, calls) : undefined
-        if (conflict !== undefined) throw remote.environment.abort(conflict)
-      }
+      this.#checkConflicts(open, calls, waited >= this.#limit)
       if (probe?.failure !== undefined) throw probe.failure.error
       // A call that completed during the probe may have released a lock, so the answer would be out of date.
       if (probe?.areBlocked && probe.calls === open.length) return void (this.#areBlocked = true)
-      if (waited >= this.#limit) {
-        const { actor, message } = open.at(-1)!.request
-        throw this.#stalled(
-          `${message!.remote.name} has not answered ${message!.label()} of ${actor.name}`,
-          " If the call waits for another process, give the remote the option `blocked`.",
-        )
-      }
+      if (waited >= this.#limit) throw this.#unanswered(open.at(-1)!)
       const canBlock = open.every(({ connection }) => connection.options.blocked !== undefined)
       if (probe?.areBlocked !== undefined) probe = undefined
-      else if (canBlock && probe === undefined && waited > 0) {
-        const current: Probe = probe = { calls: open.length }
-        void areAllBlocked(open)
-          .then((areBlocked) => current.areBlocked = areBlocked, (error) => current.failure = { error })
-          .then(() => this.#loop.wake())
-      }
+      // Most calls complete during the first wait, and need no probe.
+      else if (canBlock && probe === undefined && waited > 0) probe = this.#startProbe(open)
       waited += await this.#loop.sleep(canBlock && probe === undefined ? POLL : SLICE)
     }
   }
@@ -170,12 +155,35 @@ export class RealTime {
   conflictOf(remote: Actor, calls: ReadonlySet<OpenCall>): SimulationError | undefined {
     if (!calls.values().some((call) => call.remote === remote && isInProgress(call))) return undefined
     const own = [...this.#agenda.events, ...calls.values().map(({ request }) => request)]
-      .find(({ actor, message }) => actor === remote && message !== undefined)
+      .find(({ actor, message }) => actor === remote && message !== undefined)?.message
     return own && new SimulationError({
       reason: "escaped",
-      message: `${remote.name} ${remote.firstIo?.() ?? "does real I/O"}, and also calls ${own.message!.remote.name}. ` +
+      message: `${remote.name} ${remote.firstIo?.() ?? "does real I/O"}, and also calls ${own.remote.name}. ` +
         "Put that I/O behind world.remote or world.postgres too, so that both are scheduled.",
     })
+  }
+
+  /** A remote other than a handler may have sent a call that it does not await, so it is blamed only once it stalls. */
+  #checkConflicts(open: ReadonlyArray<OpenCall>, calls: ReadonlySet<OpenCall>, hasStalled: boolean): void {
+    for (const { connection, remote } of open) {
+      const conflict = connection.isHandler || hasStalled ? this.conflictOf(remote, calls) : undefined
+      if (conflict !== undefined) throw remote.environment.abort(conflict)
+    }
+  }
+
+  #startProbe(open: ReadonlyArray<OpenCall>): Probe {
+    const probe: Probe = { calls: open.length }
+    void areAllBlocked(open)
+      .then((areBlocked) => probe.areBlocked = areBlocked, (error) => probe.failure = { error })
+      .then(() => this.#loop.wake())
+    return probe
+  }
+
+  #unanswered({ request: { actor, message } }: OpenCall): SimulationError {
+    return this.#stalled(
+      `${message.remote.name} has not answered ${message.label()} of ${actor.name}`,
+      " If the call waits for another process, give the remote the option `blocked`.",
+    )
   }
 
   async #drained(): Promise<void> {
@@ -186,9 +194,11 @@ export class RealTime {
     }
   }
 
-  #nextTimer(): PendingEvent | undefined {
-    const timers = this.#agenda.events.filter(({ actor, timer }) => timer !== undefined && actor.kind !== "process")
-    return timers.toSorted((one, other) => one.timer!.due - other.timer!.due)[0]
+  #nextTimer(): PendingTimer | undefined {
+    const timers = this.#agenda.events.filter((event) => event.kind === "timer").filter(({ actor }) =>
+      actor.kind !== "process"
+    )
+    return timers.toSorted((one, other) => one.timer.due - other.timer.due)[0]
   }
 
   #run(actor: Actor, callback: () => void): void {

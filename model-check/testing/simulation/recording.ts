@@ -60,14 +60,14 @@ export class Recording {
 
   readonly call: RecordedCall<any, any> = async (given, perform) => {
     const network = this.#network
-    const { owned, plainAnswers, steps } = this.#vocabulary
+    const { acknowledgements, owned, tags } = this.#vocabulary
     const actor = currentActor()
     const tag = String(given?._tag)
     const reject = (problem: string): never => {
       throw network.abort(invalid(`${problem}${atPlace(captureStack())}`))
     }
     if (actor?.environment !== network) return reject("a history is used outside its execution")
-    if (steps.length > 0 && !steps.includes(tag)) reject(`${shown(given)} is not one of ${steps.join(", ")}`)
+    if (tags.length > 0 && !tags.includes(tag)) reject(`${shown(given)} is not one of ${tags.join(", ")}`)
     if (typeof perform !== "function") reject(`${tag} needs a function that performs it`)
     // A crashed process can still be woken through shared memory, but nothing that it does counts.
     if (actor.status === "crashed") return new Promise(() => {})
@@ -81,8 +81,8 @@ export class Recording {
     try {
       return await this.#history.run(process, operation, async () => {
         const returned: unknown = await perform()
-        const result = returned === undefined ? plainAnswers[tag] : returned
-        if (steps.length > 0 && Object(result)._tag === undefined) {
+        const result = returned === undefined ? acknowledgements[tag] : returned
+        if (tags.length > 0 && Object(result)._tag === undefined) {
           reject(`${tag} must return { _tag: "${tag}Ok", … }, but returned ${shown(returned)}`)
         }
         return result

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { receiverOf } from "./actor.ts"
 import type { TracedStep } from "./trace.ts"
 
 /** A summary omits the steps of the lowest rank first. */
@@ -37,8 +38,8 @@ export const isTimer = ({ choice }: TracedStep): boolean =>
 const runnerOf = ({ choice: { action, event } }: TracedStep): string | undefined => {
   if (action !== "run" || ![undefined, "late", "duplicate"].includes(event.fate)) return undefined
   // An empty reply usually ends a one-way message, and its receiver does nothing.
-  if (event.kind === "reply" && event.message!.label() === "done") return undefined
-  return (event.kind === "request" ? event.message!.remote : event.actor).name
+  if (event.kind === "reply" && event.message.label() === "done") return undefined
+  return receiverOf(event).name
 }
 
 const isLandmark = ({ choice, role }: TracedStep): boolean =>
@@ -63,11 +64,9 @@ const ownRank = (step: TracedStep, isQuoted: boolean): number => {
 /** The index of the message on which a node acted by sending a request, broadcasting or returning a result; or -1. */
 const causeOf = (steps: ReadonlyArray<TracedStep>, index: number): number => {
   const { action, event } = steps[index].choice
-  let cause = event?.kind === "request"
-    ? event.scheduledAt!
-    : action === "result" || action === "partition"
-    ? index
-    : -1
+  if (event?.kind !== "request" && action !== "result" && action !== "partition") return -1
+  let cause = event === undefined ? index : event.scheduledAt!
+  // The lines without an event belong to the step before them.
   while (cause > 0 && steps[cause].choice.event === undefined && steps[cause - 1].time === steps[cause].time) cause--
   return steps[cause]?.choice.event?.message !== undefined && runnerOf(steps[cause]) !== undefined ? cause : -1
 }
@@ -96,7 +95,7 @@ const raiseCauses = (steps: ReadonlyArray<TracedStep>, quotations: ReadonlyArray
     if (steps[cause]?.role !== "fault") continue
     const { actor, kind } = steps[cause].choice.event!
     // A mere response is usually a rejection.
-    if (kind !== "request" || event?.message!.remote.name !== actor.name) raise(cause, RANK.landmark)
+    if (kind !== "request" || event?.message?.remote.name !== actor.name) raise(cause, RANK.landmark)
   }
 }
 

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { keepsAlive, type PendingEvent } from "./actor.ts"
+import { keepsAlive, type PendingEvent, receiverOf } from "./actor.ts"
 import type { Choice } from "./agenda.ts"
 import { thrown } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
@@ -102,7 +102,7 @@ export class Scheduler {
     if (choice.actor === undefined) return
     execution.watchdog.took(choice)
     const { action, actor, event } = choice
-    const receiver = event?.kind === "request" ? event.message!.remote : actor
+    const receiver = event === undefined ? actor : receiverOf(event)
     execution.trace?.add(agenda.now, choice)
     if (execution.isIsolated) execution.touch(receiver.history)
     if (action !== "run" && action !== "drop" && action !== "prolong") {

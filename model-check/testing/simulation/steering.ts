@@ -17,7 +17,7 @@ type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" |
 /** Creates those methods. */
 export const steeringOf = (controller: Controller): Steering => {
   const { monitors, sample } = controller
-  const expect = (isValid: boolean, message: string): void => {
+  function expect(isValid: boolean, message: string): asserts isValid {
     if (!isValid) throw controller.abort(invalid(message))
   }
   return {
@@ -69,7 +69,7 @@ export const steeringOf = (controller: Controller): Steering => {
     setFaults: (profile) => {
       expect(sample !== undefined, `world.setFaults needs { search: "swarm" }; other searches have the option faults`)
       try {
-        sample!.use(checkProfile(profile))
+        sample.use(checkProfile(profile))
       } catch (error) {
         throw controller.abort(error as SimulationError)
       }

@@ -55,15 +55,15 @@ const joinRestarts = (lines: ReadonlyArray<Line>): Array<Line> => {
   })
 }
 
-/** Folds each group of more than `least` lines with the same key into its first. */
+/** Folds each group of more than `threshold` lines with the same key into its first. */
 const fold =
-  (keyOf: (line: Line) => string | undefined, least: number) => (lines: ReadonlyArray<Line>): Array<Line> => {
+  (keyOf: (line: Line) => string | undefined, threshold: number) => (lines: ReadonlyArray<Line>): Array<Line> => {
     const folded = new Set<Line>()
     const foldable = lines.slice(0, -LAST).filter(({ rank, role }) =>
       rank < (role === "note" ? RANK.decisive : RANK.consequence)
     )
     for (const [key, [first, ...rest]] of Map.groupBy(foldable, keyOf)) {
-      if (key === undefined || rest.length < least) continue
+      if (key === undefined || rest.length < threshold) continue
       for (const line of rest) {
         first.times += line.times
         first.until = Math.max(first.until, line.until)
@@ -74,6 +74,9 @@ const fold =
   }
 
 const shapeOf = ({ place, text }: Line): string => `${text.replaceAll(/(?<=\b|'\w)\d+/g, "")} ${place}`
+
+/** Timers repeat each other even if their delays differ, as those of an election do. */
+const repetitionOf = (line: Line): string => isTimer(line) ? shapeOf(line) : `${line.text} ${line.place}`
 
 /**
  * At most `maxLines` lines for a schedule.
@@ -87,7 +90,7 @@ export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number,
   const isRelevant = (line: Line): boolean => quotations.some((quotes) => quotes(line))
   const stages = [
     joinReplies,
-    fold((line) => line.role !== "step" ? undefined : isTimer(line) ? shapeOf(line) : `${line.text} ${line.place}`, 1),
+    fold((line) => line.role === "step" ? repetitionOf(line) : undefined, 1),
     fold((line) => line.choice.action === "call" && !isRelevant(line) ? shapeOf(line) : undefined, 2),
     fold((line) => line.role === "fault" || isRelevant(line) ? undefined : shapeOf(line), PERIODIC),
     joinRestarts,
@@ -100,9 +103,9 @@ export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number,
     lines.slice(0, -LAST).toSorted((one, other) => one.rank - other.rank).slice(0, excess),
   )
   const width = String(steps.at(-1)?.time ?? 0).length
-  const kept = lines.filter((line) => !omitted.has(line)).map(({ place, text, time, times, until }) => {
+  const texts = lines.filter((line) => !omitted.has(line)).map(({ place, text, time, times, until }) => {
     const repeats = times === 1 ? "" : ` (and ${times - 1} like it${until > time ? `, until ${until} ms` : ""})`
     return `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`
   })
-  return excess === 0 ? kept : [...kept, `  … and ${count(excess, "line")} in between, which the diagram shows`]
+  return excess === 0 ? texts : [...texts, `  … and ${count(excess, "line")} in between, which the diagram shows`]
 }

@@ -38,11 +38,10 @@ const textOf = ({ action, actor, event }: Taken): string => {
     if (event.message !== undefined) return `FAULT still late: ${event.describe()}`
     return `FAULT ${actor.name} stays ${event.kind === "resume" ? "paused" : "down"}`
   }
-  if (event.fate === "partitioned" && action === "run") return `partitioned: ${event.describe()}`
-  if (event.fate !== undefined && action === "run") return `FAULT ${event.fate}: ${event.describe()}`
-  return action === "run"
-    ? event.describe()
-    : `FAULT ${action === "drop" ? "never sent" : action}: ${event.describe()}`
+  if (action !== "run") return `FAULT ${action === "drop" ? "never sent" : action}: ${event.describe()}`
+  if (event.fate === undefined) return event.describe()
+  // The fault is the partition, which has a line of its own.
+  return `${event.fate === "partitioned" ? "" : "FAULT "}${event.fate}: ${event.describe()}`
 }
 
 /** Collects the steps of one execution. */
@@ -104,9 +103,7 @@ export class Trace {
 
   /** The stack of the latest `await` of an actor that has not completed, preferring the user's own code. */
   awaitOf(actor: Actor): string | undefined {
-    const origins = [...this.#unsettled.values()].filter((promise) => promise.actor === actor).map(({ origin }) =>
-      origin
-    )
-    return origins.findLast(({ stack }) => placeIn(stack)?.includes("node_modules") === false)?.stack
+    const own = [...this.#unsettled.values()].filter((promise) => promise.actor === actor)
+    return own.findLast(({ origin }) => placeIn(origin.stack)?.includes("node_modules") === false)?.origin.stack
   }
 }

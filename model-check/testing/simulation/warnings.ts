@@ -76,9 +76,9 @@ export class Warnings {
     const ofCalls = Array.from(this.#tallies, ([target, tally]): Array<SimulationWarning> => {
       const { failures, first, firstMistake, mistakes, successes } = tally
       const warnings: Array<SimulationWarning> = []
-      if (isFinished && successes === 0) {
-        const message = `${target} failed in each of ${count(failures, "call")}, first with ${described(first!)}`
-        warnings.push({ kind: "alwaysFails", target, message, ..."error" in first! && { error: first.error } })
+      if (isFinished && successes === 0 && first !== undefined) {
+        const message = `${target} failed in each of ${count(failures, "call")}, first with ${described(first)}`
+        warnings.push({ kind: "alwaysFails", target, message, ..."error" in first && { error: first.error } })
       }
       if (firstMistake !== undefined) {
         const message = `${target} threw ${described(firstMistake)} (${count(mistakes, "call")})`

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor } from "./actor.ts"
+import { type Actor, receiverOf } from "./actor.ts"
 import type { Choice } from "./agenda.ts"
 import { expectStragglers } from "./control/stragglers.ts"
 import type { Network } from "./remote/connection.ts"
@@ -66,7 +66,7 @@ export class Watchdog {
       )
     } else if (this.#network.isIsolated && this.#network.isScheduling) {
       // A process shares its history with the actors that serve its requests to stateless handlers.
-      const runner = step?.event?.kind === "request" ? step.event.message!.remote : step?.actor
+      const runner = step?.event ? receiverOf(step.event) : step?.actor
       if (runner?.history === actor.history) return
       this.#network.abort(invalid(
         `${actor.name} is woken through shared memory${atPlace(captureStack())}; remove { isolated: true }`,

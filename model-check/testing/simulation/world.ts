@@ -206,15 +206,9 @@ export class Population {
         if (!Number.isSafeInteger(size) || size < 1 || typeof start !== "function") {
           throw invalid(`cluster ${prefix} needs a positive number of nodes, and a function that creates one`)
         }
-        const nodes: Array<SimulatedNode<Methods>> = Array.from({ length: size }, (_, id) =>
-          this.world.node(`${prefix}${id}`, ({ disk }) =>
-            start({
-              id,
-              disk,
-              peers: nodes.map(({ remote }) =>
-                remote
-              ),
-            })))
+        const member = (id: number): SimulatedNode<Methods> =>
+          this.world.node(`${prefix}${id}`, ({ disk }) => start({ id, disk, peers: nodes.map(({ remote }) => remote) }))
+        const nodes = Array.from({ length: size }, (_, id) => member(id))
         for (const { name } of nodes) this.cluster.hosts.get(name)!.role = `${prefix}*`
         return nodes.slice()
       }),
@@ -272,18 +266,11 @@ export class Population {
   }
 
   crash(actor: Actor): void {
-    const { history, isDaemon, name, order, restarts } = actor
     actor.crash()
     for (const recording of this.recordings) recording.crashed(actor)
     if (actor.service !== undefined) return this.services.get(actor.service)!.crashed(actor)
-    if (!this.#definitions[order]?.restart) return
-    this.processes[order] = new Actor(this.#network, "process", name, {
-      history,
-      isDaemon,
-      order,
-      restarts: restarts + 1,
-    })
-    this.#scheduleStart(this.processes[order])
+    // A node has no definition here, and its host restarts it.
+    if (this.#definitions[actor.order]?.restart) this.#scheduleStart(this.processes[actor.order] = actor.successor())
   }
 
   /** The place of a new remote or service. In the plain schedule they come last, in the order of their creation. */

@@ -24,8 +24,10 @@ const ONE_CLOCK = "All nodes share one clock, which neither drifts nor jumps."
 
 const callText = (method: string, args: ReadonlyArray<unknown>): string => `${method}(${args.map(shown).join(", ")})`
 
-const outcomeText = (isError: boolean, value: unknown): string =>
-  isError ? `throws ${shown(value)}` : value === undefined ? "done" : shown(value)
+const outcomeText = (isError: boolean, value: unknown): string => {
+  if (isError) return `throws ${shown(value)}`
+  return value === undefined ? "done" : shown(value)
+}
 
 const internals = new WeakMap<SimulatedNode<unknown>, { readonly host: Host; readonly transport: Transport }>()
 
@@ -111,7 +113,7 @@ export class Cluster {
   /** Is called for each new event. A request to a remote is a send too. */
   scheduled({ actor, kind, message }: PendingEvent): void {
     if (kind === "timer") this.usedClock(actor)
-    else if (kind === "request" && message!.remote.kind === "remote") this.#sent(actor)
+    else if (kind === "request" && message.remote.kind === "remote") this.#sent(actor)
   }
 
   usedClock({ name }: Actor): void {

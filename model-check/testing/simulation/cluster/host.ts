@@ -5,9 +5,10 @@
  */
 import { Effect } from "effect"
 import { types } from "node:util"
-import { Actor, currentActor, type PendingEvent } from "../actor.ts"
+import { Actor, currentActor, type PendingEvent, receiverOf } from "../actor.ts"
 import { runFiber } from "../control/fibers.ts"
 import type { Controller } from "../controller.ts"
+import type { Delay } from "../delay.ts"
 import { SequenceHash } from "../hash.ts"
 import { shown } from "../remote/payload.ts"
 import { isThenable } from "../remote/reflection.ts"
@@ -122,16 +123,9 @@ export class Host {
   }
 
   /** Schedules the next incarnation of a crashed node. */
-  scheduleRestart(downtime?: PendingEvent["held"]): void {
-    const { history, name, order, restarts, status } = this.actor
-    if (status !== "crashed") return
-    const actor = new Actor(this.#controller, "process", name, {
-      history,
-      order,
-      restarts: restarts + 1,
-      isDaemon: true,
-    })
-    this.actor = actor
+  scheduleRestart(downtime?: Delay): void {
+    if (this.actor.status !== "crashed") return
+    const actor = this.actor = this.actor.successor()
     this.#restart = {
       kind: "start",
       actor,
@@ -211,9 +205,9 @@ export class Host {
       this.lastEffect = "write"
       this.writes++
       const step = this.#controller.trace?.steps.findLast(({ choice }) => choice.event !== undefined)
-      const { actor: sender, kind, message } = step?.choice.event ?? {}
+      const event = step?.choice.event
       // The current step has no line if a client has called the node locally.
-      if (step?.time === this.#controller.now && (kind === "request" ? message!.remote : sender)!.name === this.name) {
+      if (event !== undefined && step?.time === this.#controller.now && receiverOf(event).name === this.name) {
         step.hasWritten = true
       }
     }

@@ -8,6 +8,7 @@
  */
 import type { Actor, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
+import type { Delay } from "../delay.ts"
 import { NO_FAULTS } from "../fault-profile.ts"
 import { RandomStream, type Sample } from "../sample.ts"
 import type { Host } from "./host.ts"
@@ -177,8 +178,9 @@ export class SampledTransport extends Transport {
 
   /** Crashes a node with some probability, and returns whether it does. */
   #crashes(host: Host | undefined, random: RandomStream, rate: number): boolean {
-    const downtime = host && this.#downtime(host, random, rate)
-    if (downtime !== undefined) this.crashAfterStep(host!, downtime)
+    if (host === undefined) return false
+    const downtime = this.#downtime(host, random, rate)
+    if (downtime !== undefined) this.crashAfterStep(host, downtime)
     return downtime !== undefined
   }
 
@@ -223,7 +225,7 @@ export class SampledTransport extends Transport {
     }
   }
 
-  #after(delay: number): NonNullable<PendingEvent["held"]> {
+  #after(delay: number): Delay {
     const time = this.controller.now + delay
     return { since: time, until: time }
   }

@@ -5,6 +5,7 @@
  */
 import type { Actor, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
+import type { Delay } from "../delay.ts"
 import type { Host } from "./host.ts"
 
 /** A request or reply. */
@@ -83,7 +84,7 @@ export abstract class Transport {
     { callee, caller, content, kind, label, serial, stack, text }: Packet,
     run: () => void,
     fate?: PendingEvent["fate"],
-    held?: PendingEvent["held"],
+    held?: Delay,
     lose?: () => void,
   ): void {
     const message = { remote: callee.actor, ordinal: Number(kind === "reply"), label: () => label, lose }

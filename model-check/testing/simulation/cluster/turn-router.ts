@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shortened } from "../../../report/text/string.ts"
 import type { Actor, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
 import type { RandomStream, Sample } from "../sample.ts"
@@ -25,8 +26,6 @@ interface Carrier {
 }
 
 const WIDTH = 70
-
-const abridged = (text: string): string => text.length > WIDTH ? `${text.slice(0, WIDTH - 1)}…` : text
 
 /** Collects the packets of each step, since a broadcast is known only when the step has ended, and then routes them. */
 export class TurnRouter {
@@ -134,7 +133,7 @@ export class TurnRouter {
 
   #described({ message: { from, isMuted, packet }, reached }: Tear<Routed>): string {
     const receivers = reached.length === 0 ? "no node" : `only ${this.#listed(reached)}`
-    return `${this.#names[from]}'s broadcast of ${abridged(packet.payload ?? "replies")} reaches ${receivers}` +
+    return `${this.#names[from]}'s broadcast of ${shortened(packet.payload ?? "replies", WIDTH)} reaches ${receivers}` +
       (isMuted ? ", and the responses are withheld" : "")
   }
 

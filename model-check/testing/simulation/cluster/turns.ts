@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { Record } from "effect"
 import type { RandomStream, Sample } from "../sample.ts"
 
 /** A message between two nodes, which are numbered from 0. */
@@ -63,6 +64,7 @@ interface Odds<A> {
   readonly sender: A
 }
 
+/** The odds are drawn in this order, on which replay tokens depend. */
 const PLAIN = {
   opening: [0],
   reaction: [0.25, 0.6, 0.9],
@@ -109,7 +111,7 @@ export class Turns<M extends Message> {
   readonly #sample: Sample
   readonly #odds: Odds<number>
   readonly #nodes: ReadonlyArray<Node<M>>
-  /** The most turns for which a withheld message is ineligible for release. */
+  /** The maximum number of turns for which a withheld message is ineligible for release. */
   readonly #maxAge: number
   /** Each turn has its own stream, so that shrinking a fault away leaves the draws of later turns as they were. */
   #random: RandomStream
@@ -125,19 +127,9 @@ export class Turns<M extends Message> {
 
   constructor(size: number, sample: Sample, wires: Wires<M>) {
     const random = this.#random = sample.stream("turns")
-    const { mute, opening, reaction, receiver, rival, sender, shift, total } = random.pick(MIXES)
     this.#wires = wires
     this.#sample = sample
-    this.#odds = {
-      opening: random.pick(opening),
-      reaction: random.pick(reaction),
-      shift: random.pick(shift),
-      total: random.pick(total),
-      mute: random.pick(mute),
-      rival: random.pick(rival),
-      receiver: random.pick(receiver),
-      sender: random.pick(sender),
-    }
+    this.#odds = Record.map(random.pick(MIXES), (values) => random.pick(values))
     this.#nodes = Array.from({ length: size }, () => ({ withheld: [], broadcasts: 0, type: "", writes: 0 }))
     this.#maxAge = random.pick([0, 2])
     this.#patience = 4 * size
@@ -216,6 +208,7 @@ export class Turns<M extends Message> {
     // Stale responses matter when the current ones fall short of a quorum.
     const releaseResponses = (rate: number): boolean => this.#release(from, rate, (old) => old.respondsTo === type)
     if (!this.#quorum.includes(from)) {
+      // A node outside the quorum takes the turn if it reacts to a message, or if the quorum has long been silent.
       if (!isReaction && ++this.#silence <= this.#patience) {
         releaseResponses(0.5)
         return this.#sideOf(from)
@@ -224,7 +217,8 @@ export class Turns<M extends Message> {
       this.#startTurn([from])
     } else if (isReaction && this.#strikes(shift)) this.#startTurn([])
     this.#silence = 0
-    if (!this.#strikes(isReaction ? reaction : isFresh ? opening : REPETITION)) return this.#quorum
+    const unprompted = isFresh ? opening : REPETITION
+    if (!this.#strikes(isReaction ? reaction : unprompted)) return this.#quorum
 
     // A node that sends nothing to itself has acted on its own broadcast.
     const minority = this.#fill(this.#strikes(total) ? 0 : (size - 1) >> 1, includesSender ? [] : [from], this.#quorum)

@@ -26,6 +26,9 @@ interface ConnectOptions {
 
 const FETCH_ADVICE = "Give it a handler with world.fetch, and use the fetch that this returns."
 
+const LISTENING: Operation = { what: "listens on a real port" }
+const QUERY: Operation = { what: "makes a real DNS query" }
+
 /** The channel on which every copy of undici, including Node's own, announces a request before it sends it. */
 const UNDICI_REQUESTS = "undici:request:create"
 
@@ -74,17 +77,10 @@ const findHttp2Prototypes = (): NonNullable<typeof http2Prototypes> => {
   return { session: Object.getPrototypeOf(session), stream: Object.getPrototypeOf(stream) }
 }
 
-/** Refuses or reports an actor's use of the network. */
-export const guardNetwork = (interception: Interception): void => {
-  const guard = (holder: object, key: string, describe: (self: any, args: Array<any>) => Operation | undefined): void =>
-    interception.guard(holder, key, (actor, args, original, self) => {
-      const operation = describe(self, args)
-      const error = operation && refusalOf(actor, operation)
-      if (error === undefined) return original(...args)
-      if (failsAloud(actor)) throw error
-      return key === "lookup" ? new Promise(() => {}) : self
-    })
+/** Guards a function. `describe` returns nothing for a call that has no effect outside the process. */
+type Guard = (holder: object, key: string, describe: (self: any, args: Array<any>) => Operation | undefined) => void
 
+const guardSockets = (interception: Interception, guard: Guard): void => {
   interception.guard(Socket.prototype, "connect", (actor, args, original, socket: Socket) => {
     const error = refusalOf(actor, connecting(optionsOf(args)))
     if (error === undefined) {
@@ -116,13 +112,14 @@ export const guardNetwork = (interception: Interception): void => {
     }
     return original(...args)
   })
-  guard(Server.prototype, "listen", () => ({ what: "listens on a real port", address: undefined }))
 
   const { session, stream } = http2Prototypes ??= outside(findHttp2Prototypes)
   guard(session, "request", ({ socket }) => writing(socket))
   for (const key of ["write", "end"]) guard(stream, key, (self) => self.session && writing(self.session.socket))
+}
 
-  // A socket does not tell that it carries HTTP. Once the default handler has claimed the origin, the guards refuse it.
+/** A socket does not tell that it carries HTTP. Once the default handler has claimed the origin, the guards refuse it. */
+const guardUndici = (interception: Interception, guard: Guard): void => {
   const claim = (origin: unknown): void => {
     const actor = interception.owner
     const url = URL.parse(String(origin))
@@ -137,26 +134,37 @@ export const guardNetwork = (interception: Interception): void => {
     if (!dispatcher) continue
     guard(dispatcher, "dispatch", (_, [options]) => (claim(options?.origin), dispatching(options?.origin)))
   }
+}
 
+/** Refuses or reports an actor's use of the network. */
+export const guardNetwork = (interception: Interception): void => {
+  const guard: Guard = (holder, key, describe) =>
+    interception.guard(holder, key, (actor, args, original, self) => {
+      const operation = describe(self, args)
+      const error = operation && refusalOf(actor, operation)
+      if (error === undefined) return original(...args)
+      if (failsAloud(actor)) throw error
+      return key === "lookup" ? new Promise(() => {}) : self
+    })
+  guardSockets(interception, guard)
+  guardUndici(interception, guard)
+  guard(Server.prototype, "listen", () => LISTENING)
+  guard(dgram.Socket.prototype, "bind", () => LISTENING)
   guard(dgram.Socket.prototype, "send", (_, args) => {
     const [port, host] = args.slice(typeof args[2] === "number" ? 3 : 1)
     const address = typeof port === "number" ? `${typeof host === "string" ? host : "localhost"}:${port}` : undefined
     return { what: "sends a real datagram", address }
   })
-  guard(dgram.Socket.prototype, "bind", () => ({ what: "listens on a real port", address: undefined }))
-
-  const query: Operation = { what: "makes a real DNS query", address: undefined }
   for (const holder of [dns, dns.promises]) {
     for (const key of ["lookup", "lookupService"]) {
-      guard(holder, key, () => query)
+      guard(holder, key, () => QUERY)
     }
   }
   const channel: object = bindingOf("cares_wrap")["ChannelWrap"]?.prototype ?? {}
   for (const key of Object.getOwnPropertyNames(channel)) {
     if (/^query|^getHost/.test(key)) {
-      guard(channel, key, () => query)
+      guard(channel, key, () => QUERY)
     }
   }
-
-  guard(MessagePort.prototype, "postMessage", () => ({ what: "posts a message to a real port", address: undefined }))
+  guard(MessagePort.prototype, "postMessage", () => ({ what: "posts a message to a real port" }))
 }

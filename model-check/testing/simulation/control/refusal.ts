@@ -14,7 +14,7 @@ export interface Operation {
   /** Such as "writes to a real socket". */
   readonly what: string
   /** The host and port, path or program. */
-  readonly address: string | undefined
+  readonly address?: string | undefined
   readonly advice?: string
   /** The names of the host that it reaches, and the port. */
   readonly peer?: { readonly hosts: ReadonlyArray<unknown>; readonly port: unknown }

@@ -99,14 +99,11 @@ const executedBy = (tokens: Tokens): ReadonlyArray<Tokens> => {
   return /^(?:create|alter|drop) /.test(outline) && !isTableFromQuery(outline) ? [] : [tokens]
 }
 
-const describe = ({ kind, name, owner }: Definition): string =>
-  kind === "default"
-    ? `the default of ${owner}.${name}`
-    : kind === "setting"
-    ? "the settings of the connection"
-    : kind === "function" || kind === "view"
-    ? `the ${kind} ${owner}`
-    : `the ${kind} ${name} on ${owner}`
+const describe = ({ kind, name, owner }: Definition): string => {
+  if (kind === "default") return `the default of ${owner}.${name}`
+  if (kind === "setting") return "the settings of the connection"
+  return kind === "function" || kind === "view" ? `the ${kind} ${owner}` : `the ${kind} ${name} on ${owner}`
+}
 
 /** Describes each use of the clock in a definition that these statements may have run, also through others. */
 const storedClockUses = async (pool: Pool, statements: Iterable<Tokens>): Promise<ReadonlyArray<string>> => {

@@ -50,28 +50,23 @@ const SPECIAL_VALUE = /^\s*(?:now(?:\(\))?|(?:today|tomorrow|yesterday)(?:\s+\d+
 export const isSpecialValue = (value: unknown): value is string =>
   typeof value === "string" && SPECIAL_VALUE.test(value)
 
-const useAt = (tokens: Tokens, index: number): ClockUse | undefined => {
-  const token = tokens[index]
-  const { end, kind, start, value } = token
-  if (kind === "string" && isSpecialValue(value)) return { name: `'${value}'` }
-  if (SESSION_TIMEOUTS.test(value)) return { name: value }
-  if (!isName(token)) return undefined
-  const previous = syntaxAt(tokens, index - 1)
-  const isCall = syntaxAt(tokens, index + 1) === "("
-  const type = KEYWORDS.get(syntaxAt(tokens, index))
-  if (type !== undefined) {
-    // After these, even a reserved word names a column.
-    if (previous === "." || previous === "as") return undefined
-    const hasPrecision = isCall && syntaxAt(tokens, index + 3) === ")"
-    const suffix = hasPrecision
-      ? { type: `${type}(${tokens[index + 2].value})`, end: tokens[index + 3].end }
-      : { type, end }
-    return { name: value.toUpperCase(), reading: { instant: "transaction", start, ...suffix } }
-  }
-  if (!isCall) return ACTIVITY_COLUMNS.test(value) ? { name: value } : undefined
+/** A keyword such as `CURRENT_TIMESTAMP`, which may have a precision. */
+const keywordAt = (tokens: Tokens, index: number, type: string): ClockUse | undefined => {
+  const { end, start, value } = tokens[index]
+  // After these, even a reserved word names a column.
+  if ([".", "as"].includes(syntaxAt(tokens, index - 1))) return undefined
+  const hasPrecision = syntaxAt(tokens, index + 1) === "(" && syntaxAt(tokens, index + 3) === ")"
+  const suffix = hasPrecision
+    ? { type: `${type}(${tokens[index + 2].value})`, end: tokens[index + 3].end }
+    : { type, end }
+  return { name: value.toUpperCase(), reading: { instant: "transaction", start, ...suffix } }
+}
+
+const callAt = (tokens: Tokens, index: number): ClockUse | undefined => {
+  const { start, value } = tokens[index]
   const name = `${value}()`
   if (EXTENSION_FUNCTIONS.test(value)) return { name }
-  const schema = previous === "." ? tokens[index - 2] : undefined
+  const schema = syntaxAt(tokens, index - 1) === "." ? tokens[index - 2] : undefined
   if (schema !== undefined && schema.value !== "pg_catalog") return undefined
   const instant = FUNCTIONS.get(value)
   if (instant !== undefined && syntaxAt(tokens, index + 2) === ")") {
@@ -81,6 +76,18 @@ const useAt = (tokens: Tokens, index: number): ClockUse | undefined => {
   // With one argument, `age` counts from the current date.
   const isAge = value === "age" && !listAt(tokens, index + 1).some((_, at, list) => syntaxAt(list, at) === ",")
   return isAge || OTHER_FUNCTIONS.test(value) ? { name } : undefined
+}
+
+const useAt = (tokens: Tokens, index: number): ClockUse | undefined => {
+  const token = tokens[index]
+  const { kind, value } = token
+  if (kind === "string" && isSpecialValue(value)) return { name: `'${value}'` }
+  if (SESSION_TIMEOUTS.test(value)) return { name: value }
+  if (!isName(token)) return undefined
+  const type = KEYWORDS.get(syntaxAt(tokens, index))
+  if (type !== undefined) return keywordAt(tokens, index, type)
+  if (syntaxAt(tokens, index + 1) === "(") return callAt(tokens, index)
+  return ACTIVITY_COLUMNS.test(value) ? { name: value } : undefined
 }
 
 /** The uses of the clock in a statement, in order. */

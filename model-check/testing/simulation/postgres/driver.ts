@@ -37,6 +37,15 @@ export interface QueryResult {
 /** A Node-style callback. */
 export type Callback = (error: Error | null | undefined, ...results: Array<any>) => void
 
+/** Every method of a client or a pool takes a callback or returns a promise. */
+export const withCallback = (
+  callback: Callback | undefined,
+  run: (callback: Callback) => void,
+): Promise<unknown> | void =>
+  callback === undefined
+    ? new Promise((resolve, reject) => run((error, result) => error ? reject(error) : resolve(result)))
+    : run(callback)
+
 /** A real connection, checked out of a pool. */
 export interface PoolClient extends EventEmitter {
   readonly processID: number
@@ -47,7 +56,7 @@ export interface PoolClient extends EventEmitter {
 
 /** A pool as it is at run time. */
 export interface Pool extends EventEmitter {
-  readonly options: { readonly connectionTimeoutMillis?: number }
+  readonly options: { readonly connectionTimeoutMillis?: number; readonly query_timeout?: number }
   readonly _idle?: ReadonlyArray<{ readonly timeoutId?: NodeJS.Timeout }>
   readonly Client: new(options: object) => EventEmitter & { readonly connection?: { readonly stream?: object } }
   connect(callback?: Callback): Promise<PoolClient>

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "../actor.ts"
+import type { Actor, PendingMessage } from "../actor.ts"
 import { type Connection, connectionLost, type OpenCall } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { invalid } from "../simulation-error.ts"
@@ -50,7 +50,7 @@ export class Link implements Carrier {
   /** The statement whose response the client waits for. */
   #statement: Statement | undefined
   /** The pending message to the client that the connection is established, or broken. */
-  #notice: PendingEvent | undefined
+  #notice: PendingMessage | undefined
   #isBroken = false
   #isClosed = false
   #closesAfterStatement = false
@@ -212,7 +212,7 @@ export class Link implements Carrier {
 
   #sendClose(actor: Actor): void {
     const { network, remote } = this.connection
-    const request: PendingEvent = {
+    const request: PendingMessage = {
       kind: "request",
       actor,
       serial: actor.nextSerial(),
@@ -223,7 +223,7 @@ export class Link implements Carrier {
     network.schedule(request)
   }
 
-  #endSession(request: PendingEvent): void {
+  #endSession(request: PendingMessage): void {
     const { connection, session } = this
     const { network, remote } = connection
     const call: OpenCall = { request, subject: `${remote.name}: the connection closes`, connection, remote, nested: 0 }

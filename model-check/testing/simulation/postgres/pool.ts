@@ -50,6 +50,51 @@ const UNHANDLED = `ends the program, because pg emits "error" on a pool that has
 /** The execution that controls each pool. */
 const owners = new WeakMap<Pool, Network>()
 
+/**
+ * The pools of simulated clients that stand in for the user's. By default each process stands for a program, with
+ * connections of its own that end when it crashes. The owner of a shared pool is `undefined`.
+ */
+const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: string, shared: boolean) => {
+  const pools = new Map<Actor | undefined, Pool>()
+  const noteSeparatePools = (): void => {
+    const users = [...pools.keys().filter((owner) => owner !== undefined && owner.kind !== "scenario")]
+    // The pool of a handler already serves all of its requests.
+    if (users.length < 2 && !(users[0]?.kind === "process" && network.agenda.events.length > 0)) return
+    network.assume(
+      `Each process has its own connections to ${name}, which open instantly, so none waits for the pool or inherits ` +
+        "another's session; { shared: true } on world.postgres lifts this.",
+    )
+  }
+  const newPool = (): Pool => {
+    // Unreferenced idle timers add steps only to an execution that lasts until they are due.
+    const own = poolLike(pool, { Client, allowExitOnIdle: true })
+    // The setup takes real time, so its connections would expire at no repeatable point.
+    for (const key of ["idleTimeoutMillis", "maxLifetimeSeconds"]) {
+      Object.defineProperty(own.options, key, { get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0 })
+    }
+    own.emit = (event: string, ...args: Array<any>): boolean => {
+      if (event === "acquire" || event === "release") handles.get(args.at(-1))!.setPooled(event === "release")
+      if (event === "connect") noteSeparatePools()
+      if (event !== "error" || pool.listenerCount("error") > 0) return pool.emit(event, ...args)
+      network.threw(currentActor()!, args[0], UNHANDLED)
+      return false
+    }
+    return own
+  }
+  const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
+  const poolOf = (actor: Actor): Pool => {
+    const owner = ownerOf(actor)
+    if (!pools.has(owner)) pools.set(owner, owner === undefined ? share(newPool()) : newPool())
+    return pools.get(owner)!
+  }
+  /** A count of the reader's own pool. The scenario sees the sum of all. */
+  const countOf = (reader: Actor, count: string): number =>
+    pools.entries()
+      .filter(([owner]) => reader.kind === "scenario" ? owner?.status !== "crashed" : owner === ownerOf(reader))
+      .reduce((sum, [, own]) => sum + Reflect.get(own, count), 0)
+  return { countOf, poolOf }
+}
+
 /** Makes the statements of a pool calls of a remote, until the execution ends. */
 export const interceptPool = (
   network: Controller,
@@ -91,48 +136,13 @@ export const interceptPool = (
     connectFaults: { lost: lost > 0, late: late > 0 && Boolean(pool.options.connectionTimeoutMillis) },
   })
 
-  // By default each process stands for a program, with connections of its own that end when it crashes.
-  const pools = new Map<Actor | undefined, Pool>()
-  const noteSeparatePools = (): void => {
-    const users = [...pools.keys().filter((owner) => owner !== undefined && owner.kind !== "scenario")]
-    // The pool of a handler already serves all of its requests.
-    if (users.length < 2 && !(users[0]?.kind === "process" && network.agenda.events.length > 0)) return
-    network.assume(
-      `Each process has its own connections to ${name}, which open instantly, so none waits for the pool or inherits ` +
-        "another's session; { shared: true } on world.postgres lifts this.",
-    )
-  }
-  const newPool = (): Pool => {
-    // Unreferenced idle timers add steps only to an execution that lasts until they are due.
-    const own = poolLike(pool, { Client, allowExitOnIdle: true })
-    // The setup takes real time, so its connections would expire at no repeatable point.
-    for (const key of ["idleTimeoutMillis", "maxLifetimeSeconds"]) {
-      Object.defineProperty(own.options, key, { get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0 })
-    }
-    own.emit = (event: string, ...args: Array<any>): boolean => {
-      if (event === "acquire" || event === "release") handles.get(args.at(-1))!.setPooled(event === "release")
-      if (event === "connect") noteSeparatePools()
-      if (event !== "error" || pool.listenerCount("error") > 0) return pool.emit(event, ...args)
-      network.threw(currentActor()!, args[0], UNHANDLED)
-      return false
-    }
-    return own
-  }
-  const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
-  const poolOf = (actor: Actor): Pool => {
-    const owner = ownerOf(actor)
-    if (!pools.has(owner)) pools.set(owner, owner === undefined ? share(newPool()) : newPool())
-    return pools.get(owner)!
-  }
+  const { countOf, poolOf } = poolsOf(pool, Client, network, name, shared)
   const interception = new Interception()
   for (const count of COUNTS) {
     interception.redefine(pool, count, {
       get: (): number => {
         const reader = currentActor()
-        if (reader === undefined) return Reflect.get(Object.getPrototypeOf(pool), count, pool)
-        return pools.entries()
-          .filter(([owner]) => reader.kind === "scenario" ? owner?.status !== "crashed" : owner === ownerOf(reader))
-          .reduce((sum, [, own]) => sum + Reflect.get(own, count), 0)
+        return reader === undefined ? Reflect.get(Object.getPrototypeOf(pool), count, pool) : countOf(reader, count)
       },
     })
   }

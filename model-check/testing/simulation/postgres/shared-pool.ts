@@ -6,7 +6,7 @@
  */
 import { type Actor, currentActor } from "../actor.ts"
 import { handles } from "./client.ts"
-import type { Callback, Pool, PoolClient } from "./driver.ts"
+import { type Callback, type Pool, withCallback } from "./driver.ts"
 
 /** The internals of `pg-pool` that assign connections to callers. */
 interface Internals {
@@ -56,11 +56,6 @@ export const share = (own: Pool): Pool => {
       actor.enter(() => newClient(request))
       owners.set(pool["_clients"].at(-1)!, actor)
     },
-    connect: (callback?: Callback): Promise<PoolClient> | void =>
-      callback === undefined
-        ? new Promise((resolve, reject) =>
-          checkOut(currentActor()!, (error, client) => error ? reject(error) : resolve(client))
-        )
-        : checkOut(currentActor()!, callback),
+    connect: (callback?: Callback) => withCallback(callback, (done) => checkOut(currentActor()!, done)),
   })
 }

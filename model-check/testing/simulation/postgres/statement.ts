@@ -3,9 +3,10 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "../actor.ts"
-import { Call, type Reply } from "../remote/call.ts"
-import { type Connection, connectionLost, type Network } from "../remote/connection.ts"
+import { shortened } from "../../../report/text/string.ts"
+import type { Actor, PendingEvent, PendingTimer } from "../actor.ts"
+import { Call } from "../remote/call.ts"
+import type { Connection, Network } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import type { QueryConfig, QueryResult } from "./driver.ts"
 import type { Server } from "./server.ts"
@@ -71,7 +72,7 @@ export class Statement extends Call {
   readonly #config: QueryConfig
   readonly #sql: string
   #isInFlight = true
-  #timer: PendingEvent | undefined
+  #timer: PendingTimer | undefined
   #hasTimedOut = false
   /** The step that makes it the victim of a deadlock. */
   #abort: PendingEvent | undefined
@@ -111,7 +112,7 @@ export class Statement extends Call {
     // The first probe may have seen one waiter before another closed the cycle, and a cycle may span pools.
     const waits = await Promise.all(arrived.map((statement) => statement.#carrier.session.wait()))
     const cycle = arrived.filter((statement, index) => waits[index] === "cycle" && !statement.isAnswered)
-    const timesOut = cycle.some((statement) => (statement.#timer?.timer!.delay ?? Infinity) < DEADLOCK_TIMEOUT)
+    const timesOut = cycle.some((statement) => (statement.#timer?.timer.delay ?? Infinity) < DEADLOCK_TIMEOUT)
     const victims = timesOut ? [] : cycle
     if (network.isLegacy) {
       const last = victims.at(-1)
@@ -125,12 +126,12 @@ export class Statement extends Call {
   /** If the request is late, makes sure that it arrives although the client has gone, and returns `true`. */
   outliveClient(): boolean {
     if (!this.#isInFlight || this.request.held === undefined) return false
-    Object.assign(this.request.message!, { lose: undefined })
+    Object.assign(this.request.message, { lose: undefined })
     return true
   }
 
   protected override get callee(): string {
-    return `${this.name}: ${this.#sql.length > 80 ? `${this.#sql.slice(0, 79)}…` : this.#sql}`
+    return `${this.name}: ${shortened(this.#sql, 80)}`
   }
 
   protected perform(): void {
@@ -164,36 +165,21 @@ export class Statement extends Call {
     this.#carrier.lose(reason as Error)
   }
 
-  protected loss(): Reply {
-    const error = connectionLost(this.connection.remote)
-    return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
-  }
-
   /** Virtual time passes during a statement only if it waits for a lock. */
   #startTimer({ delay, error, setting }: Timeout): void {
-    const { network, remote } = this.connection
-    this.#timer = {
-      kind: "timer",
-      actor: remote,
-      serial: remote.nextSerial(),
-      timer: { due: network.now + delay, delay },
-      stack: this.request.stack,
-      describe: () => `${this.name}: ${setting} of ${delay} ms expires for ${this.caller.name}`,
-      run: () => {
-        this.#hasTimedOut = true
-        void this.#carrier.session.cancel(error)
-      },
-    }
-    network.schedule(this.#timer)
+    this.#timer = this.startTimeout(delay, `${setting} of ${delay} ms expires for ${this.caller.name}`, () => {
+      this.#hasTimedOut = true
+      void this.#carrier.session.cancel(error)
+    })
   }
 
   #offerAsVictim(isInCycle: boolean): void {
     const { caller, connection: { network, remote }, request: { serial, stack } } = this
-    if (isInCycle === (this.#abort !== undefined)) return
-    if (!isInCycle) {
-      network.cancel(this.#abort!)
-      return this.#abort = undefined
+    if (!isInCycle && this.#abort !== undefined) {
+      network.cancel(this.#abort)
+      this.#abort = undefined
     }
+    if (!isInCycle || this.#abort !== undefined) return
     this.#abort = {
       kind: "request",
       actor: caller,

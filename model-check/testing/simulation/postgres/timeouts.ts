@@ -57,7 +57,7 @@ export class Timeouts {
     const settings = this.#mayHaveChanged ? await settingsOf(client) : { ...defaults.get(client) }
     this.#mayHaveChanged ||= [text, values].flat().some((part) => typeof part === "string" && MENTION.test(part))
     // One query may set a timeout and then wait.
-    for (const [, setting, value] of text.toLowerCase().matchAll(ASSIGNMENT)) settings[setting] = value!
+    for (const [, setting, value] of text.toLowerCase().matchAll(ASSIGNMENT)) settings[setting] = value
     return Object.entries(ERRORS)
       .map(([setting, error]) => ({ setting, error, delay: durationOf(settings[setting]) }))
       .filter(({ delay }) => delay > 0)

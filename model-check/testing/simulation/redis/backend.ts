@@ -28,6 +28,8 @@ export class Backend {
   readonly sessions: Array<Session> = []
   /** In the order of their arrival, in which Redis serves them. */
   readonly waiters = new Set<Waiter>()
+  /** Restore the clients, after `close`. */
+  readonly cleanups: Array<() => void> = []
   readonly #network: Network
   readonly #servers: Array<Server> = []
   readonly #deadlines = new Set<number>()

@@ -55,17 +55,13 @@ const owners = new WeakMap<object, { readonly network: Network; readonly interce
 
 const connections = new WeakMap<object, { readonly wire: Wire; readonly spares: SpareWires }>()
 
-const backends = new WeakMap<Network, { readonly backend: Backend; readonly cleanups: Array<() => void> }>()
+const backends = new WeakMap<Network, Backend>()
 
 /** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
-const backendOf = (
-  network: Network,
-  remote: Actor,
-): { readonly backend: Backend; readonly cleanups: Array<() => void> } => {
+const backendOf = (network: Network, remote: Actor): Backend => {
   if (backends.has(network)) return backends.get(network)!
   const backend = new Backend(network)
-  const cleanups: Array<() => void> = []
-  backends.set(network, { backend, cleanups })
+  backends.set(network, backend)
   network.teardown(() => {
     for (const digest of backend.scripts.missing) {
       network.warn({
@@ -76,9 +72,9 @@ const backendOf = (
       })
     }
     network.didIo(remote, "releases its keys")
-    return backend.close().finally(() => cleanups.forEach((cleanup) => cleanup()))
+    return backend.close().finally(() => backend.cleanups.forEach((cleanup) => cleanup()))
   })
-  return { backend, cleanups }
+  return backend
 }
 
 /** Makes the commands of a client calls of a remote, until the execution ends. */
@@ -109,7 +105,7 @@ export const interceptRedis = (
   const { spares, wire } = connections.get(client)!
   const remote = remoteNamed(name)
   remote.isReal = true
-  const { backend, cleanups } = backendOf(network, remote)
+  const backend = backendOf(network, remote)
   const warn = (message: string): void => network.warn({ kind: "realClock", target: name, message })
   const target: Target = {
     network,
@@ -146,7 +142,7 @@ export const interceptRedis = (
   const port = new ClientPort(target, client)
   owners.set(client, { network, interception })
   driver.intercept(client, interception, port, client)
-  cleanups.push(() => {
+  backend.cleanups.push(() => {
     interception.restore()
     owners.delete(client)
     if (port.isClosedByScenario) outside(() => wire.close())

@@ -14,9 +14,12 @@ const setOf = (names: string): ReadonlySet<string> => new Set(names.split(" "))
 const EXPIRY = setOf("EXPIRE PEXPIRE EXPIREAT PEXPIREAT SETEX PSETEX")
 const EXPIRY_OPTION = /^(EX|PX)(AT)?$/i
 
+/** The position of the options, for the commands that take an expiry as one. */
+const FIRST_OPTION: Record<string, number> = { SET: 3, GETEX: 2 }
+
 const setsExpiry = (command: Command): boolean => {
   const name = nameOf(command)
-  const options = name === "SET" ? command.args.slice(3) : name === "GETEX" ? command.args.slice(2) : []
+  const options = command.args.slice(FIRST_OPTION[name] ?? Infinity)
   return EXPIRY.has(name) || options.some((option) => EXPIRY_OPTION.test(String(option)))
 }
 
@@ -42,14 +45,11 @@ const SUBSCRIPTIONS = setOf("SUBSCRIBE PSUBSCRIBE SSUBSCRIBE MONITOR")
 const TOPOLOGY = setOf("MIGRATE SWAPDB REPLICAOF SLAVEOF FAILOVER SHUTDOWN RESET HIMPORT")
 
 /** What to do instead, if a command cannot be simulated. */
-export const remedyFor = (name: string): string | undefined =>
-  SUBSCRIPTIONS.has(name)
-    ? USE_A_FAKE_CHANNEL
-    : name === "SELECT"
-    ? "choose the database in the options of the client"
-    : TOPOLOGY.has(name)
-    ? "send it outside the simulation"
-    : undefined
+export const remedyFor = (name: string): string | undefined => {
+  if (SUBSCRIPTIONS.has(name)) return USE_A_FAKE_CHANNEL
+  if (name === "SELECT") return "choose the database in the options of the client"
+  return TOPOLOGY.has(name) ? "send it outside the simulation" : undefined
+}
 
 const TIMEOUT_LAST = setOf("BLPOP BRPOP BRPOPLPUSH BLMOVE BZPOPMIN BZPOPMAX")
 const TIMEOUT_FIRST = setOf("BLMPOP BZMPOP")
@@ -74,6 +74,7 @@ export const timeoutOf = (command: Command): number | undefined => {
   const block = streamOption(command, "BLOCK")
   if (block < 0 && !TIMEOUT_LAST.has(name) && !TIMEOUT_FIRST.has(name)) return undefined
   const timeout = block >= 0 ? Number(args[block + 1]) : Number(args.at(TIMEOUT_LAST.has(name) ? -1 : 1)) * 1_000
+  if (timeout === 0) return Infinity
   // The server rejects an invalid timeout immediately.
-  return timeout === 0 ? Infinity : timeout > 0 ? Math.ceil(timeout) : undefined
+  return timeout > 0 ? Math.ceil(timeout) : undefined
 }

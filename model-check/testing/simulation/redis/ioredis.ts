@@ -85,12 +85,10 @@ export const ioredis: Driver<Client> = {
   clientOf: (value) =>
     "sendCommand" in value && "scriptsSet" in value && "status" in value ? value as Client : undefined,
 
-  obstacle: ({ isCluster, status }) =>
-    isCluster
-      ? "a Redis Cluster cannot be simulated; give it a client of a single server"
-      : status === "end"
-      ? "the client is closed; close it only after the simulation"
-      : undefined,
+  obstacle: ({ isCluster, status }) => {
+    if (isCluster) return "a Redis Cluster cannot be simulated; give it a client of a single server"
+    return status === "end" ? "the client is closed; close it only after the simulation" : undefined
+  },
 
   intercept: (client, interception, port, origin) => {
     const { options } = client

@@ -106,14 +106,16 @@ const abortable = <A>(actor: Actor, reply: Promise<A>, options: CommandOptions):
 }
 
 const common: Pick<Driver<Client>, "obstacle" | "scriptsOf" | "resends" | "forgetsWatch"> = {
-  obstacle: (client) =>
-    !("connect" in client && "SELECT" in client && "WATCH" in client) || "getSentinelNode" in client
-      ? "a cluster, pool or Sentinel of node-redis cannot be simulated; give it a client from createClient"
-      : !outside(() => client.isOpen)
-      ? "the client is not connected; await client.connect() first, and close it only after the simulation"
-      : client.clientSideCache !== undefined
-      ? "client-side caching cannot be simulated; create the client without clientSideCache"
-      : undefined,
+  obstacle: (client) => {
+    if (!("connect" in client && "SELECT" in client && "WATCH" in client) || "getSentinelNode" in client) {
+      return "a cluster, pool or Sentinel of node-redis cannot be simulated; give it a client from createClient"
+    }
+    if (!outside(() => client.isOpen)) {
+      return "the client is not connected; await client.connect() first, and close it only after the simulation"
+    }
+    if (client.clientSideCache === undefined) return undefined
+    return "client-side caching cannot be simulated; create the client without clientSideCache"
+  },
   scriptsOf: ({ options }) => Object.values(options?.scripts ?? {}).map(({ SCRIPT }) => SCRIPT),
   resends: () => false,
   forgetsWatch: false,
@@ -153,9 +155,11 @@ export const nodeRedis: Driver<Client> = {
         const sent = commandsOf(first).map(({ args }) =>
           port.send(actor, { args, decoding: options.typeMapping }, batch)
         )
-        return abortable(actor, Promise.all(sent), options).then((replies) =>
-          key === "_executeMulti" ? replies.at(-1) ?? failTransaction(origin) : batch ? replies : replies[0]
-        )
+        return abortable(actor, Promise.all(sent), options).then((replies) => {
+          // EXEC returns `null` if a watched key has changed.
+          if (key === "_executeMulti") return replies.at(-1) ?? failTransaction(origin)
+          return batch ? replies : replies[0]
+        })
       })
     }
     // The real connection watches nothing, so the client must not remember that it does.

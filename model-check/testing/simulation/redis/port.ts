@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Actor, Lane } from "../actor.ts"
-import type { Connection, Network } from "../remote/connection.ts"
+import type { Actor } from "../actor.ts"
+import { type Connection, orderedLanes } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import type { Backend } from "./backend.ts"
@@ -43,22 +43,15 @@ export class ClientPort implements Port {
   readonly #client: object
   readonly #connection: Connection
   readonly #channels = new Map<Actor | undefined, Channel>()
-  readonly #lanes = new Map<Actor, { readonly requests: Lane; readonly replies: Lane }>()
   readonly #closed = new Set<Actor>()
   readonly #watchers = new Set<Actor>()
   #batch: Batch | undefined
 
   constructor(target: Target, client: object) {
     const { network, options, remote } = target
-    const lanes = this.#lanes
     this.#target = target
     this.#client = client
-    this.#connection = {
-      network,
-      remote,
-      options,
-      lanesOf: (caller) => lanes.get(caller) ?? lanes.set(caller, { requests: [], replies: [] }).get(caller),
-    }
+    this.#connection = { network, remote, options, lanesOf: orderedLanes() }
   }
 
   /** Whether the setup or the final check has closed the client. */
@@ -70,7 +63,7 @@ export class ClientPort implements Port {
     const { backend, driver, network } = this.#target
     const result = Promise.withResolvers<unknown>()
     // A process that is woken by the end of its execution must not reach the server.
-    if (actor.kind === "process" && !(actor.environment as Network).isScheduling) return result.promise
+    if (actor.kind === "process" && !actor.environment.isScheduling) return result.promise
     if (actor.environment !== network) {
       throw actor.environment.abort(invalid(
         `a Redis client of another execution is used${atPlace(captureStack())}; call duplicate() in each execution, ` +
@@ -204,11 +197,9 @@ export class ClientPort implements Port {
     backend.enqueue(async (now) => {
       const commands = batch.map(({ command }) => command)
       const blocks = !session.isInTransaction && timeoutOf(commands[0]) !== undefined
-      const replies = isLoading
-        ? await server.run(server.wire, commands, now, observerFor(actor))
-        : blocks
-        ? [await session.attempt(commands[0], now)]
-        : await session.run(commands, now)
+      let replies: ReadonlyArray<unknown>
+      if (isLoading) replies = await server.run(server.wire, commands, now, observerFor(actor))
+      else replies = blocks ? [await session.attempt(commands[0], now)] : await session.run(commands, now)
       if (blocks && replies[0] === null) {
         this.reject(`${nameOf(commands[0])} that blocks in the setup or the final check`, "send it from a process")
         network.wake()

@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { shortened } from "../../../report/text/string.ts"
 import type { Actor, PendingEvent } from "../actor.ts"
-import { Call, type Reply } from "../remote/call.ts"
-import { type Connection, connectionLost } from "../remote/connection.ts"
+import { Call } from "../remote/call.ts"
+import type { Connection } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { isError } from "../remote/reflection.ts"
 import type { Backend, Waiter } from "./backend.ts"
@@ -42,8 +43,10 @@ const WIDTH = 160
 const word = (arg: string | Buffer): string => typeof arg === "string" && /^[^\s'"]{1,60}$/.test(arg) ? arg : shown(arg)
 
 /** ioredis decodes a reply only after it has arrived. */
-const readable = (reply: unknown): unknown =>
-  Buffer.isBuffer(reply) ? reply.toString() : Array.isArray(reply) ? reply.map(readable) : reply
+const readable = (reply: unknown): unknown => {
+  if (Array.isArray(reply)) return reply.map(readable)
+  return Buffer.isBuffer(reply) ? reply.toString() : reply
+}
 
 /** Gives each caller its reply. */
 export const settle = (batch: ReadonlyArray<Pending>, replies: ReadonlyArray<unknown>): void =>
@@ -99,10 +102,8 @@ export class Request extends Call implements Waiter {
     const args = command.args.slice(1)
     if (isEval(command)) args[0] = this.#backend.scripts.add(String(args[0])).slice(0, 8)
     const prefix = this.#batch.push(pending) === 1 ? `${this.name}: ` : "; "
-    this.carry(name, args.map((arg) => arg.toString("latin1")), () => {
-      const text = [name, ...args.map(word)].join(" ")
-      return prefix + (text.length <= WIDTH ? text : `${text.slice(0, WIDTH - 1)}…`)
-    })
+    const describe = (): string => prefix + shortened([name, ...args.map(word)].join(" "), WIDTH)
+    this.carry(name, args.map((arg) => arg.toString("latin1")), describe)
   }
 
   async retry(now: number): Promise<boolean> {
@@ -136,11 +137,6 @@ export class Request extends Call implements Waiter {
     this.#onLoss(this.#batch, reason as Error)
   }
 
-  protected loss(): Reply {
-    const error = connectionLost(this.remote)
-    return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
-  }
-
   protected override onBreak(): void {
     this.disconnect()
   }
@@ -162,24 +158,14 @@ export class Request extends Call implements Waiter {
   }
 
   #wait(delay: number): void {
-    const { caller, connection: { network }, remote } = this
+    const { caller, connection: { network } } = this
     // The execution does not wait for a call that is itself waiting.
     this.nested = 1
     this.#backend.waiters.add(this)
     caller.onCrash(() => this.#backend.waiters.has(this) && this.disconnect())
     if (delay < Infinity) {
-      network.schedule(
-        this.#timer = {
-          kind: "timer",
-          actor: remote,
-          serial: remote.nextSerial(),
-          timer: { due: network.now + delay, delay },
-          isBackground: caller.isDaemon,
-          stack: this.request.stack,
-          describe: () => `${this.name}: ${this.label} of ${caller.name} times out`,
-          run: () => this.#finish([null]),
-        },
-      )
+      const text = `${this.label} of ${caller.name} times out`
+      this.#timer = this.startTimeout(delay, text, () => this.#finish([null]), caller.isDaemon)
     }
     network.wake()
   }

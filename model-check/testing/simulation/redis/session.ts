@@ -64,7 +64,8 @@ export class Session {
     // The shared connection, since EXEC would end a WATCH.
     const [, queued, results] = await this.#server
       .run(this.#server.wire, [MULTI, command, { args: ["EXEC"], decoding }], now, this.#observer)
-    return isError(queued) ? queued : Array.isArray(results) ? results[0] : results
+    if (isError(queued)) return queued
+    return Array.isArray(results) ? results[0] : results
   }
 
   /** Replaces the id `$` of XREAD by the last id of its stream, so that later attempts wait for the same entries. */

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import type { Actor, Lane, PendingEvent } from "../actor.ts"
+import type { Actor, Lane, PendingEvent, PendingMessage, PendingTimer } from "../actor.ts"
 import { mix, mixText } from "../hash.ts"
 import type { Failure } from "../warnings.ts"
 import { onAbort } from "./abort.ts"
 import { type Connection, connectionLost, type OpenCall } from "./connection.ts"
-import { fingerprintAll } from "./payload.ts"
+import { fingerprintAll, shown } from "./payload.ts"
 
 /** The reply to a call. */
 export interface Reply {
@@ -24,7 +24,7 @@ export interface Reply {
 }
 
 /** The receiver of a request is not known until it arrives. */
-class RequestMessage {
+export class RequestMessage {
   readonly ordinal = 0
   readonly label: () => string
   lose: (() => void) | undefined
@@ -45,7 +45,7 @@ class RequestMessage {
 export abstract class Call implements OpenCall {
   readonly connection: Connection
   readonly caller: Actor
-  readonly request: PendingEvent & { content: number }
+  readonly request: PendingMessage & { content: number }
   nested = 0
   /** The progress of the call. Only its first reply counts: a subscription has several. */
   protected phase: "request" | "remote" | "reply" | "done" = "request"
@@ -113,10 +113,14 @@ export abstract class Call implements OpenCall {
   protected abstract get isAwaited(): boolean
   /** Runs as the remote when the request arrives, and leads to {@link complete}. */
   protected abstract perform(): void
-  /** Rejects the call after the caller has aborted it. */
+  /** Rejects the call after an abort or a loss. */
   protected abstract reject(reason: unknown): void
+
   /** The reply that the caller receives if a message is lost. */
-  protected abstract loss(): Reply
+  protected loss(): Reply {
+    const error = connectionLost(this.connection.remote)
+    return { isError: true, content: [], describe: () => shown(error), deliver: () => this.reject(error) }
+  }
 
   /** The route or method, under which its failures are counted. */
   protected get callee(): string {
@@ -155,7 +159,8 @@ export abstract class Call implements OpenCall {
   }
 
   get subject(): string {
-    return `${this.#text}${this.#isBroken ? " (its call has failed)" : this.#isAbandoned ? " (aborted)" : ""}`
+    if (this.#isBroken) return `${this.#text} (its call has failed)`
+    return this.#isAbandoned ? `${this.#text} (aborted)` : this.#text
   }
 
   /** Adds to the request's payload hash and description. */
@@ -164,6 +169,25 @@ export abstract class Call implements OpenCall {
     request.content = mixText(request.content, name)
     if (!options.volatile) request.content = fingerprintAll(request.content, content)
     if (network.isTraced) this.#text += describe()
+  }
+
+  /** Schedules the timeout with which a real server would end the wait of this call, in virtual time. */
+  protected startTimeout(delay: number, text: string, run: () => void, isBackground = false): PendingTimer {
+    const { connection: { network, remote }, request: { stack } } = this
+    const timer = { due: network.now + delay, delay }
+    const describe = (): string => `${this.name}: ${text}`
+    const event: PendingTimer = {
+      kind: "timer",
+      actor: remote,
+      serial: remote.nextSerial(),
+      timer,
+      isBackground,
+      stack,
+      describe,
+      run,
+    }
+    network.schedule(event)
+    return event
   }
 
   /** Makes the call abortable, and returns the signal that the remote sees. */
@@ -193,7 +217,7 @@ export abstract class Call implements OpenCall {
     if (this.#abortedBy === undefined || this.#isAbandoned || !this.isAwaited || !this.isAbortable) return
     this.#isAbandoned = true
     this.#withdraw()
-    this.request.message!.isAbandoned = true
+    this.request.message.isAbandoned = true
     if (this.#firstReply !== undefined) network.cancel(this.#firstReply)
     this.#cancelParts()
     if (this.#wasAbortedBefore) network.cancel(this.request)
@@ -256,7 +280,7 @@ export abstract class Call implements OpenCall {
       ...request,
       lane: undefined,
       held: { ...request.held!, isOptional: true },
-      message: new RequestMessage(this, request.message!.label, undefined),
+      message: new RequestMessage(this, request.message.label, undefined),
     })
   }
 
@@ -287,7 +311,7 @@ export abstract class Call implements OpenCall {
     const lose = (): void => isPart ? this.#break() : receive(this.loss().deliver)
     // An error after an abort comes from the client, not from the server, so the network cannot delay or lose it.
     const isLocal = isError && this.#abortedBy !== undefined
-    const event: PendingEvent = {
+    const event: PendingMessage = {
       kind: "reply",
       actor: caller,
       serial: request.serial,

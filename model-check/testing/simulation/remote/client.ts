@@ -7,13 +7,13 @@
 import leven from "leven"
 import { EventEmitter } from "node:events"
 import { promisify, types } from "node:util"
-import { type Actor, currentActor, type Lane } from "../actor.ts"
+import { type Actor, currentActor } from "../actor.ts"
 import { invalid, SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import { signalFor } from "./abort.ts"
 import { Callbacks, sharesFunction } from "./callbacks.ts"
 import { viewOf } from "./collection.ts"
-import type { Connection, Network, RemoteOptions } from "./connection.ts"
+import { type Connection, type Network, orderedLanes, type RemoteOptions } from "./connection.ts"
 import { type ProxyConnection, send } from "./method-call.ts"
 import { contains, copy } from "./payload.ts"
 import {
@@ -61,7 +61,7 @@ export class Client implements ProxyConnection {
   readonly remote: Actor
   readonly options: RemoteOptions
   readonly callbacks: Callbacks = new Callbacks(this)
-  readonly #lanes = new Map<Actor, { readonly requests: Lane; readonly replies: Lane }>()
+  readonly lanesOf: Connection["lanesOf"]
   readonly #proxies = new Map<object, object>()
   readonly #targets = new Map<object, object>()
   /** The last caller that received each instance. */
@@ -71,12 +71,7 @@ export class Client implements ProxyConnection {
     this.network = network
     this.remote = remote
     this.options = options
-  }
-
-  readonly lanesOf: Connection["lanesOf"] = (caller) => {
-    if (this.options.ordered === false) return undefined
-    if (!this.#lanes.has(caller)) this.#lanes.set(caller, { requests: [], replies: [] })
-    return this.#lanes.get(caller)
+    this.lanesOf = options.ordered === false ? () => undefined : orderedLanes()
   }
 
   readonly targetOf = (value: object): object | undefined =>

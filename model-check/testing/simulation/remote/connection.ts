@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor, Environment, Lane, PendingEvent } from "../actor.ts"
+import type { Actor, Environment, Lane, PendingMessage } from "../actor.ts"
 import type { Failure } from "../warnings.ts"
 
 /**
@@ -35,7 +35,7 @@ export interface RemoteOptions {
 
 /** A call whose request has arrived, and which has no result yet. */
 export interface OpenCall {
-  readonly request: PendingEvent
+  readonly request: PendingMessage
   /** The remote and what it was asked to do, for reports. */
   readonly subject: string
   readonly connection: Connection
@@ -63,8 +63,6 @@ export interface OpenConnection {
 
 /** The services that an execution provides to calls. */
 export interface Network extends Environment {
-  /** The number of steps so far. */
-  readonly step: number
   /** The same object in all executions of a simulation, as a key for caches. */
   readonly simulation: object
   readonly isTraced: boolean
@@ -79,7 +77,7 @@ export interface Network extends Environment {
   /** Offers to break a connection, once, until the returned function is called. */
   expose(connection: OpenConnection): () => void
   /** Schedules a reply, which a real server may produce at any time. */
-  reply(event: PendingEvent): void
+  reply(event: PendingMessage): void
   /** Ends a wait for a real server, whose state has changed. */
   wake(): void
 }
@@ -99,7 +97,18 @@ export interface Connection {
     received(actor: Actor): void
   }
   /** The two directions between a caller and the remote. There are none if the connection is not ordered. */
-  readonly lanesOf: (caller: Actor) => { readonly requests: Lane; readonly replies: Lane } | undefined
+  readonly lanesOf: (caller: Actor) => Lanes | undefined
+}
+
+interface Lanes {
+  readonly requests: Lane
+  readonly replies: Lane
+}
+
+/** The `lanesOf` of a connection that keeps the messages of each caller in order. */
+export const orderedLanes = (): Connection["lanesOf"] => {
+  const lanes = new Map<Actor, Lanes>()
+  return (caller) => lanes.get(caller) ?? lanes.set(caller, { requests: [], replies: [] }).get(caller)
 }
 
 /** The error of a call whose request or reply is lost. */

@@ -23,9 +23,10 @@ const DECODERS = new Map<string, Decoder>([
 ])
 
 /** The `accept-encoding` of a request. */
-export const acceptedEncodings = ({ protocol }: URL, headers: Headers): string =>
-  headers.get("accept-encoding") ??
-    (headers.has("range") ? "identity" : protocol === "https:" ? "br, gzip, deflate" : "gzip, deflate")
+export const acceptedEncodings = ({ protocol }: URL, headers: Headers): string => {
+  const offered = protocol === "https:" ? "br, gzip, deflate" : "gzip, deflate"
+  return headers.get("accept-encoding") ?? (headers.has("range") ? "identity" : offered)
+}
 
 /** The content of a response, or the error of reading it. If any encoding is unknown, none is decoded. */
 export const decoded = (content: Uint8Array, headers: Headers): Uint8Array | TypeError => {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Actor } from "../actor.ts"
-import { Call, type Reply } from "./call.ts"
+import { Call, type Reply, RequestMessage } from "./call.ts"
 import { type Connection, connectionLost } from "./connection.ts"
 import { type Application, bytesIn, type Frame, headIn, type HttpRequest, isFinal } from "./http-message.ts"
 import { HttpResponder, shownBody } from "./http-responder.ts"
@@ -87,7 +87,6 @@ class HttpCall extends Call {
   upload(frames: ReadonlyArray<Frame>): void {
     const { caller, connection: { network }, request } = this
     const text = (): string => `…${shownBody(bytesIn(frames))}${isFinal(frames) ? " (end)" : " …"}`
-    const receiver = (): Actor => this.remote
     network.schedule({
       kind: "request",
       actor: caller,
@@ -96,14 +95,7 @@ class HttpCall extends Call {
       thread: request.thread,
       stack: request.stack,
       describe: () => `${caller.name} → ${this.name}: ${text()}`,
-      message: {
-        get remote() {
-          return receiver()
-        },
-        ordinal: 0,
-        label: text,
-        lose: undefined,
-      },
+      message: new RequestMessage(this, text, undefined),
       run: () => {
         if (isFinal(frames)) this.nested = 0
         if (this.remote.status !== "crashed") { for (const frame of frames) this.#forward?.(frame) }
@@ -155,7 +147,7 @@ class HttpCall extends Call {
     this.#client.receive([{ type: "reset", error }])
   }
 
-  protected loss(): Reply {
+  protected override loss(): Reply {
     const error = connectionLost(this.connection.remote)
     return { isError: true, content: [], describe: () => `throws ${shown(error)}`, deliver: () => this.reject(error) }
   }

@@ -12,7 +12,7 @@ const responders = new WeakMap<object, Responder>()
 const observers = new WeakSet<Function>()
 let isFastifyObserved = false
 
-const report = (key: object | undefined, error: unknown): void => responders.get(key!)?.caught(error)
+const report = (key: object, error: unknown): void => responders.get(key)?.caught(error)
 
 /** Lets a function see, and replace, the arguments of a method. */
 const observe = (holder: any, key: string, observer: (args: Array<any>) => void): void => {

@@ -147,7 +147,7 @@ class MethodCall extends Call {
     else this.#context.runInAsyncScope(() => process.nextTick(callback, reason))
   }
 
-  protected loss(): Reply {
+  protected override loss(): Reply {
     const { remote } = this.connection
     const error = isFetch(this.#last, remote)
       ? Object.assign(fetchFailed(connectionLost(remote)), { code: "ECONNRESET" })

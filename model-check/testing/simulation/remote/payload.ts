@@ -4,8 +4,9 @@
  * @module
  */
 import { inspect, types } from "node:util"
+import { shortened } from "../../../report/text/string.ts"
 import { mix, mixText } from "../hash.ts"
-import { isData, isError, isObject, isOfSubclass, isPlain, isStruct } from "./reflection.ts"
+import { isCollection, isData, isError, isObject, isOfSubclass, isPlain, isStruct } from "./reflection.ts"
 
 /**
  * Copies plain data, as a network would. If a fake returned its own row, two callers would update one object, and a
@@ -73,14 +74,9 @@ const fingerprint = (hash: number, value: unknown, depth: number): number => {
   if (types.isProxy(value)) return mix(hash, -2)
   if (types.isDate(value)) return mix(hash, value.getTime())
   if (isError(value)) return mixText(hash, value.name)
-  const parts: ReadonlyArray<unknown> = Array.isArray(value)
-    ? value
-    : types.isMap(value) || types.isSet(value)
-    ? [...value]
-    : isPlain(value) || (depth === 0 && !isData(value))
-    ? Object.entries(value).flatMap(([key, part]) => key.startsWith("_") ? [] : [part])
-    : []
-  return fingerprintAll(hash, parts, depth + 1)
+  if (isCollection(value)) return fingerprintAll(hash, Array.isArray(value) ? value : [...value], depth + 1)
+  const entries = isPlain(value) || (depth === 0 && !isData(value)) ? Object.entries(value) : []
+  return fingerprintAll(hash, entries.flatMap(([key, part]) => key.startsWith("_") ? [] : [part]), depth + 1)
 }
 
 /** A hash of arguments or results, by which two executions are compared. */
@@ -103,6 +99,5 @@ export const shown = (value: unknown): string => {
       compact: true,
       depth: 3,
     })
-  const line = text.replaceAll(/\s*\n\s*/g, " ")
-  return line.length <= WIDTH ? line : `${line.slice(0, WIDTH - 1)}…`
+  return shortened(text.replaceAll(/\s*\n\s*/g, " "), WIDTH)
 }

@@ -106,6 +106,10 @@ export const isBuiltIn = ({ constructor }: object): boolean =>
 export const hasMethod = (object: object, satisfies: (key: string, method: Function) => boolean): boolean =>
   membersOf(object).some(([key, { value }]) => typeof value === "function" && satisfies(key, value))
 
+/** The names of the methods of an object. */
+export const methodsOf = (object: object): Array<string> =>
+  [...membersOf(object)].flatMap(([key, { value }]) => typeof value === "function" ? [key] : [])
+
 /** An instance of a class that has only fields, so that it can have no hidden state. */
 export const isStruct = (object: object): boolean =>
   typeof object === "object" && !types.isProxy(object) && Object.keys(object).length > 0 &&

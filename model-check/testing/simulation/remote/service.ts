@@ -92,12 +92,9 @@ export class Service {
   crashed(actor: Actor): void {
     this.#started.delete(actor)
     if (actor !== this.#actor) return
-    const { history, isReal, name, order, restarts } = actor
-    const next = new Actor(this.#controller, "remote", name, { history, order, restarts: restarts + 1, service: name })
-    next.isReal = isReal
-    this.#actor = next
+    const next = this.#actor = actor.successor()
     const memory = this.traits.restarts ? "" : ", and keeps its memory, since world.fetch has no option restart"
-    this.#controller.trace?.note(next, `${name} restarts${memory}`, "restart")
+    this.#controller.trace?.note(next, `${next.name} restarts${memory}`, "restart")
     for (const listener of this.#restartListeners) next.dispatch(listener)
     // A restart may start a recovery, which can crash too.
     if (this.traits.restarts) this.received(next)

@@ -1,5 +1,5 @@
 /**
- * fast-check, an optional peer, for the searches that sample.
+ * fast-check, an optional peer, for the kits and the searches that sample.
  *
  * @module
  */
@@ -8,11 +8,14 @@ import { mix } from "../hash.ts"
 import type { ArbitraryLike, Generate } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
 
-/** @throws {@link SimulationError} if the package is not installed. */
-export const loadFastCheck = (search: string): Promise<typeof FastCheck> =>
+/**
+ * @param feature - the kit or option that needs the package.
+ * @throws {@link SimulationError} if it is not installed.
+ */
+export const loadFastCheck = (feature: string): Promise<typeof FastCheck> =>
   import("fast-check").catch((error: { readonly code?: string }) => {
     if (error.code !== "ERR_MODULE_NOT_FOUND") throw error
-    throw invalid(`{ search: "${search}" } needs fast-check; run npm install --save-dev fast-check`)
+    throw invalid(`${feature} needs fast-check; run npm install --save-dev fast-check`)
   })
 
 interface RandomSource {

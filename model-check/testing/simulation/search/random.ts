@@ -64,13 +64,14 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
       faults.splice(index, 1)
       return choices.indexOf(candidates[pick % candidates.length])
     }
-    const [early, due] = [true, false].map((isEarly) =>
-      withAction("run").filter(({ event }) => (event!.held?.until ?? now) > now === isEarly)
-    ) as [Array<Choice>, Array<Choice>]
+    const { due = [], early = [] } = Object.groupBy(
+      withAction("run"),
+      ({ event }) => (event?.held?.until ?? now) > now ? "early" : "due",
+    )
     const [prolong] = isPatient ? withAction("prolong") : []
     if (prolong !== undefined) return choices.indexOf(prolong)
     const optional = [
-      ...early.filter(({ event }) => !isPatient || event!.held!.stage !== "bounded"),
+      ...early.filter(({ event }) => !isPatient || event?.held?.stage !== "bounded"),
       ...withAction("drop"),
     ]
     if (optional.length > 0 && draw(0, 4) === 1) return choices.indexOf(optional[draw(1, optional.length)])
@@ -91,7 +92,7 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
 
 /** Runs schedules that fast-check generates, and shrinks one that fails. */
 export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => {
-  const fc = await loadFastCheck("random")
+  const fc = await loadFastCheck(`{ search: "random" }`)
   const { faults, prolongsDelays, seed } = progress.session.settings
   // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
   let plain = await progress.execute(() => 0)

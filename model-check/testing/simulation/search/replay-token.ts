@@ -68,9 +68,11 @@ const SWARM_TOKEN = /^3:[0-9a-z]+(?::(?:[0-9a-z]+(?:[.-][0-9a-z]+)*)?){2}:[0-9a-
 const GRANULARITY = /^4:([cp])(d?)((?:\.[0-9a-z]{1,7})*):/
 
 const parseGranularity = (token: string): Granularity => {
-  const [, fibers, delays, fakes = ""] = GRANULARITY.exec(token) ?? []
+  const match = GRANULARITY.exec(token)
+  if (match === null) return { ...COARSE, fibers: "alternating" }
+  const [, fibers, delays, fakes] = match
   return {
-    fibers: fibers === undefined ? "alternating" : fibers === "c" ? "cooperative" : "preemptive",
+    fibers: fibers === "c" ? "cooperative" : "preemptive",
     fakes: decoded(fakes.slice(1)).map((id) => id | 0),
     delaysAnyEvent: delays === "d",
   }
@@ -102,7 +104,7 @@ export const parseToken = (given: unknown): Replay => {
   return {
     model: { faults: { late, lost, pause, crash, duplicate, maxDelay }, prolongsDelays, isLegacy },
     schedule,
-    checksum: checksum,
+    checksum,
     granularity: parseGranularity(token),
   }
 }

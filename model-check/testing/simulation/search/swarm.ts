@@ -43,18 +43,21 @@ const searching: Strategy = (choices, execution) => {
 const propertyOf = ({ ending }: Run): string | undefined =>
   ending.type === "violated" ? ending.violation.property ?? ending.violation.kind : undefined
 
-const shrink = async (progress: Progress, generate: Generate, found: Run): Promise<Run> => {
+/** A run of a swarm search always has its sample. */
+type SampledRun = Run & { readonly sample: Sample }
+
+const shrink = async (progress: Progress, generate: Generate, found: SampledRun): Promise<Run> => {
   let best = found
   let runs = 0
   let steps = 0
   const hasBudget = (): boolean => runs < SHRINKING_RUNS && steps < SHRINKING_STEPS && !progress.isLate
-  const violating = async (change: Partial<SamplePlan>, admits?: Admits): Promise<Run | undefined> => {
-    const { faults, plan } = best.sample!
+  const violating = async (change: Partial<SamplePlan>, admits?: Admits): Promise<SampledRun | undefined> => {
+    const { faults, plan } = best.sample
     const sample = new Sample({ ...plan, faults, ...change }, generate, admits)
     const { run } = await execute(progress.session, shuffled, false, sample)
     runs++
     steps += run.widths.length
-    return propertyOf(run) === propertyOf(found) ? run : undefined
+    return propertyOf(run) === propertyOf(found) ? { ...run, sample } : undefined
   }
   const improves = async (change: Partial<SamplePlan>): Promise<boolean> => {
     const run = await violating(change)
@@ -62,10 +65,10 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
     return run !== undefined
   }
   const removeFaults = async (): Promise<void> => {
-    for (let size = best.sample!.faults.length; size > 0; size >>= 1) {
+    for (let size = best.sample.faults.length; size > 0; size >>= 1) {
       // The last faults go first: removing one leaves the execution before it as it was.
-      for (let end = best.sample!.faults.length; end > 0 && hasBudget(); end -= size) {
-        const { faults } = best.sample!
+      for (let end = best.sample.faults.length; end > 0 && hasBudget(); end -= size) {
+        const { faults } = best.sample
         end = Math.min(end, faults.length)
         if (end === 0) return
         await improves({ faults: [...faults.slice(0, Math.max(0, end - size)), ...faults.slice(end)] })
@@ -73,14 +76,14 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
     }
   }
   const dropLastFaults = async (): Promise<void> => {
-    for (let size = best.sample!.faults.length >> 1; size > 0; size >>= 1) {
-      await improves({ faults: best.sample!.faults.slice(0, -size) })
+    for (let size = best.sample.faults.length >> 1; size > 0; size >>= 1) {
+      await improves({ faults: best.sample.faults.slice(0, -size) })
     }
   }
   const shrinkValues = async (): Promise<void> => {
-    for (const [seed, arbitrary] of best.sample!.generated) {
+    for (const [seed, arbitrary] of best.sample.generated) {
       for (let child = 0; hasBudget();) {
-        const { shrinks } = best.sample!.plan
+        const { shrinks } = best.sample.plan
         const path = [...shrinks.get(seed) ?? [], child]
         if (generate(arbitrary, seed, path).length === 0) break
         child = await improves({ shrinks: new Map(shrinks).set(seed, path) }) ? 0 : child + 1
@@ -99,16 +102,17 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
    * The same workload and profile, with a random part of their faults, often lead to the violation more directly.
    */
   const resampleFaults = async (): Promise<void> => {
-    for (let salt = 0; hasBudget() && best.sample!.faults.length > FEW_FAULTS; salt++) {
-      const maxFaults = best.sample!.faults.length - 1
+    for (let salt = 0; hasBudget() && best.sample.faults.length > FEW_FAULTS; salt++) {
+      const maxFaults = best.sample.faults.length - 1
       const admits: Admits = (fault, rate, earlier) => earlier < maxFaults && (rate === 1 || mix(salt, fault) % 4 !== 0)
       const run = await violating({ faults: undefined }, admits)
-      if (run !== undefined && await improves({ faults: run.sample!.faults })) await dropLastFaults()
+      if (run !== undefined && await improves({ faults: run.sample.faults })) await dropLastFaults()
     }
   }
   await minimise()
-  if (best.sample!.faults.length <= FEW_FAULTS) return best
+  if (best.sample.faults.length <= FEW_FAULTS) return best
   const stuck = best
+  // Resampling gets a budget of its own, and at least half of one is left to minimise its result.
   runs = steps = 0
   await resampleFaults()
   runs = Math.min(runs, SHRINKING_RUNS / 2)
@@ -117,13 +121,15 @@ const shrink = async (progress: Progress, generate: Generate, found: Run): Promi
   return best
 }
 
+const loadGenerator = (): Promise<Generate> => loadFastCheck(`{ search: "swarm" }`).then(generatorOf)
+
 /** Runs the execution of a replay token, with a trace. */
 export const replaySample = async (session: Session, plan: SamplePlan): ReturnType<typeof execute> =>
-  execute(session, shuffled, true, new Sample(plan, generatorOf(await loadFastCheck("swarm"))))
+  execute(session, shuffled, true, new Sample(plan, await loadGenerator()))
 
 /** Runs random executions until a limit, and shrinks one that fails. */
 export const searchSwarm = async (progress: Progress): Promise<SearchEnd> => {
-  const generate = generatorOf(await loadFastCheck("swarm"))
+  const generate = await loadGenerator()
   const base = mix(0, progress.session.settings.seed)
   while (progress.limit === undefined) {
     const { executions } = progress
@@ -131,7 +137,7 @@ export const searchSwarm = async (progress: Progress): Promise<SearchEnd> => {
     const sample = new Sample({ seed: mix(base, executions) >>> 0, faults, shrinks: new Map() }, generate)
     const run = await progress.execute(searching, sample)
     if (run.hasFibers) progress.session.assumptions.add(COOPERATIVE)
-    if (run.ending.type === "violated") return { violation: await shrink(progress, generate, run) }
+    if (run.ending.type === "violated") return { violation: await shrink(progress, generate, { ...run, sample }) }
   }
   return { limit: `the search was random, and ${progress.limit}` }
 }

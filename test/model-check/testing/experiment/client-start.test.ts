@@ -21,7 +21,7 @@ it("receives a client's Done message even if its exit is reported first", async 
   writeFileSync(file, "export default () => {}")
   const settings = {
     ...{ file: pathToFileURL(file).href, history: join(folder, "history.jsonl"), client: 0, turns: 1, seed: 1 },
-    ...{ servers: {}, operationTimeout: 60_000, hasWords: false, plainAnswers: {}, owned: [], due: [] },
+    ...{ servers: {}, operationTimeout: 60_000, isTagged: false, acknowledgements: {}, owned: [], due: [] },
   }
   const given = await Effect.runPromise(Effect.scoped(Effect.gen(function*() {
     const client = yield* startClient(settings, () => {})

@@ -1,20 +1,20 @@
 /**
- * Scripted losses between one client and its store. The search loses single messages, and would rarely lose every
- * renewal of a lease, or combine the loss of one with a particular second fault.
+ * Scripted faults of a store's client. The search loses single messages, and would rarely lose every renewal of a
+ * lease, or combine the loss of one or a crash with a particular second fault.
  *
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { currentActor } from "../simulation/actor.ts"
-import type { Execution } from "../simulation/execution.ts"
+import { currentExecution } from "../simulation/execution.ts"
 import type { World } from "../simulation/index.ts"
+import { hasCrashed } from "./watchdog.ts"
 
 /** After a delay, loses all requests of the current process for some milliseconds. */
 export const outage = async (world: World, delay: number, duration: number): Promise<void> => {
   const actor = currentActor()!
-  const execution = actor.environment as Execution
   await sleep(delay)
-  execution.injected("partition", actor.name)
+  currentExecution().injected("partition", actor.name)
   world.note(`FAULT ${actor.name} is partitioned from the store`)
   actor.requestsToLose = Infinity
   await sleep(duration)
@@ -25,8 +25,15 @@ export const outage = async (world: World, delay: number, duration: number): Pro
 /** Loses the next request of the current process. */
 export const loseNextRequest = (world: World): void => {
   const actor = currentActor()!
-  const execution = actor.environment as Execution
-  execution.injected("lost", actor.name)
+  currentExecution().injected("lost", actor.name)
   world.note(`FAULT the next request of ${actor.name} is lost`)
   actor.requestsToLose = 1
+}
+
+/** Adds the client `owner`, which crashes as soon as `acquire` resolves. Only a node can be crashed on demand. */
+export const addCrashingOwner = (world: World, acquire: (id: string) => Promise<unknown>): void => {
+  const owner = world.node("owner", (): object => {
+    if (!hasCrashed(world, "owner")) void acquire("owner").then(() => owner.crash())
+    return {}
+  })
 }
