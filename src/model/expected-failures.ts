@@ -4,9 +4,9 @@
  * @module
  */
 import { Record } from "effect"
-import { InvalidDefinition } from "./errors.ts"
 import { isModel, type Model } from "./model.ts"
 import { rewrapping } from "./rewrapping.ts"
+import { invalid } from "./validation/definition.ts"
 import type { Variables } from "./variables/variable.ts"
 
 /**
@@ -31,7 +31,7 @@ import type { Variables } from "./variables/variable.ts"
  */
 export const expectingFailures = <V extends Variables, A>(model: Model<V, A>): Model<V, A> => {
   if (!isModel(model)) {
-    throw new InvalidDefinition({ reason: "expectingFailures takes a model; for a system, pass system.model(…)" })
+    throw invalid("expectingFailures takes a model; for a system, pass system.model(…)")
   }
   return {
     ...model,

@@ -16,13 +16,12 @@ import type {
 } from "./actions/action.ts"
 import type { Exact, Returnable, Returned } from "./actions/returned.ts"
 import { type Sequence, sequenceOf } from "./actions/sequence.ts"
-import { InvalidDefinition } from "./errors.ts"
 import { modelOf } from "./model-definition.ts"
 import type { Milestone, Model, Properties, Refines } from "./model.ts"
 import type { FairGroups } from "./properties/fair-group.ts"
 import { type LivenessLanguage, livenessLanguage } from "./properties/liveness.ts"
 import type { Always, DeadlockFree, FaultsOnly, Reachable, Step, Stutters } from "./properties/property.ts"
-import { withKnownKeys } from "./validation/definition.ts"
+import { invalid, withKnownKeys } from "./validation/definition.ts"
 import { show } from "./values/show.ts"
 import type {
   ElementOf,
@@ -351,9 +350,7 @@ type Run = (state: AnyState, args: any) => any
 const parameterised = <F>(first: DependentParameters | F, second: F | undefined): readonly [DependentParameters, F] => {
   const [parameters, run] = second === undefined ? [{}, first as F] : [first as DependentParameters, second]
   if (typeof run !== "function") {
-    throw new InvalidDefinition({
-      reason: "an action or a property is missing its function; pass a function of the state",
-    })
+    throw invalid("an action or a property is missing its function; pass a function of the state")
   }
   return [parameters, run]
 }
@@ -412,7 +409,7 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
   deadlockFree: (mayEnd = () => false, { faults = "stuck", stutters = "stuck" } = {}): DeadlockFree => {
     for (const [name, given] of Object.entries({ faults, stutters })) {
       if (given === "stuck" || given === "allowed") continue
-      throw new InvalidDefinition({ reason: `the option ${name} is ${show(given)}; expected "stuck" or "allowed"` })
+      throw invalid(`the option ${name} is ${show(given)}; expected "stuck" or "allowed"`)
     }
     return { kind: "deadlockFree", about: "ends", sought: "counterexample", stutters, faults, mayEnd }
   },
@@ -421,9 +418,7 @@ export const variables = <const V extends Variables>(variables: V): Language<V> 
     withKnownKeys(`the mapping to ${abstract.name}`, mapping, Object.keys(abstract.variables))
     const missing = Object.keys(abstract.variables).find((name) => !Object.hasOwn(mapping, name))
     if (missing !== undefined) {
-      throw new InvalidDefinition({
-        reason: `the mapping to ${abstract.name} has no function for its variable ${missing}`,
-      })
+      throw invalid(`the mapping to ${abstract.name} has no function for its variable ${missing}`)
     }
     return { kind: "refines", about: "behaviours", sought: "counterexample", abstract, mapping, liveness }
   },

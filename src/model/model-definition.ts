@@ -5,11 +5,10 @@
  */
 import type { Actions } from "./actions/action.ts"
 import { validateParameters } from "./actions/parameter.ts"
-import { InvalidDefinition } from "./errors.ts"
 import type { Model, Properties, Property } from "./model.ts"
 import { type FairGroups, validateGroups } from "./properties/fair-group.ts"
 import { symmetricIn } from "./reduction/symmetric.ts"
-import { isRecord, ModelTypeId, withKnownKeys } from "./validation/definition.ts"
+import { invalid, isRecord, ModelTypeId, withKnownKeys } from "./validation/definition.ts"
 import { show } from "./values/show.ts"
 import type { Initial, Variables } from "./variables/variable.ts"
 
@@ -47,26 +46,20 @@ const isIterable = <A>(value: unknown): value is Iterable<A> => Symbol.iterator 
 const validate = (name: string, actions: Actions<any>, properties: Properties): void => {
   for (const [of, given] of Object.entries({ actions, properties })) {
     if (isRecord(given)) continue
-    throw new InvalidDefinition({
-      reason: `the ${of} of the model ${name} are ${show(given)}; expected an object that maps names to them`,
-    })
+    throw invalid(`the ${of} of the model ${name} are ${show(given)}; expected an object that maps names to them`)
   }
   for (const [action, given] of Object.entries(actions)) {
     if (typeof given?.run !== "function") {
-      throw new InvalidDefinition({
-        reason: `in the model ${name}, ${action} is not an action; create it with action(…)`,
-      })
+      throw invalid(`in the model ${name}, ${action} is not an action; create it with action(…)`)
     }
     validateParameters(`action ${action}`, given.parameters, true)
     if (Object.hasOwn(properties, action)) {
-      throw new InvalidDefinition({ reason: `the model ${name} has both an action and a property named ${action}` })
+      throw invalid(`the model ${name} has both an action and a property named ${action}`)
     }
   }
   for (const [property, given] of Object.entries(properties)) {
     if (!isProperty(given)) {
-      throw new InvalidDefinition({
-        reason: `in the model ${name}, ${property} is not a property; create it with always(…), for example`,
-      })
+      throw invalid(`in the model ${name}, ${property} is not a property; create it with always(…), for example`)
     }
     if ("parameters" in given) validateParameters(`property ${property}`, given.parameters, true)
   }
@@ -84,8 +77,7 @@ export const modelOf = <V extends Variables>(variables: V, definition: Definitio
   validate(name, actions, properties)
   if (fairness !== undefined) validateGroups(name, actions, fairness)
   if (constraint !== undefined && typeof constraint !== "function") {
-    const reason = `the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`
-    throw new InvalidDefinition({ reason })
+    throw invalid(`the constraint of the model ${name} is ${show(constraint)}; expected a function of the state`)
   }
   const symmetric = symmetricIn(
     variables,

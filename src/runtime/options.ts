@@ -5,7 +5,7 @@
  */
 import { invalid, withKnownKeys } from "../model/validation/definition.ts"
 import { validateFlags } from "../model/validation/flags.ts"
-import type { Named, Processes, SystemDefinition } from "../system/blueprint.ts"
+import type { Processes, SystemDefinition } from "../system/blueprint.ts"
 import type { AnyProcess } from "../system/process/process.ts"
 
 /**
@@ -49,11 +49,6 @@ export interface NodeOptions<N extends string = string> {
 export interface RunnableSystem<L extends Processes = Processes> {
   readonly definition: Pick<SystemDefinition<L>, "name" | "processes" | "network" | "clock" | "detector" | "faults">
 }
-
-/** The process of a system that has this name. */
-export type ProcessNamed<L extends Processes, N extends string> = L[number] extends infer E
-  ? E extends Named<infer M, infer P> ? N extends M ? P : never : never
-  : never
 
 /** The names of all {@link NodeOptions}. */
 export const NODE_OPTIONS = ["name", "milliseconds", "trace", "instances", "acceptDataLoss"] as const

@@ -6,13 +6,13 @@
 import { Effect, Exit, Layer, Scope, Struct } from "effect"
 import { join } from "node:path"
 import { InvalidDefinition } from "../model/errors.ts"
-import { withKnownKeys } from "../model/validation/definition.ts"
-import type { Processes } from "../system/blueprint.ts"
+import { invalid, withKnownKeys } from "../model/validation/definition.ts"
+import type { Processes, ProcessNamed } from "../system/blueprint.ts"
 import type { ReplyOf, StateOf } from "../system/process/process.ts"
 import { type Application, environment } from "./environment.ts"
 import type { NodeStopped } from "./event-queue.ts"
 import { start } from "./node.ts"
-import { NODE_OPTIONS, type NodeOptions, type ProcessNamed, type RunnableSystem } from "./options.ts"
+import { NODE_OPTIONS, type NodeOptions, type RunnableSystem } from "./options.ts"
 import type { ProcessNode } from "./process-node.ts"
 import { sqliteStore } from "./sqlite.ts"
 import { TCP_OPTIONS, type TcpOptions, tcpTransport } from "./tcp.ts"
@@ -46,7 +46,7 @@ const checkPeers = (
   const missing = names.filter((process) => !Object.hasOwn(peers, process))
   return missing.length === 0
     ? Effect.logWarning(problem)
-    : new InvalidDefinition({ reason: `${problem}; these have no address: ${missing.join(", ")}` })
+    : invalid(`${problem}; these have no address: ${missing.join(", ")}`)
 }
 
 type Promised<F> = F extends (...args: infer A) => Effect.Effect<infer B, any> ? (...args: A) => Promise<B> : never

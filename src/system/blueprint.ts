@@ -5,10 +5,10 @@
  */
 import type { Recording } from "../history/history.ts"
 import type { Parameters } from "../model/actions/action.ts"
-import { DuplicateProcess, type ImpureFunction, InvalidDefinition, InvalidReaction, NotTotal } from "../model/errors.ts"
+import { DuplicateProcess, type ImpureFunction, InvalidReaction, NotTotal } from "../model/errors.ts"
 import type { Obligation } from "../model/model.ts"
 import { userLocationOf } from "../model/user-code.ts"
-import { firstDuplicate, withKnownKeys } from "../model/validation/definition.ts"
+import { firstDuplicate, invalid, withKnownKeys } from "../model/validation/definition.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show } from "../model/values/show.ts"
 import { enumerate } from "../model/variables/domain.ts"
@@ -61,6 +61,11 @@ export const named = <const N extends string, P extends AnyProcess>(name: N, pro
  * @category Systems
  */
 export type Processes = ReadonlyArray<Named<string, AnyProcess>>
+
+/** The process of a system that has this name. */
+export type ProcessNamed<L extends Processes, N extends string> = L[number] extends infer E
+  ? E extends Named<infer M, infer P> ? N extends M ? P : never : never
+  : never
 
 /**
  * The definition of a distributed system: its processes, network and fault model. Passed to {@link system}.
@@ -250,14 +255,13 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
     "options",
   ])
   if (!Array.isArray(definition.processes)) {
-    const reason = `the processes of the system ${definition.name} must be an array: [named("a", process), …]`
-    throw new InvalidDefinition({ reason })
+    throw invalid(`the processes of the system ${definition.name} must be an array: [named("a", process), …]`)
   }
   if (typeof definition.network?.order !== "string") {
     const found = typeof definition.network === "function" ? "a function that was not called" : show(definition.network)
-    throw new InvalidDefinition({
-      reason: `the network of the system ${definition.name} is ${found}; write unordered(), fifo() or connections()`,
-    })
+    throw invalid(
+      `the network of the system ${definition.name} is ${found}; write unordered(), fifo() or connections()`,
+    )
   }
   const names = definition.processes.map(({ name }) => name)
   const duplicate = firstDuplicate(names)
@@ -269,9 +273,7 @@ export const blueprint = (given: SystemDefinition<Processes>): Blueprint => {
   const detector = definition.detector &&
     detectorOf(definition.detector, processes, definition.network, faults, clock !== undefined)
   if (definition.network.delay !== undefined && clock === undefined) {
-    throw new InvalidDefinition({
-      reason: "the network has a delay, but the system has no clock to measure it; add one, such as clock: {}",
-    })
+    throw invalid("the network has a delay, but the system has no clock to measure it; add one, such as clock: {}")
   }
   const plan = { definition, names, processes, faults, detector, clock }
   const impurities = new Map<string, ImpureFunction>()

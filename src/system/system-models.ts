@@ -17,9 +17,14 @@ import type { SystemLanguage } from "./compile/system-language.ts"
 import { dependsOnProgress, retainsDelivered } from "./environment/delivery-tracking.ts"
 import { warnOfDiscarded } from "./process/discarded-commands.ts"
 import { withoutAliases } from "./process/input-alias.ts"
-import { RebuiltSystems } from "./rebuild/rebuilt-systems.ts"
 import { underRedelivery } from "./rebuild/redelivery.ts"
-import { correctionsOf, earlierProcessesOf, rulesOf, settingsIn } from "./rebuild/system-rules.ts"
+import {
+  correctionsOf,
+  type EarlierProcesses,
+  earlierProcessesOf,
+  rulesOf,
+  settingsIn,
+} from "./rebuild/system-rules.ts"
 
 /** The fields that all models of a system have in common. */
 const sharedParts = (plan: Blueprint) => ({
@@ -35,6 +40,7 @@ const sharedParts = (plan: Blueprint) => ({
 /** Builds the models of a system. Those that need the same variables share their actions. */
 export class SystemModels {
   readonly language: Language<any>
+  readonly #isDeployed: boolean
   readonly #definition: SystemDefinition<Processes>
   /** Present if the model lacks input aliases that a deployment has. */
   readonly #omission: ReturnType<typeof withoutAliases>
@@ -44,13 +50,16 @@ export class SystemModels {
   readonly #plain: Compiled
   /** The variants for eventual synchrony and for delivery tracking, compiled on demand. */
   readonly #variants = new Map<string, Compiled>()
-  readonly #rebuilt: RebuiltSystems
+  /** The system with the settings of each earlier release, and with all rules of a deployment; built on demand. */
+  readonly #earlier = new Map<string, SystemModels>()
+  readonly #deployed = new Map<Processes, SystemModels>()
   readonly #shared: ReturnType<typeof sharedParts>
   #clocked: AnyModel | undefined
 
   /** @param isDeployed - whether the models have all input aliases and all rules, as trace validation needs. */
   constructor(definition: SystemDefinition<Processes>, isDeployed = false) {
     const validated = blueprint(definition)
+    this.#isDeployed = isDeployed
     this.#definition = definition
     this.#omission = isDeployed ? undefined : withoutAliases(definition.processes)
     this.#reduced = !isDeployed && retainsDelivered(definition.network) ? underRedelivery(this.#unaliased) : undefined
@@ -63,9 +72,6 @@ export class SystemModels {
       for (const command of discardedOnStart) plan.warnings.add(warnOfDiscarded(name, undefined, command))
     }
     this.#shared = sharedParts(plan)
-    this.#rebuilt = new RebuiltSystems((processes, asDeployed) =>
-      new SystemModels({ ...definition, processes }, isDeployed || asDeployed)
-    )
   }
 
   get #unaliased(): Processes {
@@ -104,7 +110,7 @@ export class SystemModels {
         ...(definition.obligations?.length && { obligations: definition.obligations }),
         ...(omission?.isRestricted === false && {
           withAliases: (derived) =>
-            derived.actions === actions ? this.#rebuilt.deployed(definition.processes, derived, isPatient) : undefined,
+            derived.actions === actions ? this.#deployedModel(definition.processes, derived, isPatient) : undefined,
         }),
         ...(settingsIn(definition.processes).length > 0 && { shipped }),
         ...(definition.options !== undefined && { options: definition.options }),
@@ -146,13 +152,31 @@ export class SystemModels {
       earlier: earlierProcessesOf(processes).map((settings) => ({
         ...settings,
         applyTo: (derived) =>
-          redirection!.rebase(derived, own(), this.#rebuilt.earlier(settings, properties, isPatient), settings.release),
+          redirection!.rebase(derived, own(), this.#earlierModel(settings, properties, isPatient), settings.release),
       })),
       ...(this.#reduced !== undefined && {
         asDeployed: (derived) =>
-          redirection!.rebase(derived, own(), this.#rebuilt.deployed(this.#unaliased, own(), isPatient)),
+          redirection!.rebase(derived, own(), this.#deployedModel(this.#unaliased, own(), isPatient)),
       }),
     }
+  }
+
+  #earlierModel({ id, processes }: EarlierProcesses, properties: Properties, isPatient: boolean): AnyModel {
+    const system = this.#earlier.get(id) ??
+      new SystemModels({ ...this.#definition, processes: processes() }, this.#isDeployed)
+    this.#earlier.set(id, system)
+    return system.model(properties, undefined, isPatient)
+  }
+
+  /** The counterpart of a model that has every input and rule of these processes. */
+  #deployedModel(
+    processes: Processes,
+    { constraint, initial, name, properties }: AnyModel,
+    isPatient: boolean,
+  ): AnyModel {
+    const system = this.#deployed.get(processes) ?? new SystemModels({ ...this.#definition, processes }, true)
+    this.#deployed.set(processes, system)
+    return { ...system.model(properties, constraint, isPatient), name, initial }
   }
 
   #withLoggedClocks(): AnyModel {

@@ -4,8 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../errors.ts"
-import { isRecord } from "../validation/definition.ts"
+import { invalid, isRecord } from "../validation/definition.ts"
 import { show } from "../values/show.ts"
 import type { Each, Parameter } from "./action.ts"
 
@@ -26,16 +25,14 @@ export const isParameter = (domain: unknown): domain is Parameter =>
  */
 export const validateParameters = (of: string, parameters: unknown, dependent = false): void => {
   if (!isRecord(parameters)) {
-    const reason = `the parameters of ${of} are ${
-      show(parameters)
-    }; expected an object with a domain for each parameter`
-    throw new InvalidDefinition({ reason })
+    throw invalid(
+      `the parameters of ${of} are ${show(parameters)}; expected an object with a domain for each parameter`,
+    )
   }
   for (const [name, domain] of Object.entries(parameters)) {
     if (isParameter(domain) || (dependent && typeof domain === "function")) continue
-    const reason = `the parameter ${name} of ${of} is ${
-      show(domain)
-    }; expected an array of values, a finite Schema, or each(…)`
-    throw new InvalidDefinition({ reason })
+    throw invalid(
+      `the parameter ${name} of ${of} is ${show(domain)}; expected an array of values, a finite Schema, or each(…)`,
+    )
   }
 }

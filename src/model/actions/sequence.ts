@@ -14,28 +14,6 @@ export const SEQUENCE: unique symbol = Symbol.for("touchstone/sequence")
 /**
  * Updates of the variables `V` that are applied in order, within one step. Created by {@link Language.sequence}.
  *
- * @example
- * ```ts
- * import { check, names, record, variables } from "touchstone"
- * import { Effect, Schema } from "effect"
- *
- * const people = names("p", 2)
- * const { action, always, model, sequence } = variables({ balance: record(people, Schema.Int) })
- *
- * // A transfer from an account to itself leaves its balance unchanged.
- * const bank = model({
- *   name: "bank",
- *   initial: { balance: () => 2 },
- *   actions: {
- *     transfer: action({ from: people, to: people }, (s, { from, to }) =>
- *       s.balance[from] > 0 &&
- *       sequence({ balance: { [from]: (n) => n - 1 } }, { balance: { [to]: (n) => n + 1 } })),
- *   },
- *   properties: { nothingLost: always((s) => s.balance.p1 + s.balance.p2 === 4) },
- * })
- * Effect.runSync(check(bank)).verdict // => "holds"
- * ```
- *
  * @category Updates
  */
 export interface Sequence<V> {

@@ -13,8 +13,7 @@
  * @module
  */
 import type { Action, Fairness } from "../actions/action.ts"
-import { InvalidDefinition } from "../errors.ts"
-import { isRecord, oneOf } from "../validation/definition.ts"
+import { invalid, isRecord, oneOf } from "../validation/definition.ts"
 
 /**
  * Adds a weak or strong fairness assumption to an action (`WF` and `SF` in TLA+). Liveness properties need one: without
@@ -48,9 +47,7 @@ export const fair = <V, P>(
   each?: ReadonlyArray<keyof P & string>,
 ): Action<V, P> => {
   if (!isRecord(action) || typeof action.run !== "function") {
-    throw new InvalidDefinition({
-      reason: "the first argument of fair is not an action; write fair(action(…), \"weak\")",
-    })
+    throw invalid("the first argument of fair is not an action; write fair(action(…), \"weak\")")
   }
   const parameters = Object.keys(action.parameters)
   return {

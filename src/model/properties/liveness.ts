@@ -16,7 +16,7 @@
  */
 import type { AnyState, Arguments, DependentParameters, ParametersOf } from "../actions/action.ts"
 import { isEach, isParameter } from "../actions/parameter.ts"
-import { InvalidDefinition } from "../errors.ts"
+import { invalid } from "../validation/definition.ts"
 import type { State, Variables } from "../variables/variable.ts"
 
 /**
@@ -211,10 +211,9 @@ export interface LivenessLanguage<V extends Variables> {
 const rejectEachParameters = (kind: LivenessKind, parameters: DependentParameters): void => {
   const name = Object.keys(parameters).find((name) => isEach(parameters[name]))
   if (name === undefined) return
-  throw new InvalidDefinition({
-    reason:
-      `the parameter ${name} of ${kind}(…) ranges over the members of a set, which change over time; range over all possible values, and test membership in the predicate`,
-  })
+  throw invalid(
+    `the parameter ${name} of ${kind}(…) ranges over the members of a set, which change over time; range over all possible values, and test membership in the predicate`,
+  )
 }
 
 /** Builds a liveness property from the arguments of its constructor. */
@@ -224,9 +223,7 @@ const livenessProperty = (kind: LivenessKind, args: ReadonlyArray<unknown>): Liv
   const [parameters = {}, ...others] = args.filter((part) => typeof part !== "function")
   if (predicates.length !== arity || others.length > 0 || isParameter(parameters)) {
     const functions = arity === 1 ? "a function" : "two functions"
-    throw new InvalidDefinition({
-      reason: `${kind}(…) takes ${functions} of the state, optionally preceded by its parameters`,
-    })
+    throw invalid(`${kind}(…) takes ${functions} of the state, optionally preceded by its parameters`)
   }
   rejectEachParameters(kind, parameters as DependentParameters)
   const [first, last] = [predicates[0], predicates.at(-1)] as readonly [Holds, Holds]

@@ -10,6 +10,7 @@ const ReturnOverride = function(value: object) {
   return value
 } as unknown as new(value: object) => object
 
+/** Only the class that declares a private field can access it, so the functions of this module are its members. */
 class CachedFields extends ReturnOverride {
   #encoding = ""
   #interner = 0
@@ -17,94 +18,53 @@ class CachedFields extends ReturnOverride {
   #location = 0
   #validFor: object | undefined
 
-  static isOn(value: object): value is CachedFields {
-    return #encoding in value
+  /** Whether an object is marked as immutable. */
+  static readonly isImmutable = (value: object): boolean => #encoding in value
+
+  /** Marks an equal copy of an immutable object as immutable too, with the original's encoding, ID and validity. */
+  static readonly markImmutableCopy = (copy: object, original: object): void => {
+    if (!(#encoding in original)) return
+    const marked = new CachedFields(copy)
+    marked.#encoding = original.#encoding
+    marked.#interner = original.#interner
+    marked.#id = original.#id
+    marked.#validFor = original.#validFor
   }
 
-  static copy(from: CachedFields, to: CachedFields): void {
-    to.#encoding = from.#encoding
-    to.#interner = from.#interner
-    to.#id = from.#id
-    to.#validFor = from.#validFor
-  }
+  /** The canonical encoding of an object, cached if the object is immutable. */
+  static readonly encodingOf = (value: object, encode: (value: object, isImmutable: boolean) => string): string =>
+    #encoding in value ? value.#encoding ||= encode(value, true) : encode(value, false)
 
-  static encoding(value: CachedFields): string {
-    return value.#encoding
-  }
+  /** The ID that an interner has cached on an object, or 0. Only the most recent interner's ID is cached. */
+  static readonly cachedIdOf = (value: object, interner: number): number =>
+    #encoding in value && value.#interner === interner ? value.#id : 0
 
-  static setEncoding(value: CachedFields, encoding: string): void {
-    value.#encoding = encoding
-  }
-
-  static idIn(value: CachedFields, interner: number): number {
-    return value.#interner === interner ? value.#id : 0
-  }
-
-  static setId(value: CachedFields, interner: number, id: number): void {
+  /** Caches an interner's ID on an object, if the object is immutable. */
+  static readonly cacheId = (value: object, interner: number, id: number): void => {
+    if (!(#encoding in value)) return
     value.#interner = interner
     value.#id = id
   }
 
-  static location(value: CachedFields): number {
-    return value.#location
+  /** The ID of the location at which an immutable object's insertion orders were recorded last, or 0. */
+  static readonly locationOf = (value: object): number => #encoding in value ? value.#location : 0
+
+  /** Notes that an object's insertion orders are recorded at a location, if the object is immutable. */
+  static readonly cacheLocation = (value: object, location: number): void => {
+    if (#encoding in value) value.#location = location
   }
 
-  static setLocation(value: CachedFields, location: number): void {
-    value.#location = location
-  }
+  /** The check that an immutable object has passed most recently, if any. */
+  static readonly validFor = (value: object): object | undefined => #encoding in value ? value.#validFor : undefined
 
-  static validFor(value: CachedFields): object | undefined {
-    return value.#validFor
-  }
-
-  static setValidFor(value: CachedFields, check: object): void {
-    value.#validFor = check
+  /** Notes that an object has passed a check, if the object is immutable. */
+  static readonly cacheValidity = (value: object, check: object): void => {
+    if (#encoding in value) value.#validFor = check
   }
 }
 
 /** Marks an object as immutable. Call it before freezing the object. */
 export const markImmutable = (value: object): void => void new CachedFields(value)
 
-/** Marks an equal copy of an immutable object as immutable too, with the original's encoding, ID and validity. */
-export const markImmutableCopy = (copy: object, original: object): void => {
-  if (CachedFields.isOn(original)) CachedFields.copy(original, new CachedFields(copy))
-}
-
-/** Whether an object is marked as immutable. */
-export const isImmutable = (value: object): boolean => CachedFields.isOn(value)
-
-/** The canonical encoding of an object, cached if the object is immutable. */
-export const encodingOf = (value: object, encode: (value: object, isImmutable: boolean) => string): string => {
-  if (!CachedFields.isOn(value)) return encode(value, false)
-  const known = CachedFields.encoding(value)
-  if (known !== "") return known
-  const encoded = encode(value, true)
-  CachedFields.setEncoding(value, encoded)
-  return encoded
-}
-
-/** The ID that an interner has cached on an object, or 0. Only the most recent interner's ID is cached. */
-export const cachedIdOf = (value: object, interner: number): number =>
-  CachedFields.isOn(value) ? CachedFields.idIn(value, interner) : 0
-
-/** Caches an interner's ID on an object, if the object is immutable. */
-export const cacheId = (value: object, interner: number, id: number): void => {
-  if (CachedFields.isOn(value)) CachedFields.setId(value, interner, id)
-}
-
-/** The ID of the location at which an immutable object's insertion orders were recorded last, or 0. */
-export const locationOf = (value: object): number => CachedFields.isOn(value) ? CachedFields.location(value) : 0
-
-/** Notes that an object's insertion orders are recorded at a location, if the object is immutable. */
-export const cacheLocation = (value: object, location: number): void => {
-  if (CachedFields.isOn(value)) CachedFields.setLocation(value, location)
-}
-
-/** The check that an immutable object has passed most recently, if any. */
-export const validFor = (value: object): object | undefined =>
-  CachedFields.isOn(value) ? CachedFields.validFor(value) : undefined
-
-/** Notes that an object has passed a check, if the object is immutable. */
-export const cacheValidity = (value: object, check: object): void => {
-  if (CachedFields.isOn(value)) CachedFields.setValidFor(value, check)
-}
+export const { isImmutable, markImmutableCopy, encodingOf, cachedIdOf, cacheId } = CachedFields
+export const { locationOf, cacheLocation, validFor, cacheValidity } = CachedFields

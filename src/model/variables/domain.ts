@@ -4,8 +4,8 @@
  * @module
  */
 import { Result, Schema, SchemaAST } from "effect"
-import { DomainNotEnumerable, InvalidDefinition, UnencodableValue } from "../errors.ts"
-import { distinctNames } from "../validation/definition.ts"
+import { DomainNotEnumerable, UnencodableValue } from "../errors.ts"
+import { distinctNames, invalid } from "../validation/definition.ts"
 import { withCurrentNames } from "../validation/renamed-options.ts"
 import { encode } from "../values/encoding.ts"
 import { foreignSchemaError, rejectForeignSchema } from "../values/foreign-schema.ts"
@@ -30,9 +30,7 @@ export interface DomainLimit {
 const limitOf = (limit: DomainLimit): number => {
   const { maxSize = DEFAULT_MAX_SIZE } = withCurrentNames("a domain", limit, { most: "maxSize" })
   if (Number.isSafeInteger(maxSize) && maxSize >= 0) return maxSize
-  throw new InvalidDefinition({
-    reason: `the size limit of a domain (maxSize) is ${show(maxSize)}; expected a non-negative integer`,
-  })
+  throw invalid(`the size limit of a domain (maxSize) is ${show(maxSize)}; expected a non-negative integer`)
 }
 
 /**

@@ -8,9 +8,8 @@
  * @module
  */
 import type { Schema } from "effect"
-import { InvalidDefinition } from "../errors.ts"
 import type { PlainState } from "../trace.ts"
-import { firstDuplicate } from "../validation/definition.ts"
+import { firstDuplicate, invalid } from "../validation/definition.ts"
 import type { Missing } from "../validation/missing-name.ts"
 import { show } from "../values/show.ts"
 
@@ -322,13 +321,13 @@ export const record = <const K extends string | number, const D extends Variable
 ): RecordOf<K, D> => {
   const odd: unknown = keys.find((key) => typeof key !== "string" && typeof key !== "number")
   if (odd !== undefined) {
-    throw new InvalidDefinition({ reason: `the key ${show(odd)} of a record is neither a string nor a number` })
+    throw invalid(`the key ${show(odd)} of a record is neither a string nor a number`)
   }
   const duplicate = firstDuplicate(keys.map(String))
   if (duplicate !== undefined) {
-    throw new InvalidDefinition({ reason: `the key ${duplicate} of a record is listed twice` })
+    throw invalid(`the key ${duplicate} of a record is listed twice`)
   }
-  if (keys.length === 0) throw new InvalidDefinition({ reason: "a record has no keys; list at least one" })
+  if (keys.length === 0) throw invalid("a record has no keys; list at least one")
   return { kind: "record", keys, of }
 }
 
@@ -350,7 +349,7 @@ export const record = <const K extends string | number, const D extends Variable
  */
 export const struct = <const F extends Variables>(fields: F): StructOf<F> => {
   if (Object.keys(fields).length === 0) {
-    throw new InvalidDefinition({ reason: "a struct has no fields; declare at least one" })
+    throw invalid("a struct has no fields; declare at least one")
   }
   return { kind: "struct", fields }
 }
@@ -394,8 +393,7 @@ export const list: {
   if (Number.isSafeInteger(most) && most > 0 && most <= MAX_ITEMS) {
     return { kind: "list", items: items as ReadonlyArray<any>, most }
   }
-  const reason = `the maximum length of a list is ${show(most)}; expected an integer from 1 to ${MAX_ITEMS}`
-  throw new InvalidDefinition({ reason })
+  throw invalid(`the maximum length of a list is ${show(most)}; expected an integer from 1 to ${MAX_ITEMS}`)
 }
 
 /**

@@ -6,14 +6,12 @@
  */
 import type { AnyModel, Assumption } from "../../model/model.ts"
 import type { Blueprint } from "../blueprint.ts"
-import type { LinkFault } from "../environment/breakable.ts"
+import { isLinkFault, NETWORK_FAULTS } from "../environment/breakable.ts"
 import type { DetectorKind } from "../environment/detector.ts"
 import type { AnyNetwork } from "../environment/network.ts"
 import type { Budget } from "../faults/budget.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import type { Ticks } from "../process/ticks.ts"
-
-const NETWORK_FAULTS = ["loss", "duplication", "partitions", "links", "disconnects"] as const
 
 /** A kind of fault that has a budget. */
 export type BudgetKind = (typeof NETWORK_FAULTS)[number] | PlannedFault["kind"] | "jumps" | "wrongSuspicions"
@@ -40,8 +38,6 @@ const OPTION_NAMES: Wording = {
 }
 
 const span = ({ max, min }: Ticks): string => min === max ? String(min) : `${min} to ${max}`
-
-const isLinkFault = (fault: BudgetKind): fault is LinkFault => fault === "links" || fault === "disconnects"
 
 /** The faults that a network may have, each with the pairs of processes to which it is restricted, if it is. */
 const networkFaults = (network: AnyNetwork) =>

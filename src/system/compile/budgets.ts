@@ -8,6 +8,7 @@ import type { AnyState } from "../../model/actions/action.ts"
 import type { Update } from "../../model/actions/update.ts"
 import { byName } from "../../model/variables/domain.ts"
 import type { Blueprint } from "../blueprint.ts"
+import { NETWORK_FAULTS } from "../environment/breakable.ts"
 import type { Budget } from "../faults/budget.ts"
 import { groupBudgets, groupCounter } from "../faults/fault-group.ts"
 import { type BudgetName, type Fault, FAULTS, type PlannedFault, STATUS_AFTER } from "../faults/fault.ts"
@@ -16,11 +17,7 @@ import { type BudgetName, type Fault, FAULTS, type PlannedFault, STATUS_AFTER } 
 export const initialBudgets = (
   { clock, definition: { network }, detector, faults }: Blueprint,
 ): { readonly [budget in BudgetName]: Budget } => ({
-  loss: network.loss,
-  duplication: network.duplication,
-  partitions: network.partitions,
-  links: network.links,
-  disconnects: network.disconnects,
+  ...byName(NETWORK_FAULTS, (kind) => network[kind]),
   ...byName(FAULTS, (kind) => faults.find((fault) => fault.kind === kind)?.total ?? 0),
   jumps: clock?.jumps.total ?? 0,
   wrongSuspicions: detector?.wrongSuspicions ?? 0,

@@ -11,9 +11,9 @@
 import { Record, Struct } from "effect"
 import { emptyHistory } from "../../history/history.ts"
 import type { Action, Actions } from "../../model/actions/action.ts"
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { LoggedClocks } from "../../model/logged-clocks.ts"
 import type { PlainState } from "../../model/trace.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { mayBreak } from "../environment/breakable.ts"
 import type { Timer } from "../environment/clock.ts"
@@ -65,9 +65,9 @@ export const withLoggedClocks = (plan: Blueprint): Blueprint => {
   const { definition, faults } = plan
   const clock = plan.clock!
   if (clock.jumps.total !== 0) {
-    const reason =
-      `the clocks of ${definition.name} can jump, so their readings are unconstrained; validate its traces against a model with a skew instead of jumps`
-    throw new InvalidDefinition({ reason })
+    throw invalid(
+      `the clocks of ${definition.name} can jump, so their readings are unconstrained; validate its traces against a model with a skew instead of jumps`,
+    )
   }
   return {
     ...plan,

@@ -5,9 +5,8 @@
  */
 import { Record, Schema } from "effect"
 import { emptyHistory, type History } from "../../history/history.ts"
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { SystemParts } from "../../model/model.ts"
-import { distinctNames } from "../../model/validation/definition.ts"
+import { distinctNames, invalid } from "../../model/validation/definition.ts"
 import { range } from "../../model/variables/domain.ts"
 import { bag, record, set, struct, type StructOf, type Variables } from "../../model/variables/variable.ts"
 import type { Blueprint } from "../blueprint.ts"
@@ -90,9 +89,7 @@ export const variablesOf = (blueprint: Blueprint): Variables => {
   for (const [what, named] of [["observed field", observed], ["ghost", ghosts]] as const) {
     const taken = Object.keys(named).find((name) => COMMON.has(name))
     if (taken !== undefined) {
-      throw new InvalidDefinition({
-        reason: `the ${what} ${taken} has the name of a built-in variable of systems; rename it`,
-      })
+      throw invalid(`the ${what} ${taken} has the name of a built-in variable of systems; rename it`)
     }
   }
   return {

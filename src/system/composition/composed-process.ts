@@ -2,10 +2,7 @@
  * Process composition: one process that plays several roles, each of which is a process with its own state.
  *
  * As in I/O automata (Lynch and Tuttle, *An introduction to input/output automata*, 1988), an output of one role
- * becomes an input of another in the same step. A *wire* maps the replies of one role to an input of another. The
- * environment can no longer choose a wired input, and receives only the replies that no wire takes.
- *
- * The fields, timers and inputs of a role are prefixed with its name: `commit.vote`.
+ * becomes an input of another in the same step.
  *
  * @module
  */

@@ -1,13 +1,6 @@
 /**
- * System composition: processes and {@link subsystem}s that share one network.
- *
- * | | in the composed system |
- * |---|---|
- * | network, clock | its own, which must give each subsystem at least the guarantees that it was defined with |
- * | faults | its own and those of all subsystems. A fault hits a process only if every applicable budget allows it |
- * | failure detector | its own, which must be strong enough for each subsystem; or the one that all subsystems share, with the sum of their wrong suspicions. In that case, plain timeouts stay plain |
- * | ghosts | its own, and those of the subsystems, prefixed with their names |
- * | recording | its own, or that of the only subsystem that has one |
+ * System composition: processes and {@link subsystem}s that share one network. {@link composedSystem} says how their
+ * assumptions are combined.
  *
  * @module
  */
@@ -16,9 +9,9 @@ import { InvalidDefinition } from "../../model/errors.ts"
 import type { Obligation } from "../../model/model.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { named, type Processes, type SystemDefinition } from "../blueprint.ts"
-import { type LinkFault, mayBreak } from "../environment/breakable.ts"
+import { isLinkFault, type LinkFault, mayBreak, NETWORK_FAULTS } from "../environment/breakable.ts"
 import type { Clock } from "../environment/clock.ts"
-import type { Detector, DetectorKind } from "../environment/detector.ts"
+import { type Detector, type DetectorKind, DETECTORS } from "../environment/detector.ts"
 import type { AnyNetwork } from "../environment/network.ts"
 import type { Budget } from "../faults/budget.ts"
 import { type FaultBudget, type FaultGroup, FAULTS, type Faults, plan, type PlannedFault } from "../faults/fault.ts"
@@ -61,8 +54,8 @@ const validateGuarantees = (
       `assumes a network that is ${kind(network)}, but the composed system's is ${kind(composed.network)}`,
     )
   }
-  for (const fault of ["loss", "duplication", "partitions", "links", "disconnects"] as const) {
-    if (fault === "links" || fault === "disconnects") {
+  for (const fault of NETWORK_FAULTS) {
+    if (isLinkFault(fault)) {
       const exposed = exposedLinks(subsystem, composed.network, fault)
       // A fault that is restricted to other processes does not concern the subsystem.
       if (exposed.length === 0 && composed.network.breakable?.[fault] !== undefined) continue
@@ -107,9 +100,6 @@ const mergeFaults = (all: ReadonlyArray<PlannedFault>): Faults =>
 
 const bounded = ({ each, groups, of, total }: PlannedFault): FaultBudget => ({ total, each, of, groups })
 
-/** From the weakest to the strongest. */
-const DETECTORS: ReadonlyArray<DetectorKind> = ["unreliable", "eventuallyPerfect", "perfect", "failStop"]
-
 /**
  * The composed system's detector: its own, or else the one that its subsystems share, with their wrong suspicions
  * summed.
@@ -124,7 +114,7 @@ const composedDetector = (
   const given: Detector = typeof own === "object" ? own : { kind: own ?? first.kind }
   const recovered = own === undefined ? first.recovered : given.recovered ?? "trusted"
   const isEnough = (kind: DetectorKind) =>
-    own === undefined ? kind === given.kind : DETECTORS.indexOf(kind) <= DETECTORS.indexOf(given.kind)
+    own === undefined ? kind === given.kind : DETECTORS.indexOf(kind) >= DETECTORS.indexOf(given.kind)
   const other = detectors.find((detector) => !isEnough(detector.kind) || detector.recovered !== recovered)
   if (other !== undefined) {
     const kind = ({ kind, recovered }: Detector) =>

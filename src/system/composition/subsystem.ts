@@ -11,9 +11,9 @@
  */
 import { Record } from "effect"
 import type { Observation, Recording } from "../../history/history.ts"
-import { InvalidDefinition, UnknownProcess } from "../../model/errors.ts"
-import { firstDuplicate } from "../../model/validation/definition.ts"
-import { blueprint, type Named, named, type Processes, type SystemDefinition } from "../blueprint.ts"
+import { UnknownProcess } from "../../model/errors.ts"
+import { firstDuplicate, invalid } from "../../model/validation/definition.ts"
+import { blueprint, type Named, named, type Processes, type ProcessNamed, type SystemDefinition } from "../blueprint.ts"
 import type { Detector } from "../environment/detector.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import { requireProcesses } from "../known-processes.ts"
@@ -35,11 +35,6 @@ import { derivedProcess } from "../process/with-settings.ts"
  */
 export type RoleBindings = { readonly [process: string]: string }
 
-/** The process of this name. */
-type ProcessOf<L extends Processes, N extends string> = L[number] extends infer E
-  ? E extends Named<infer M, infer P> ? N extends M ? P : never : never
-  : never
-
 /** The processes, under their prefixed names. */
 type Prefixed<L extends Processes, N extends string> = L[number] extends infer E
   ? E extends Named<infer M, infer P> ? Named<`${N}.${M}`, P> : never
@@ -59,7 +54,7 @@ export interface Subsystem<
   /** The processes that no outer process plays, under their prefixed names. */
   readonly processes: ReadonlyArray<Prefixed<L, N>>
   /** The processes that outer processes play, by inner name. Use them as roles of a {@link composedProcess}. */
-  readonly roles: { readonly [process in keyof P & string]: ProcessOf<L, process> }
+  readonly roles: { readonly [process in keyof P & string]: ProcessNamed<L, process> }
   /** The original definition. */
   readonly definition: SystemDefinition<L>
   /** The name of each of its processes in the composed system, by inner name. */
@@ -112,18 +107,17 @@ export const subsystem = <const N extends string, const L extends Processes, con
   requireProcesses(`the players of ${name}`, Object.keys(players), names)
   if (inside.size < outside.size) {
     const player = firstDuplicate(Object.values(players))
-    throw new InvalidDefinition({
-      reason: `${player} plays two processes of ${name}, which would be indistinguishable; it may play only one`,
-    })
+    throw invalid(`${player} plays two processes of ${name}, which would be indistinguishable; it may play only one`)
   }
   const all = (some: ReadonlyArray<string>) => some.map((inner) => outside.get(inner)!)
   const ghosts = Object.entries(definition.ghosts ?? {}).map(([ghost, own]) => {
     const played = own.of.find((inner) => Object.hasOwn(players, inner))
     if (played !== undefined) {
-      const reason = `the ghost ${ghost} of ${name} belongs to ${played}, which ${
-        players[played]
-      } plays; define a ghost of ${players[played]} in the composed system instead`
-      throw new InvalidDefinition({ reason })
+      throw invalid(
+        `the ghost ${ghost} of ${name} belongs to ${played}, which ${players[played]} plays; define a ghost of ${
+          players[played]
+        } in the composed system instead`,
+      )
     }
     return [`${name}.${ghost}`, embeddedGhost({ ...own, of: all(own.of) }, inside)] as const
   })

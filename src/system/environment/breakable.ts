@@ -29,6 +29,12 @@ export interface LinkBudget {
 const LINK_FAULTS = ["links", "disconnects"] as const
 export type LinkFault = (typeof LINK_FAULTS)[number]
 
+/** All faults of a network. */
+export const NETWORK_FAULTS = ["loss", "duplication", "partitions", ...LINK_FAULTS] as const
+
+/** Whether a fault hits one link or one connection. */
+export const isLinkFault = (fault: string): fault is LinkFault => fault === "links" || fault === "disconnects"
+
 /** Every link from one of the first processes to one of the second. */
 type Pair = readonly [from: ReadonlyArray<string>, to: ReadonlyArray<string>]
 

@@ -35,8 +35,8 @@ import { type AnyProcess, awaitedBy } from "../process/process.ts"
 import { retainsDelivered } from "./delivery-tracking.ts"
 import type { AnyNetwork } from "./network.ts"
 
-/** The kinds of detectors. */
-const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
+/** The kinds of detectors, from the strongest to the weakest. */
+export const DETECTORS = ["failStop", "perfect", "eventuallyPerfect", "unreliable"] as const
 
 /**
  * The class of a failure detector: fail-stop, perfect (P), eventually perfect (◇P) or unreliable.

@@ -13,8 +13,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { isView } from "../../model/values/collection-view.ts"
 import { show } from "../../model/values/show.ts"
 import { type Budget, budget } from "../faults/budget.ts"
@@ -119,10 +118,9 @@ const network = <O extends Order, D extends Ticks | undefined>(
   withKnownKeys<Options>("a network", options, [...known, "delay"])
   const { delay, disconnects = 0, duplication = 0, links = 0, loss = 0, partitions = 0 }: Options = options
   if (delay !== undefined && duplication === "unbounded") {
-    throw new InvalidDefinition({
-      reason:
-        "with unbounded duplication a message stays in flight forever, so it cannot have a delay; bound the duplication, or omit the delay",
-    })
+    throw invalid(
+      "with unbounded duplication a message stays in flight forever, so it cannot have a delay; bound the duplication, or omit the delay",
+    )
   }
   const [cuts, breaks] = [linkBudget("links", links), linkBudget("disconnects", disconnects)]
   const breakable = { ...cuts.breakable, ...breaks.breakable }
@@ -163,7 +161,7 @@ export const unordered = <const D extends Ticks | undefined = undefined>(
   { ignored = "dropped", ...faults }: NetworkFaults & Delay<D> & { readonly ignored?: IgnoredMessages } = {},
 ): Network<"unordered", D> => {
   if (ignored !== "dropped" && ignored !== "kept") {
-    throw new InvalidDefinition({ reason: `the option ignored is ${show(ignored)}; expected "dropped" or "kept"` })
+    throw invalid(`the option ignored is ${show(ignored)}; expected "dropped" or "kept"`)
   }
   return network("unordered", faults, MESSAGE_FAULTS, ignored)
 }

@@ -6,8 +6,8 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { AnyModel } from "../../model/model.ts"
+import { invalid } from "../../model/validation/definition.ts"
 
 // The identity of a liveness check contains a model's `assumes`, so rewording one would reject its checkpoints.
 const FAULTS_END = "faults eventually stop"
@@ -103,10 +103,9 @@ export const faultsEnd = <M extends AnyModel>(model: M): M => assuming(model, FA
  */
 export const eventuallySynchronous = <M extends AnyModel>(model: M): M => {
   if (model.patient === undefined) {
-    throw new InvalidDefinition({
-      reason:
-        `eventuallySynchronous needs the unmodified model of a system without a clock, which ${model.name} is not; with a clock, give the network a delay instead`,
-    })
+    throw invalid(
+      `eventuallySynchronous needs the unmodified model of a system without a clock, which ${model.name} is not; with a clock, give the network a delay instead`,
+    )
   }
   return assuming(
     model.patient(),

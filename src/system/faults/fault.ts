@@ -18,8 +18,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { withCurrentNames } from "../../model/validation/renamed-options.ts"
 import { requireProcesses } from "../known-processes.ts"
 import { type Budget, budget } from "./budget.ts"
@@ -145,11 +144,11 @@ const validateGroupLimit = (kind: Fault, of: ReadonlyArray<string>, group: Fault
   budget(`maxConcurrent of ${kind}`, group.atOnce)
   const affected = group.of.filter((name) => of.includes(name))
   if (group.atOnce <= affected.length) return
-  throw new InvalidDefinition({
-    reason: `maxConcurrent is ${group.atOnce}, but ${kind} applies only to: ${
+  throw invalid(
+    `maxConcurrent is ${group.atOnce}, but ${kind} applies only to: ${
       affected.join(", ") || "none"
     }; use at most ${affected.length}`,
-  })
+  )
 }
 
 /**

@@ -8,8 +8,7 @@
  * @module
  */
 import { Record, Schema } from "effect"
-import { InvalidDefinition } from "../../model/errors.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { untyped } from "./machine.ts"
 import {
@@ -86,7 +85,7 @@ export const forgetful = <S extends object, M extends Tagged, O extends keyof S,
     ? "a field life"
     : ["open", "forget"].filter((input) => Object.hasOwn(process.inputs, input)).map((input) => `an input ${input}`)[0]
   if (taken !== undefined) {
-    throw new InvalidDefinition({ reason: `forgetful needs ${taken}, but the process already has one; rename it` })
+    throw invalid(`forgetful needs ${taken}, but the process already has one; rename it`)
   }
   const { cancelTimer, due, input, next } = untyped
 
@@ -98,9 +97,9 @@ export const forgetful = <S extends object, M extends Tagged, O extends keyof S,
       (reaction._tag === "Deferred" || encode(reaction.state) !== encode(state) ||
         reaction.commands.some(({ _tag }) => _tag === "SetTimer"))
     if (!remembers) return withLife(life, reaction)
-    const reason =
-      "a forgetful process changes its blank state, sets a timer or defers while its instance is not open, so that cannot be stored"
-    throw new InvalidDefinition({ reason })
+    throw invalid(
+      "a forgetful process changes its blank state, sets a timer or defers while its instance is not open, so that cannot be stored",
+    )
   }
 
   const whole: AnyProcess & { readonly isForgetful: true } = {

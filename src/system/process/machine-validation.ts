@@ -6,7 +6,7 @@
 import { Schema } from "effect"
 import { validateParameters } from "../../model/actions/parameter.ts"
 import { DurableNotEncodable } from "../../model/errors.ts"
-import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import { encoder } from "../../model/values/encoding.ts"
 import { rejectForeignSchema } from "../../model/values/foreign-schema.ts"
 import { instancesOf } from "../../model/values/instance.ts"
@@ -20,11 +20,6 @@ export type Declaration = Pick<AnyProcess, "durable" | "unforced" | "volatile" |
 interface Behaviour extends Partial<Pick<AnyProcess, "timers" | "inputs" | "observed" | "obsolete">> {
   readonly initial: LocalState
 }
-
-const BEHAVIOUR_KEYS = [
-  ...["initial", "start", "receive", "timers", "inputs", "closed", "restart"],
-  ...["observed", "exhausted", "obsolete"],
-]
 
 /** Rejects a persistent field whose initial value cannot be encoded for a log. */
 const validateEncodable = (kind: "durable" | "unforced", fields: Fields, initial: LocalState): void => {
@@ -79,7 +74,6 @@ export const validateDeclaration = (declared: Declaration): void => {
 
 /** @throws {@link InvalidDefinition} or {@link DurableNotEncodable}. */
 export const validateBehaviour = (declared: Declaration, timers: ReadonlyArray<string>, behaviour: Behaviour): void => {
-  withKnownKeys<{ readonly [key: string]: any }>("the behaviour of a process", behaviour, BEHAVIOUR_KEYS)
   const { initial, inputs = {}, observed = [], obsolete, timers: handlers = {} } = behaviour
   if (obsolete !== undefined && typeof obsolete !== "function") {
     throw invalid("obsolete must be a function (state, message) => boolean")

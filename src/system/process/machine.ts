@@ -336,7 +336,6 @@ type AnyBehaviour = Behaviour<any, any, string, any>
 const processOf = (declared: Declaration, behaviour: AnyBehaviour): AnyProcess => {
   const { durable, peers, unforced } = declared
   const { closed, exhausted, initial, inputs = {}, observed = [], obsolete, receive = {}, restart, start } = behaviour
-  const { timers = {} } = behaviour
   // Checkpoints compare the source text of the inner function.
   const startingFrom = (initial: any) =>
     start && ((state: any) => start({ ...initial, ...surviving({ durable, unforced }, state) }))
@@ -347,7 +346,7 @@ const processOf = (declared: Declaration, behaviour: AnyBehaviour): AnyProcess =
     start: watching(() => start?.(initial), discardedOnStart) ?? untyped.next(initial),
     discardedOnStart,
     receive: receive as AnyProcess["receive"],
-    timers,
+    timers: behaviour.timers ?? {},
     inputs,
     closed: closed && ((state, context) => peers?.includes(context.from) === false ? ignore : closed(state, context)),
     restart: restart ?? startAgain ?? ((state) => untyped.next(state)),
@@ -422,6 +421,11 @@ export const machine = <
   const declared = { durable, unforced, volatile, messages, peers, replies } as Declaration
   validateDeclaration(declared)
   const process = (behaviour: AnyBehaviour) => {
+    withKnownKeys(
+      "the behaviour of a process",
+      behaviour,
+      ["initial", "start", "receive", "timers", "inputs", "closed", "restart", "observed", "exhausted", "obsolete"],
+    )
     validateBehaviour(declared, timers, behaviour)
     return processOf(declared, behaviour)
   }

@@ -3,9 +3,8 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
 import type { AnyModel } from "../../model/model.ts"
-import { withKnownKeys } from "../../model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import { type InstanceValues, instantiate } from "./instance.ts"
 import type { ProofDefinition } from "./language.ts"
@@ -73,12 +72,10 @@ export interface Proof {
 export const proof = (about: { readonly name: string; readonly module: string }, define: ProofDefinition): Proof => {
   const { module, name } = withKnownKeys("the first argument of proof", about, ["name", "module"])
   if (typeof name !== "string" || name === "" || typeof define !== "function") {
-    throw new InvalidDefinition({
-      reason: "a proof needs a name and a definition: proof({ name, module }, (any) => …)",
-    })
+    throw invalid("a proof needs a name and a definition: proof({ name, module }, (any) => …)")
   }
   if (!Object.hasOwn(about, "module")) {
-    throw new InvalidDefinition({ reason: `the proof ${show(name)} names no module; add module: import.meta.url` })
+    throw invalid(`the proof ${show(name)} names no module; add module: import.meta.url`)
   }
   const made: Proof = {
     name,

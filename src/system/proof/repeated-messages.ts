@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import type { ConcreteState } from "./view.ts"
 
 /** How often each message is listed in a test. The larger number exceeds every constant to which the prover counts. */
@@ -41,10 +41,10 @@ export const holdsDespiteRepeats = (
     const holdsFrom = (first: number): boolean =>
       COPIES.every((copies) => holds(states.map((state, at) => at < first ? state : repeating(state, tag, copies))))
     if (states.keys().every(holdsFrom)) continue
-    throw new InvalidDefinition({
-      reason: `the claim ${name} is false if ${tag} is sent again, but s.sent lists equal messages once; count the ` +
+    throw invalid(
+      `the claim ${name} is false if ${tag} is sent again, but s.sent lists equal messages once; count the ` +
         "sends in a ghost, or count distinct messages in a lemma (see docs/proofs.md#counting-messages)",
-    })
+    )
   }
   // The checker skips a step that only repeats a message, since it changes no state.
   const [before, after = before] = states

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { Envelope } from "../environment/network.ts"
 import { fieldsOf } from "../process/process.ts"
@@ -23,7 +23,7 @@ export interface ConcreteState {
 export const declared = (what: string, name: string, known: ReadonlyArray<string>): string => {
   if (known.includes(name)) return name
   const expected = known.length === 0 ? "there is none" : `expected one of: ${known.join(", ")}`
-  throw new InvalidDefinition({ reason: `a statement names the unknown ${what} ${show(name)}; ${expected}` })
+  throw invalid(`a statement names the unknown ${what} ${show(name)}; ${expected}`)
 }
 
 /** A local state that throws when an undeclared field is read. */
@@ -36,15 +36,13 @@ export const withDeclaredFields = (state: object, fields: ReadonlyArray<string>)
 export const rejectEnvelopeFields = (message: object): void => {
   const field = ["from", "to"].find((name) => Object.hasOwn(message, name))
   if (field === undefined) return
-  throw new InvalidDefinition({
-    reason: `a message has a field named ${field}, which statements use for the envelope; rename the field`,
-  })
+  throw invalid(`a message has a field named ${field}, which statements use for the envelope; rename the field`)
 }
 
 /** Throws unless the system has clocks. */
 export const requireClock = ({ clock }: ProofSystem): void => {
   if (clock === true) return
-  throw new InvalidDefinition({ reason: "the time is read, but the system has no clock; add clock: true" })
+  throw invalid("the time is read, but the system has no clock; add clock: true")
 }
 
 /** Makes views of the states of one system. */
@@ -91,5 +89,5 @@ export const statementHolds = (
 ): boolean => {
   const result: unknown = holds(before, after)
   if (typeof result === "boolean") return result
-  throw new InvalidDefinition({ reason: `the statement ${name} must return a boolean, but returns ${show(result)}` })
+  throw invalid(`the statement ${name} must return a boolean, but returns ${show(result)}`)
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../model/errors.ts"
+import { invalid } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { Budget } from "../faults/budget.ts"
 
@@ -51,5 +51,5 @@ export const profileFor = (budgets: ReadonlyArray<Budget>): ServiceProfile =>
 /** Validates a profile that the user has chosen. */
 export const validProfile = (profile: ServiceProfile): ServiceProfile => {
   if (["full", "core", "legacy"].includes(profile)) return profile
-  throw new InvalidDefinition({ reason: `profile is ${show(profile)}; expected "full", "core" or "legacy"` })
+  throw invalid(`profile is ${show(profile)}; expected "full", "core" or "legacy"`)
 }
