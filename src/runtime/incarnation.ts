@@ -51,8 +51,9 @@ export const succession = (known: Stamp | undefined, stamp: Stamp): Succession =
   if (known === undefined) return "continues"
   // The wall clock only separates a delayed frame from a rollback. While epochs rise, it may go back without harm.
   const isEarlier = stamp.run < known.run
-  if (stamp.log !== known.log) return isEarlier ? "late" : stamp.replaces ? "replaces" : "missing"
-  if (stamp.epoch < known.epoch) return isEarlier ? "late" : "stale"
+  if (isEarlier && (stamp.log !== known.log || stamp.epoch < known.epoch)) return "late"
+  if (stamp.log !== known.log) return stamp.replaces ? "replaces" : "missing"
+  if (stamp.epoch < known.epoch) return "stale"
   return (stamp.epoch === known.epoch ? stamp.run === known.run : stamp.base >= known.writes) ? "continues" : "stale"
 }
 

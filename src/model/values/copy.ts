@@ -5,6 +5,8 @@
  */
 import { isPlain } from "./plain.ts"
 
+const emptyLike = (plain: object): object => Object.getPrototypeOf(plain) === null ? Object.create(null) : {}
+
 /** A copy of a container that still shares its contents, or `undefined` for an object of another class. */
 const shallowCopy = (value: object): object | undefined => {
   const prototype: unknown = Object.getPrototypeOf(value)
@@ -29,7 +31,7 @@ export const deepCopy = <A>(root: A, copies: WeakMap<object, object> = new Map()
     if (typeof value !== "object" || value === null) return value
     const known = copies.get(value)
     if (known !== undefined) return known
-    const copy = isPlain(value) ? Object.getPrototypeOf(value) === null ? Object.create(null) : {} : shallowCopy(value)
+    const copy = isPlain(value) ? emptyLike(value) : shallowCopy(value)
     if (copy === undefined) return value
     copies.set(value, copy)
     unfinished.push([value, copy])

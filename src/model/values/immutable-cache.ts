@@ -66,5 +66,7 @@ class CachedFields extends ReturnOverride {
 /** Marks an object as immutable. Call it before freezing the object. */
 export const markImmutable = (value: object): void => void new CachedFields(value)
 
+/** The accessors for the encoder and the interner. */
 export const { isImmutable, markImmutableCopy, encodingOf, cachedIdOf, cacheId } = CachedFields
+/** The accessors for insertion orders and for validation. */
 export const { locationOf, cacheLocation, validFor, cacheValidity } = CachedFields

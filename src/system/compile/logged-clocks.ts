@@ -17,6 +17,7 @@ import { invalid } from "../../model/validation/definition.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { mayBreak } from "../environment/breakable.ts"
 import type { Timer } from "../environment/clock.ts"
+import type { Channel } from "../environment/network.ts"
 import { affectedBy } from "../faults/affected.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import { SystemSteps } from "./step.ts"
@@ -38,8 +39,13 @@ const BEFORE_START: { readonly [variable: string]: unknown } = {
 /** The actions that advance clocks. The logged readings replace them. */
 const CLOCK_ACTIONS = ["tick", "drift"] as const
 
+/** The arguments of a logged step. A trace may omit any of them. */
+interface Logged extends Partial<Record<"envelope" | "channel" | "end", Pick<Channel, "from" | "to">>> {
+  readonly timer?: Timer
+}
+
 /** Finds the process that takes each action. For other actions it is the argument `process`. */
-const PROCESS: { readonly [action: string]: (parameters: any) => unknown } = {
+const PROCESS: { readonly [action: string]: (parameters: Logged) => unknown } = {
   deliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
   redeliver: ({ channel, envelope }) => (envelope ?? channel)?.to,
   timeout: ({ timer }) => timer?.process,

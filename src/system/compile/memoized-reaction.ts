@@ -8,14 +8,13 @@ import { type Attempt, type Caught, collectingCaught } from "../../model/caught-
 import { type HandlerCall, handlerMemo } from "../../model/reduction/handler-memo.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { isImmutable } from "../../model/values/immutable-cache.ts"
+import { isObject } from "../../model/values/plain.ts"
 import { watching } from "../process/discarded-commands.ts"
 import type { AnyProcess, Context, Event, LocalState, Reaction } from "../process/process.ts"
 import { react } from "../process/reaction.ts"
 
 /** The context of any event. */
 type AnyContext = Context & { readonly from?: string }
-
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 
 /** Objects are identified by reference, since equal ones may differ in their insertion order. */
 const keyOf = (event: Event): HandlerCall["event"] | undefined => {

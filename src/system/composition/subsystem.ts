@@ -17,7 +17,7 @@ import { blueprint, type Named, named, type Processes, type ProcessNamed, type S
 import type { Detector } from "../environment/detector.ts"
 import type { PlannedFault } from "../faults/fault.ts"
 import { requireProcesses } from "../known-processes.ts"
-import type { Ghost, Ghosts, GhostStep } from "../process/ghost.ts"
+import type { Ghosts } from "../process/ghost.ts"
 import {
   type AnyProcess,
   awaitedBy,
@@ -171,9 +171,9 @@ const embeddedProcess = (
     }
     return renamed(command, outside)
   }
-  const toOuterReaction = <A extends Reaction<any>>(reaction: A): A =>
+  const toOuterReaction = <A extends Reaction<unknown>>(reaction: A): A =>
     reaction._tag === "Next" ? { ...reaction, commands: reaction.commands.map(toOuterCommand) } : reaction
-  type Handler = (...event: ReadonlyArray<any>) => Reaction<any>
+  type Handler = (...event: ReadonlyArray<any>) => Reaction<unknown>
   const wrapHandler = <H extends Handler>(on: H) => ((...event) => toOuterReaction(on(...event))) as H
   const toInnerContext = (context: MessageContext): MessageContext => ({
     from: inside.get(context.from)!,
@@ -212,9 +212,9 @@ const embeddedProcess = (
 }
 
 /** Wraps a ghost so that it observes steps with inner names. */
-const embeddedGhost = (ghost: Ghost<any, any>, inside: NameMaps["inside"]): Ghost<any, any> => ({
+const embeddedGhost = (ghost: Ghosts[string], inside: NameMaps["inside"]): Ghosts[string] => ({
   ...ghost,
-  next: (value, { before, event, reaction }: GhostStep<any>) =>
+  next: (value, { before, event, reaction }) =>
     ghost.next(value, {
       before,
       event: event._tag === "Closed" ? { ...event, from: inside.get(event.from)! } : event,

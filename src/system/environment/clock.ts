@@ -91,8 +91,8 @@ export const clock = (definition: Clock): PlannedClock => {
   if (skew > 0 && rate !== undefined) {
     throw invalid("a clock has both a skew and a rate; use skew for synchronised clocks, or rate for free-running ones")
   }
-  const option = skew > 0 ? "skew" : jumps.total !== 0 ? "jumps" : undefined
-  if (horizon === undefined && option !== undefined) {
+  if (horizon === undefined && (skew > 0 || jumps.total !== 0)) {
+    const option = skew > 0 ? "skew" : "jumps"
     throw invalid(
       `a clock without a horizon cannot be read, so it cannot have ${option}; add a horizon, or use a rate instead`,
     )

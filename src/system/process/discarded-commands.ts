@@ -50,7 +50,8 @@ export const watching = <A>(handler: () => A, discarded = watch?.discarded): A =
   }
 }
 
-const handlerName = (event: Event): string => {
+/** The path of the handler for an event within a behaviour, such as `receive.Ping`. */
+export const handlerName = (event: Event): string => {
   switch (event._tag) {
     case "Message":
       return `receive.${event.message._tag}`

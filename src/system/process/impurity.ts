@@ -10,11 +10,11 @@ import { ImpureFunction, UnencodableValue } from "../../model/errors.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { isSameInOrder } from "../../model/values/insertion-order.ts"
 import { show, showThrown } from "../../model/values/show.ts"
+import { handlerName } from "./discarded-commands.ts"
 import type { Event, Reaction } from "./process.ts"
 
-/** Identifies the handler that a process runs on a first event. */
-export const handlerKey = (process: string, event: Event): string =>
-  encode([process, event._tag, event._tag === "Input" ? event.input : event._tag === "Timer" ? event.timer : ""])
+/** Identifies the handler that a process runs on an event. */
+export const handlerKey = (process: string, event: Event): string => encode([process, handlerName(event)])
 
 /** Repeats a reaction of a process, and returns the error if it differs. */
 export const impurityOf = (

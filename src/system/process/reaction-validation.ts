@@ -8,7 +8,7 @@ import { InvalidReaction } from "../../model/errors.ts"
 import { quickCheck } from "../../model/validation/quick-check.ts"
 import { type Validator, validatorOf } from "../../model/validation/schema-error.ts"
 import { show } from "../../model/values/show.ts"
-import { type AnyProcess, type Event, fieldsOf, isOptionalField, type Tagged } from "./process.ts"
+import { type AnyProcess, type Event, fieldsOf, isOptionalField, type LocalState, type Tagged } from "./process.ts"
 import { type ValidChange, validChange } from "./valid-change.ts"
 
 /** Validates a value against a Schema. Excess fields are caught later, by the variable that stores the value. */
@@ -56,7 +56,12 @@ const validatorsOf = (process: AnyProcess): ProcessValidators => {
 }
 
 /** The common case of {@link checkState}, in one pass over the state. */
-const isEvidentlyValid = (fields: ProcessValidators["fields"], required: number, before: any, after: any): boolean => {
+const isEvidentlyValid = (
+  fields: ProcessValidators["fields"],
+  required: number,
+  before: LocalState | undefined,
+  after: LocalState,
+): boolean => {
   let missing = required
   for (const name in after) {
     const [field, value, earlier] = [fields.get(name), after[name], before?.[name]]
@@ -78,8 +83,8 @@ export const checkState = (
   name: string,
   process: AnyProcess,
   event: Event | undefined,
-  before: any,
-  after: any,
+  before: LocalState | undefined,
+  after: LocalState,
 ): void => {
   if (after === before) return
   const { fields, required } = validatorsOf(process)

@@ -7,7 +7,7 @@ import { NotTotal } from "../../model/errors.ts"
 import { abandonIfPromise } from "../../model/user-code.ts"
 import { show } from "../../model/values/show.ts"
 import { watching } from "./discarded-commands.ts"
-import type { AnyProcess, Context, Event, MessageContext, Process, Reaction } from "./process.ts"
+import type { AnyProcess, Context, Event, LocalState, MessageContext, Process, Reaction } from "./process.ts"
 import { checkState } from "./reaction-validation.ts"
 
 /** Looks up an own property only, since a name such as `constructor` is inherited by every object. */
@@ -33,7 +33,7 @@ const handler = (process: AnyProcess, event: Event): ((state: unknown, context: 
   }
 }
 
-const isReaction = (value: unknown): value is Reaction<unknown> =>
+const isReaction = (value: unknown): value is Reaction<LocalState> =>
   typeof value === "object" && value !== null && "_tag" in value &&
   (value._tag === "Next" || value._tag === "Ignored" || value._tag === "Deferred")
 
@@ -77,6 +77,6 @@ export const react = <S>(
   if (reaction._tag === "Deferred" && event._tag !== "Message") {
     throw new NotTotal({ process: name, state, event, reason: "it defers, but only messages can be deferred" })
   }
-  if (reaction._tag === "Next") checkState(name, process, event, state, reaction.state)
+  if (reaction._tag === "Next") checkState(name, process, event, state as LocalState, reaction.state)
   return reaction as Reaction<S>
 }
