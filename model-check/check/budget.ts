@@ -35,9 +35,13 @@ export class Budget {
 
   /** Whether a limit or an interrupt has ended the check. It starts the stopwatch. */
   get isSpent(): boolean {
+    return this.#remaining() <= 0 || this.#signal?.aborted === true
+  }
+
+  /** Starts the stopwatch, and returns the milliseconds that are left. */
+  #remaining(): number {
     this.resume()
-    const left = this.#left - (performance.now() - this.#resumedAt!) + 1000 * this.#loading
-    return this.#signal?.aborted === true || left <= 0
+    return this.#left - (performance.now() - this.#resumedAt!) + 1000 * this.#loading
   }
 
   /** Starts the stopwatch, unless it is running. */
@@ -53,9 +57,8 @@ export class Budget {
 
   /** Runs a search for one time slice within the budget; see {@link Search.run}. */
   run(search: Search, slice: number): boolean | Promise<boolean> {
-    this.resume()
     this.#loading = Math.max(this.#loading, search.loading ?? 0)
-    const left = this.#left - (performance.now() - this.#resumedAt!) + 1000 * this.#loading
+    const left = this.#remaining()
     if (this.#signal?.aborted === true) search.stop("interrupted")
     else if (left <= 0) search.stop("max-seconds")
     else if (this.isOutOfMemory) search.stop("memory")

@@ -16,10 +16,7 @@ import type { PropertyResult, Report } from "../engine/report.ts"
 import type { Suspicion } from "../engine/state/varying-locations.ts"
 import { PLAIN_BUDGET, UNSUSPECTED_PLAIN_BUDGET } from "../engine/thresholds.ts"
 import type { Budget } from "./budget.ts"
-import { type Replay, replayOnPlainObjects } from "./plain-replay.ts"
-
-/** The kinds of properties that a search on plain objects decides. */
-const DECIDABLE: ReadonlySet<string | undefined> = new Set(["states", "steps", "ends"])
+import { DECIDABLE, type Replay, replayOnPlainObjects } from "./plain-replay.ts"
 
 const STATES_PER_SLICE = 8
 

@@ -8,7 +8,7 @@ import { Equal } from "effect"
 import type { IdentityDependent } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { systemPartsOf } from "../../src/model/system-parts.ts"
-import type { Trace } from "../../src/model/trace.ts"
+import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import { Abandoned, type Node, PlainSearch } from "../engine/check/plain-search.ts"
 
 /** The result of a replay. It is `inconclusive` if only a search can confirm the verdict. */
@@ -18,54 +18,73 @@ export interface Replay {
   readonly divergence?: IdentityDependent | undefined
 }
 
-const INCONCLUSIVE: Replay = { outcome: "inconclusive" }
+/** The kinds of properties that a search on plain objects decides. */
+export const DECIDABLE: ReadonlySet<string | undefined> = new Set(["states", "steps", "ends"])
 
-/** Replays a trace from one initial state. The model has only the property that the trace decides. */
-function* replayFrom(
-  search: PlainSearch,
-  start: Node,
-  model: AnyModel,
-  { loop, steps }: Trace,
-): Generator<void, Replay> {
+const INCONCLUSIVE: Replay = { outcome: "inconclusive" }
+const CONFIRMED: Replay = { outcome: "confirmed" }
+
+/** Under these reductions a trace shows representatives, so its states and arguments may differ from the replay's. */
+const isReduced = (model: AnyModel): boolean =>
+  model.numbers !== undefined || systemPartsOf(model).obsolete !== undefined
+
+const isAt = (search: PlainSearch, node: Node, { state }: TraceStep): boolean => Equal.equals(search.plain(node), state)
+
+/** The state after a step of a trace; undefined if the replay departs from the trace. */
+const successor = (search: PlainSearch, model: AnyModel, node: Node, from: TraceStep, step: TraceStep) => {
+  if (!search.isInside(node) || search.divergence !== undefined) return undefined
+  // A disabled step is no departure if the trace only stutters there.
+  const next = search.take(node, step) ?? (Equal.equals(step.state, from.state) ? node : undefined)
+  return next && search.divergence === undefined && (isReduced(model) || isAt(search, next, step)) ? next : undefined
+}
+
+/** The end of a replay that has followed its trace. */
+interface End {
+  readonly node: Node
+  /** Whether fairness may judge the loop differently, because a step that it does not take differs. */
+  readonly mayBeUnfair: boolean
+}
+
+/** Follows a trace from an initial state, and checks its last step. Returns undefined if the replay departs from it. */
+function* follow(search: PlainSearch, model: AnyModel, node: Node, trace: Trace): Generator<void, End | undefined> {
+  const { loop = Infinity, steps } = trace
   const [{ about }] = Object.values(model.properties)
-  const refuted = (): Replay => ({ outcome: "refuted", divergence: search.divergence })
-  // Under these reductions a trace shows representatives, so its states and arguments may differ from the replay's.
-  const isReduced = model.numbers !== undefined || systemPartsOf(model).obsolete !== undefined
-  const departed = () => isReduced && search.divergence === undefined ? INCONCLUSIVE : refuted()
-  const isAt = (node: Node, index: number) => Equal.equals(search.plain(node), steps[index].state)
   /** The states in which a pass through the loop has started. */
   const passes = new Set<string>()
-  /** Whether fairness may judge the loop differently, because a step that it does not take differs. */
   let mayBeUnfair = false
-  let node = start
   for (let index = 0;; index++) {
     // A pass may change which objects are shared, so the loop is repeated until that recurs too.
-    if (index === steps.length - 1 && loop !== undefined && isAt(node, index)) index = loop
-    if (index === loop && passes.size === passes.add(search.keyOf(node)).size) break
-    if (loop !== undefined && index >= loop) {
+    if (index === steps.length - 1 && index >= loop && isAt(search, node, steps[index])) index = loop
+    if (index === loop && passes.size === passes.add(search.keyOf(node)).size) return { node, mayBeUnfair }
+    if (index >= loop) {
       search.expand(node)
       mayBeUnfair ||= search.divergence !== undefined
       search.divergence = undefined
     }
     search.checkLabels(node)
-    const step = steps.at(index + 1)
-    if (step !== undefined && !search.isInside(node)) return departed()
-    if (search.divergence !== undefined) return refuted()
-    if (step === undefined) break
-    // A disabled step is no departure if the trace only stutters there.
-    const next = search.take(node, step) ?? (Equal.equals(step.state, steps[index].state) ? node : undefined)
-    if (next === undefined || search.divergence !== undefined || !isReduced && !isAt(next, index + 1)) return departed()
-    if (about === "steps" && index + 2 === steps.length) search.checkStep(node, next)
+    if (index === steps.length - 1) return search.divergence === undefined ? { node, mayBeUnfair } : undefined
+    const next = successor(search, model, node, steps[index], steps[index + 1])
+    if (next === undefined) return undefined
+    if (index + 2 === steps.length && about === "steps") search.checkStep(node, next)
     node = next
     yield
   }
-  if (about === "states") search.checkState(node)
-  if (about === "ends") search.expand(node)
-  if (about === "states" || about === "steps" || about === "ends") {
-    return search.decided.size > 0 ? { outcome: "confirmed" } : departed()
-  }
+}
+
+/** Replays a trace from one initial state. The model has only the property that the trace decides. */
+function* replayFrom(search: PlainSearch, start: Node, model: AnyModel, trace: Trace): Generator<void, Replay> {
+  const [{ about }] = Object.values(model.properties)
+  const departed = (): Replay =>
+    isReduced(model) && search.divergence === undefined
+      ? INCONCLUSIVE
+      : { outcome: "refuted", divergence: search.divergence }
+  const end = yield* follow(search, model, start, trace)
+  if (end === undefined) return departed()
+  if (about === "states") search.checkState(end.node)
+  if (about === "ends") search.expand(end.node)
+  if (DECIDABLE.has(about)) return search.decided.size > 0 ? CONFIRMED : departed()
   // A graph property also depends on the states that the trace does not visit.
-  return about === "graph" || mayBeUnfair || !isAt(node, steps.length - 1) ? INCONCLUSIVE : { outcome: "confirmed" }
+  return about === "graph" || end.mayBeUnfair || !isAt(search, end.node, trace.steps.at(-1)!) ? INCONCLUSIVE : CONFIRMED
 }
 
 /**
@@ -78,7 +97,7 @@ export function* replayOnPlainObjects(whole: AnyModel, property: string, trace: 
   const search = new PlainSearch(model)
   let result: Replay | undefined
   // Equal initial states may differ in the objects that they share.
-  for (const start of search.initial.filter((node) => Equal.equals(search.plain(node), trace.steps[0].state))) {
+  for (const start of search.initial.filter((node) => isAt(search, node, trace.steps[0]))) {
     search.divergence = undefined
     search.decided.clear()
     try {

@@ -1,10 +1,7 @@
 /**
  * Runs the phases of a plan as one search, and plans again if a phase finds an obstacle to one of its features.
  *
- * The safety phase runs to its end before the full phase, and its verdicts stand whatever stops the check later. With
- * liveness properties, the full phase has a head start, so a small model needs only one search. It also gets a turn
- * whenever the safety phase has doubled, in case that never ends. Both depend only on numbers of states, so the report
- * does not depend on time slices.
+ * The verdicts of the safety phase stand whatever stops the check later.
  *
  * @module
  */
@@ -15,10 +12,11 @@ import { hasLiveness } from "../engine/explore/safety-model.ts"
 import type { LivenessSearch, Search } from "../engine/explore/search.ts"
 import { withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report, Stopped } from "../engine/report.ts"
-import { LIVENESS_LAG, PHASE_SIZES } from "../engine/thresholds.ts"
+import { PHASE_SIZES } from "../engine/thresholds.ts"
 import { rulesReport } from "./checkpoint-rules.ts"
 import type { CheckOptions } from "./options.ts"
 import { searchOf } from "./phase-search.ts"
+import { PhaseTurns } from "./phase-turns.ts"
 import { mergedReport, planRemarks } from "./plan-report.ts"
 import { type Phase, plan } from "./plan.ts"
 
@@ -55,7 +53,6 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
   let phases = plan(model, options)
   let full = create(phases.full, options)
   const rules = rulesReport(phases.full)
-  let isFullOver = false
   /** The full phase, if it searches for fair cycles. It then has no feature that a new plan could take away. */
   const liveness = hasLiveness(model) && "nextCheck" in full ? full as LivenessSearch : undefined
   /** The safety phase while it runs, and its results afterwards. */
@@ -63,9 +60,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
   let finished: Results | undefined
   /** The cost of the searches that have ended. */
   const spent = { seconds: 0, userCalls: 0, loading: 0 }
-  let stopped: Stopped | undefined
-  /** The length of the current time slice, in milliseconds. */
-  let slice = 0
+  const turns = new PhaseTurns(liveness, sizes)
 
   const release = (search: Search): void => {
     const { seconds, userCalls } = search.progress()
@@ -75,48 +70,12 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
     search.end()
   }
 
-  /** Runs the full phase until it is clear whether the safety phase would help. */
-  function* headStart(search: LivenessSearch, { on }: Phase): Generator<void, boolean> {
-    const isReduced = on.has("symmetry") || on.has("reduce") || on.has("obsolete")
-    for (;;) {
-      if (stopped !== undefined) return false
-      const { nextCheck } = search
-      isFullOver ||= search.run(slice, isReduced ? sizes.headStart : Infinity)
-      // Threads do not get further within a limit on states or depth, and orbits are as deep as states.
-      if (search.safety !== undefined || (isFullOver && !(isReduced && search.stopped === "max-states"))) return false
-      yield
-      const { distinct, queue } = search.progress()
-      const isLarge = search.nextCheck > nextCheck && distinct >= sizes.alone && queue >= sizes.width
-      if (isFullOver || (isReduced ? search.reached >= sizes.headStart : isLarge)) return true
-    }
-  }
-
-  const isLivenessDue = (search: Search): boolean =>
-    liveness !== undefined && !isFullOver && stopped === undefined &&
-    search.progress().distinct >= sizes.firstCheck + LIVENESS_LAG * (liveness.nextCheck - sizes.firstCheck)
-
-  /** Runs the safety phase, with turns for the full phase. It has no results if one of these turns ends the check. */
-  function* alternate(search: Search): Generator<void, Results | undefined> {
-    // A turn that is due is taken even if the safety phase has just ended, since that depends on its slices.
-    for (let isOver = false; !isOver || isLivenessDue(search); yield) {
-      if (isLivenessDue(search)) {
-        isFullOver = liveness!.run(slice)
-        if (isFullOver && [undefined, "violation"].includes(liveness!.stopped)) return undefined
-      } else {
-        if (stopped !== undefined) search.stop(stopped)
-        isOver = search.run(slice) === true
-      }
-    }
-    return resultsOf(search)
-  }
-
   /** Everything before the full phase runs alone. It yields after each time slice. */
   function* safetyPhase(): Generator<void, void> {
     if (phases.safety === undefined || finished !== undefined) return
-    const helps = liveness === undefined || (yield* headStart(liveness, phases.safety))
-    if (!helps || stopped !== undefined) return
+    if (!(yield* turns.headStart(phases.safety)) || turns.stopped !== undefined) return
     safety = create(phases.safety, options)
-    finished = yield* alternate(safety)
+    finished = (yield* turns.alternate(safety)) ? resultsOf(safety) : undefined
     // Without results, the progress of the phase depends on its slices, so its calls are not reported.
     if (finished === undefined) safety.end()
     else release(safety)
@@ -124,7 +83,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
     const report = finished?.report()
     if (report === undefined) return
     if (report.stopped === undefined) liveness?.store?.(report)
-    else if (endsCheck(report.stopped)) stopped ??= report.stopped
+    else if (endsCheck(report.stopped)) turns.stopped ??= report.stopped
   }
   let schedule = safetyPhase()
 
@@ -144,7 +103,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
 
   /** The safety phase, if the report takes its counts from it: it is running, or has ended the check. */
   const countedSafety = (): Results | undefined => {
-    if (safety !== undefined) return isLivenessDue(safety) ? undefined : safety
+    if (safety !== undefined) return turns.isLivenessDue(safety) ? undefined : safety
     return endsCheck(finished?.report().stopped) ? finished : undefined
   }
 
@@ -169,7 +128,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
         ...rules.applied,
         ...{ memoryBytes, seconds, userCalls },
         ...(phase !== undefined && { phase }),
-        ...(stopped === "error" && { stopped }),
+        ...(turns.stopped === "error" && { stopped: turns.stopped }),
       },
       ...rules.remarks,
       ...planRemarks(phases, options, results?.distinct),
@@ -178,17 +137,17 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
 
   return {
     run: (milliseconds) => {
-      slice = milliseconds
+      turns.slice = milliseconds
       try {
         if (schedule.next().done !== true) return false
-        if (isFullOver) return true
+        if (turns.isFullOver) return true
         // Only now, so that the time for the last cycle check does not run out while the safety phase stops.
-        if (stopped !== undefined) full.stop(stopped)
-        return full.run(slice)
+        if (turns.stopped !== undefined) full.stop(turns.stopped)
+        return full.run(milliseconds)
       } catch (error) {
         const obstacle = obstacleIn(error, phases.full)
         if (obstacle === undefined) {
-          stopped = "error"
+          turns.stopped = "error"
           throw error
         }
         replan(obstacle)
@@ -196,7 +155,7 @@ export const runPlan = (model: AnyModel, options: CheckOptions, create = searchO
       }
     },
     stop: (why) => {
-      stopped = why
+      turns.stopped = why
       // No slice follows an error.
       if (why === "error") (safety ?? full).stop(why)
     },

@@ -110,7 +110,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   },
   {
     name: "recorder: new elements do not join searches",
-    file: "memo/recorder.ts",
+    file: "memo/set-searches.ts",
     from: "        search.fields.push(field)\n",
     to: "",
   },
@@ -371,7 +371,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "outcomes: new zero tests of trees are not noticed",
     file: "memo/decision-tree.ts",
-    from: "if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)",
+    from: "if (this.#addRead(this.#readsOfZero, tree, read)) this.#notifyReadSet(tree)",
     to: "this.#addRead(this.#readsOfZero, tree, read)",
   },
   {

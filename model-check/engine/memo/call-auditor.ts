@@ -131,8 +131,7 @@ export class CallAuditor {
     const writes = decoder.writes(result)
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
-      const isValue = layout.valueField[layout.slotOf[field]] === field
-      if (isValue && recorder.isObject(field, layout.value(field, writes[at + 1]))) return true
+      if (layout.isValue(field) && recorder.isObject(field, layout.value(field, writes[at + 1]))) return true
     }
     return false
   }

@@ -60,53 +60,32 @@ export const modelErrorOf = (callee: ModelCall, cause: unknown, trace: () => Tra
   if (cause instanceof LimitReached || PASS_THROUGH_ERRORS.some((error) => cause instanceof error)) return cause
   if (cause instanceof BindingFailed) return cause.reason
   if (cause instanceof Unowned) return new InvalidDefinition({ reason: cause.message })
-  if (cause instanceof ViewMismatch) {
-    return new UnsoundView({ asked: callee, reason: cause.message, trace: trace() })
-  }
-  // The invalid value was either looked up in a set or bag, or written. The message says which.
+  if (cause instanceof ViewMismatch) return new UnsoundView({ asked: callee, reason: cause.message, trace: trace() })
+  const at = userLocationOf(cause)
+  const context = { asked: callee, ...at !== undefined && { at }, trace: trace() }
+  // An invalid value was either looked up in a set or bag, or written. The message says which.
   const isSought = cause instanceof InvalidLookup
-  const reason = isSought ? cause.reason : cause
-  const place = userLocationOf(cause)
-  const at = place === undefined ? {} : { at: place }
-  if (reason instanceof OutsideDomain) {
-    const { slot, value } = reason
-    const expected = slot.expected(value)
-    return new ValueOutsideDomain({
-      asked: callee,
-      variable: slot.name,
-      value,
-      isSought,
-      expected,
-      ...at,
-      trace: trace(),
-    })
+  const invalid = isSought ? cause.reason : cause
+  if (invalid instanceof OutsideDomain) {
+    const { slot, value } = invalid
+    return new ValueOutsideDomain({ ...context, variable: slot.name, value, isSought, expected: slot.expected(value) })
   }
-  if (reason instanceof UnencodableValue) {
-    const { reason: why, value, variable } = reason
-    return new UnencodableValue({
-      value,
-      ...(why !== undefined && { reason: why }),
-      ...(variable !== undefined && { variable }),
-      asked: callee,
-      isSought,
-      ...at,
-      trace: trace(),
-    })
+  if (invalid instanceof UnencodableValue) {
+    const { reason, value, variable } = invalid
+    const details = { ...reason !== undefined && { reason }, ...variable !== undefined && { variable } }
+    return new UnencodableValue({ ...context, ...details, value, isSought })
   }
   if (cause instanceof Undeclared) {
-    const { known, variable } = cause
-    return new UndeclaredRead({ asked: callee, variable, known, ...at, trace: trace() })
+    return new UndeclaredRead({ ...context, variable: cause.variable, known: cause.known })
   }
   if (cause instanceof ComparedWhole) {
     const { kind, variable } = cause
     const members = kind === "set" ? `new Set(s.${variable})` : `[...s.${variable}]`
     const reason = `as a whole, but a ${kind} in the state never equals another value; compare its members: ${members}`
-    return new NeverEqual({ asked: callee, variable, reason, ...at, trace: trace() })
+    return new NeverEqual({ ...context, variable, reason })
   }
-  if (isMutationError(cause)) {
-    return new InputMutated({ asked: callee, reason: cause.message, ...at, trace: trace() })
-  }
-  return new FunctionThrew({ asked: callee, cause, ...at, trace: trace() })
+  if (isMutationError(cause)) return new InputMutated({ ...context, reason: cause.message })
+  return new FunctionThrew({ ...context, cause })
 }
 
 /**

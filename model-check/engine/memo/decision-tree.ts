@@ -102,9 +102,7 @@ export class DecisionTrees {
   readonly #ends: Array<number> = []
   /** Per tree: its share of {@link bytes}. */
   readonly #bytesOf: Array<number> = []
-  /**
-   * Per tree: the bytes of its read sets and `Mark` objects. They are returned to `Memory` when the tree is emptied.
-   */
+  /** Per tree: the bytes of its read sets and `Mark` objects, which emptying the tree returns to `Memory`. */
   readonly #bytesOfObjects: Array<number> = []
   /** Per tree: its read set. A read is `2 · field + side`, where the side is 0 before a step and 1 after it. */
   readonly #reads: Array<Set<number>> = []
@@ -163,7 +161,7 @@ export class DecisionTrees {
     this.#onReadSetChange.push(listener)
   }
 
-  /** The read set of a tree. A read is `2 · field + side`, where the side is 0 before a step and 1 after it. */
+  /** The read set of a tree, as `2 · field + side`. */
   reads(tree: number): ReadonlySet<number> {
     return this.#reads[tree]
   }
@@ -214,11 +212,9 @@ export class DecisionTrees {
         child = pool[child + CHILDREN]
         continue
       }
-      const value = (words[base + word[field]] >>> shift[field]) &
-        mask[field]
-      child = value < pool[child + ARITY]
-        ? pool[child + CHILDREN + value]
-        : this.#overflow.get(child, value)
+      // This is the hot loop, so `layout.get` and `#child` are inlined.
+      const value = (words[base + word[field]] >>> shift[field]) & mask[field]
+      child = value < pool[child + ARITY] ? pool[child + CHILDREN + value] : this.#overflow.get(child, value)
     }
     // A leaf is stored as `−1 − result`. A child that has not been learned is 0, so this returns -1 for it.
     return -1 - child
@@ -238,9 +234,7 @@ export class DecisionTrees {
       const value = (read & 1) === 0
         ? this.#layout.get(before, beforeBase, field)
         : this.#layout.get(after, afterBase, field)
-      child = value < pool[child + ARITY]
-        ? pool[child + CHILDREN + value]
-        : this.#overflow.get(child, value)
+      child = this.#child(tree, child, value)
     }
     return -1 - child
   }
@@ -360,9 +354,8 @@ export class DecisionTrees {
         if (log[at] >= 0) this.#recordZeroRead(tree, log[at])
       }
     }
-    this.#paths[tree] = this.#paths[tree] + 1
     // The first path gives the tree a root. Notify the listeners even if the path reads nothing.
-    if (this.#paths[tree] === 1) this.#reshape(tree)
+    if (++this.#paths[tree] === 1) this.#notifyReadSet(tree)
   }
 
   /** Empties a tree, so that other trees can reuse its memory. */
@@ -423,19 +416,14 @@ export class DecisionTrees {
   #reset(tree: number): void {
     this.#memory.give(this.#bytesOfObjects[tree])
     this.bytes -= this.#bytesOf[tree]
-    this.#bytesOfObjects[tree] =
-      this.#bytesOf[tree] =
-      this.#ends[tree] =
-      this.#roots[tree] =
-      this.#paths[tree] =
-        0
-    this.#entriesOf[tree] = 0
+    this.#bytesOfObjects[tree] = this.#bytesOf[tree] = this.#entriesOf[tree] = 0
+    this.#ends[tree] = this.#roots[tree] = this.#paths[tree] = 0
     this.#reads[tree] = this.#readsOfZero[tree] = NO_READS
     this.changes++
-    this.#reshape(tree)
+    this.#notifyReadSet(tree)
   }
 
-  #reshape(tree: number): void {
+  #notifyReadSet(tree: number): void {
     this.readSetVersion++
     for (const listener of this.#onReadSetChange) listener(tree)
   }
@@ -443,9 +431,7 @@ export class DecisionTrees {
   /** The child of a node for a value; the child of node 0 is the root. */
   #child(tree: number, node: number, value: number): number {
     if (node === 0) return this.#roots[tree]
-    return value < this.#pool[node + ARITY]
-      ? this.#pool[node + CHILDREN + value]
-      : this.#overflow.get(node, value)
+    return value < this.#pool[node + ARITY] ? this.#pool[node + CHILDREN + value] : this.#overflow.get(node, value)
   }
 
   #setChild(tree: number, node: number, value: number, child: number): void {
@@ -551,11 +537,11 @@ export class DecisionTrees {
   }
 
   #recordRead(tree: number, read: number): void {
-    if (this.#addRead(this.#reads, tree, read)) this.#reshape(tree)
+    if (this.#addRead(this.#reads, tree, read)) this.#notifyReadSet(tree)
   }
 
   #recordZeroRead(tree: number, read: number): void {
-    if (this.#addRead(this.#readsOfZero, tree, read)) this.#reshape(tree)
+    if (this.#addRead(this.#readsOfZero, tree, read)) this.#notifyReadSet(tree)
   }
 
   /** Adds a read to a tree's set; returns whether it is new. */

@@ -8,7 +8,7 @@
 import type { ModelCall } from "../../../src/model/errors.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import type { FunctionProfile } from "../report.ts"
-import type { Layout } from "../state/layout.ts"
+import { type Layout, pathInState } from "../state/layout.ts"
 import type { CallCache } from "./call-cache.ts"
 
 /** The number of initial calls of each function whose reads are all recorded. Later calls are sampled. */
@@ -39,15 +39,12 @@ interface Totals extends Pick<FunctionProfile, "kind" | "name" | "handler"> {
   readonly reads: Map<string, number>
 }
 
-/** The path under which a slot is reported. All slots of a list are reported under the path of the list. */
-const pathOf = ({ path, place }: Slot): Slot["path"] => place === undefined ? path : path.slice(0, -1)
-
 /**
  * Returns the names of the variables that a function read, the most frequently read first. If it read all parts of a
  * record, the record's name replaces the names of the parts.
  */
 const variablesRead = ({ reads, slots }: Totals): ReadonlyArray<string> => {
-  const prefixes = (slot: Slot) => pathOf(slot).map((_, at, path) => path.slice(0, at + 1).join("."))
+  const prefixes = (slot: Slot) => pathInState(slot).map((_, at, path) => path.slice(0, at + 1).join("."))
   const partlyUnread = new Set(
     slots.filter((slot) => !reads.has(slot.name)).flatMap((slot) => prefixes(slot).slice(0, -1)),
   )

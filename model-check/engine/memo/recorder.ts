@@ -10,23 +10,14 @@
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
 import { VIEW } from "../../../src/model/values/collection-view.ts"
-import { isObject } from "../../../src/model/values/plain.ts"
+import { INSPECT, isObject } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
-import { assertInvariant } from "../assert-invariant.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
-import { isUnchanged, snapshot } from "../state/snapshot.ts"
+import { isUnchanged } from "../state/snapshot.ts"
 import type { ArgumentTracker } from "./argument-tracking.ts"
 import { numberedView } from "./numbered-view.ts"
-import { collectionView, INSPECT, listView, recordView, type View } from "./views.ts"
-
-/** A pattern search of a set or bag. */
-interface Search {
-  readonly slot: number
-  readonly pattern: unknown
-  readonly matches: (element: unknown) => boolean
-  /** The fields of the known elements that match, in the order of discovery. */
-  readonly fields: Array<number>
-}
+import { type Search, SetSearches } from "./set-searches.ts"
+import { collectionView, listView, type Path, recordView, type View } from "./views.ts"
 
 /** The result of a search of a set or bag. */
 interface Members {
@@ -37,13 +28,6 @@ interface Members {
   /** The matching elements that are present, in sorted order. They are computed lazily. */
   values: ReadonlyArray<unknown> | undefined
 }
-
-/** The estimated size of a search without matches. */
-const SEARCH_BYTES = 600
-/** The estimated size that each matching field adds to a search. */
-const MATCH_BYTES = 12
-
-type Pattern = { readonly [field: string]: unknown }
 
 /** A user's function searched a set or bag for a value that it can never contain. The caller adds the context. */
 export class InvalidLookup extends Error {
@@ -80,29 +64,6 @@ const maySubstitute = (args: object): boolean => {
   }
   return false
 }
-
-const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
-
-/**
- * Returns a test of whether an element agrees with a pattern in every field that the pattern names. For a pattern
- * without fields (a string, a date, a class instance), the test is equality.
- */
-export const matcher = (
-  pattern: unknown,
-  encode: (value: unknown) => string,
-): (element: unknown) => boolean => {
-  if (typeof pattern !== "object" || pattern === null || !PATTERNS.has(Object.getPrototypeOf(pattern))) {
-    const wanted = encode(pattern)
-    return (element) => encode(element) === wanted
-  }
-  const wanted = Object.entries(pattern).map(([field, value]) => [field, encode(value)] as const)
-  // `null` and `undefined` match no field of a pattern.
-  const has = (element: unknown): element is Pattern => element !== null && element !== undefined
-  return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
-}
-
-/** The pattern that matches all elements. Iteration and `size` search for it. */
-const everything = {}
 
 /** The pending writes of a step, by field. A negative number `−n` adds `n` copies of an element to a bag. */
 interface PendingWrites {
@@ -147,7 +108,7 @@ export class Recorder {
    */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** All distinct pattern searches of sets and bags so far. The log refers to a search by its index here. */
-  readonly searches: Array<Search> = []
+  readonly searches: ReadonlyArray<Search>
   /**
    * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the step.
    * Reading an overwritten field is not recorded.
@@ -198,22 +159,16 @@ export class Recorder {
   #isRecorded = true
   /** While {@link observe} is active, collects the reads that go through {@link shown}, since they bypass the log. */
   #shownReads: Set<number> | undefined
-  readonly #searchNumbers = new Map<string, number>()
-  /** Per slot: the number of the search for all its elements. */
-  readonly #searchesForAll: Array<number | undefined> = []
+  readonly #searches: SetSearches
 
   constructor(layout: Layout) {
     this.#layout = layout
     this.#isItem = layout.slots.map(({ place }) => typeof place === "number")
     this.#vectors = [new Int32Array(layout.stride), new Int32Array(layout.stride)]
-    layout.onElement((slot, field, element) => {
-      for (const search of this.searches) {
-        if (search.slot !== slot || !search.matches(element)) continue
-        layout.memory.take(MATCH_BYTES)
-        search.fields.push(field)
-      }
-    })
-    this.#views = [this.#view(0), this.#view(1)]
+    this.#searches = new SetSearches(layout)
+    this.searches = this.#searches.all
+    const slots = [...layout.slots.keys()]
+    this.#views = [this.#recordView(0, slots, []), this.#recordView(1, slots, [])]
   }
 
   /** Views of the state, one per side. */
@@ -337,16 +292,14 @@ export class Recorder {
 
   /** Reads a whole set or bag, and returns its members, as fields. */
   readAll(side: Side, slot: number): ReadonlyArray<number> {
-    return this.#found(side, this.#searchAll(slot)).fields
+    return this.#found(side, this.#searches.ofAll(slot)).fields
   }
 
   /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
   current(slot: number, written: PendingWrites): unknown {
-    const read = (field: number) => this.readAfter(field, written)
     const field = this.#layout.valueField[slot]
     if (field >= 0) return this.#valueAfter(field, written)
-    const declared = this.#layout.slots[slot]
-    return this.#guardedMembers(0, slot, declared, read)()
+    return this.#collectionView(0, slot, (element) => this.readAfter(element, written))()
   }
 
   /** The contents of a list on side 0 after the given writes. */
@@ -395,40 +348,9 @@ export class Recorder {
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
 
-  /**
-   * Registers a transformed copy of a search, and returns the copy's number. The copy searches `slot`, and its pattern
-   * is the result of applying `pattern` to the original pattern.
-   */
+  /** See {@link SetSearches.like}. */
   searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
-    const like = this.searches[search]
-    return like.pattern === everything ? this.#searchAll(slot) : this.#search(slot, pattern(like.pattern))
-  }
-
-  /** Returns the index in {@link searches} of the search for all elements of a slot. */
-  #searchAll(slot: number): number {
-    return this.#searchesForAll[slot] ??= this.#search(slot, everything)
-  }
-
-  /** Returns the index in {@link searches} of the search of a slot for a pattern. A new search is registered first. */
-  #search(slot: number, pattern: unknown): number {
-    const encode = (value: unknown) => this.#layout.encode(slot, value)
-    const name = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
-    const known = this.#searchNumbers.get(name)
-    if (known !== undefined) return known
-    assertInvariant(this.#layout.valueField[slot] < 0, "only sets and bags are searched")
-    const { name: variable, patternObjection } = this.#layout.slots[slot]
-    const problem = patternObjection?.(pattern)
-    // A pattern that can never match is probably a typo, which would make a property hold vacuously.
-    if (problem !== undefined) throw new OutsideDomain({ name: variable, expected: () => problem }, pattern)
-    const matches = pattern === everything ? () => true : matcher(pattern, encode)
-    const fields = this.#layout.elementFields[slot]
-      .filter((field) => matches(this.#layout.elementOf(field)))
-    this.#layout.memory.entry(this.#searchNumbers, SEARCH_BYTES + name.length + MATCH_BYTES * fields.length)
-    // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
-    const copy = pattern === everything ? everything : snapshot(pattern, this.#layout.slots[slot]?.instances)
-    const number = this.searches.push({ slot, pattern: copy, matches, fields }) - 1
-    this.#searchNumbers.set(name, number)
-    return number
+    return this.#searches.like(search, slot, pattern)
   }
 
   /**
@@ -469,50 +391,36 @@ export class Recorder {
     for (let at = 0; at < this.log.length; at += 2) {
       const read = this.log[at]
       if (read < 0) continue
-      const field = read >> 1
-      const slot = this.#layout.slotOf[field]
-      const { kind, name } = this.#layout.slots[slot]
-      // The field of a set or bag element holds only a count, so the element is looked up by its field instead.
-      const value = kind === "value" ?
-        this.#layout.value(field, this.log[at + 1]) :
-        this.#layout.elementOf(field)
-      if (!isUnchanged(value)) return name
+      const [layout, field] = [this.#layout, read >> 1]
+      // An absent element counts too: the function may have received it as an argument.
+      const value = layout.isValue(field) ? layout.value(field, this.log[at + 1]) : layout.elementOf(field)
+      if (!isUnchanged(value)) return layout.slots[layout.slotOf[field]].name
     }
     return undefined
   }
 
-  #view(side: Side): () => object {
-    /** The view of the part of the state at `path`, which consists of these slots. */
-    const part = (slots: ReadonlyArray<number>, path: ReadonlyArray<string | number>): View => {
-      const below = Map.groupBy(
-        slots,
-        (index) => this.#layout.slots[index].path[path.length],
-      )
-      const getters = new Map<string, () => unknown>()
-      for (const [key, indices] of below) {
-        const index = indices[0]
-        const slot = this.#layout.slots[index]
-        const isLeaf = slot.path.length === path.length + 1
-        const isList = slot.place !== undefined && slot.path.length === path.length + 2
-        const whole = isList
-          ? this.#listView(indices, (field) => this.#value(side, field))
-          : !isLeaf
-          ? part(indices, [...path, key])
-          : slot.kind === "value"
-          ? undefined
-          : this.#guardedMembers(side, index, slot)
-        const name = [...path, key].join(".")
-        const get = whole === undefined
-          ? this.#getter(side, index)
-          : () => this.given?.give(whole, name) ?? whole()
-        getters.set(String(key), get)
-      }
-      const isNumbered = below.keys().every((key) => typeof key === "number")
-      return isNumbered
-        ? numberedView(getters, path, () => this.#untrackedState(side), this)
-        : recordView(getters, path)
+  /** The view of the record at `path` in the state, which consists of these slots. */
+  #recordView(side: Side, slots: ReadonlyArray<number>, path: Path): View {
+    const parts = Map.groupBy(slots, (slot) => this.#layout.slots[slot].path[path.length])
+    const getters = new Map(Array.from(parts, ([key, own]) => [String(key), this.#getter(side, own, [...path, key])]))
+    return parts.keys().every((key) => typeof key === "number")
+      ? numberedView(getters, path, () => this.#untrackedState(side), this)
+      : recordView(getters, path)
+  }
+
+  /** Returns the getter of the part of the state at `path`, which consists of these slots. */
+  #getter(side: Side, slots: ReadonlyArray<number>, path: Path): () => unknown {
+    const { kind, path: { length }, place } = this.#layout.slots[slots[0]]
+    const name = path.join(".")
+    const tracked = (view: View) => () => this.given?.give(view, name) ?? view()
+    // The slots of a list, for its length and its items, are one level below it.
+    if (place !== undefined && length === path.length + 1) {
+      return tracked(this.#listView(slots, (field) => this.#value(side, field)))
     }
-    return part([...this.#layout.slots.keys()], [])
+    if (length > path.length) return tracked(this.#recordView(side, slots, path))
+    if (kind !== "value") return tracked(this.#collectionView(side, slots[0]))
+    const field = this.#layout.valueField[slots[0]]
+    return () => this.#value(side, field)
   }
 
   /**
@@ -522,11 +430,6 @@ export class Recorder {
   #untrackedState(side: Side): number {
     const isTracked = this.#isRecorded || this.given !== undefined
     return isTracked || this.shown !== undefined || this.written !== NOTHING_WRITTEN ? -1 : this.#states[side]
-  }
-
-  #getter(side: Side, slot: number): () => unknown {
-    const field = this.#layout.valueField[slot]
-    return () => this.#value(side, field)
   }
 
   /** The view of a list: an array that reads only the items that are accessed. */
@@ -540,22 +443,14 @@ export class Recorder {
     return listView(() => held(length) as number, item)
   }
 
-  /** The view of a set or bag. It could never equal a `Set` or an array, so comparing it throws. */
-  #guardedMembers(side: Side, index: number, slot: Slot, customRead?: (field: number) => number): View {
-    const compared = () => {
-      throw this.compared = new ComparedWhole(slot)
-    }
-    return collectionView(this.#membersView(side, index, slot, customRead), slot.path, compared)
-  }
-
-  /** The methods of a set or bag view. */
-  #membersView(
-    side: Side,
-    slot: number,
-    { kind, path }: Slot,
-    customRead?: (field: number) => number,
-  ): object {
+  /**
+   * The view of a set or bag.
+   *
+   * @param customRead - reads an element's field, with pending writes.
+   */
+  #collectionView(side: Side, slot: number, customRead?: (field: number) => number): View {
     const layout = this.#layout
+    const { kind, path } = layout.slots[slot]
     const read = customRead ?? ((field: number) => this.read(side, field))
     const watched = (search: number): number => {
       this.watcher?.search(search)
@@ -565,9 +460,9 @@ export class Recorder {
       this.watcher?.read(field)
       return read(field)
     }
-    const search = (pattern: unknown) => watched(checkedLookup(() => this.#search(slot, pattern)))
+    const search = (pattern: unknown) => watched(checkedLookup(() => this.#searches.of(slot, pattern)))
     const found = (pattern: unknown) => this.#found(side, search(pattern), customRead)
-    const all = () => this.#found(side, watched(this.#searchAll(slot)), customRead)
+    const all = () => this.#found(side, watched(this.#searches.ofAll(slot)), customRead)
     const copies = (fields: ReadonlyArray<number>) =>
       kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
     const shown = (field: number): unknown =>
@@ -586,7 +481,7 @@ export class Recorder {
       found(element)
       return 0
     }
-    return {
+    const methods = {
       has: (element: unknown) => count(element) > 0,
       // Return a copy, since the caller may mutate it.
       where: (pattern: unknown) => [...values(found(pattern))],
@@ -613,5 +508,9 @@ export class Recorder {
       [VIEW]: true,
       [Symbol.toPrimitive]: () => `the ${kind} s.${path.join(".")} (its members are [...s.${path.join(".")}])`,
     }
+    // The view could never equal a `Set` or an array, so comparing it is a mistake.
+    return collectionView(methods, path, () => {
+      throw this.compared = new ComparedWhole(layout.slots[slot])
+    })
   }
 }

@@ -65,7 +65,8 @@ export class TrialBudget {
    * first structs and then tables stop getting trials.
    */
   get minRank(): number {
-    return this.#credit >= CREDIT_FOR_STRUCTS ? RANKS.struct : this.#credit >= 1 ? RANKS.table : RANKS.collection
+    if (this.#credit >= CREDIT_FOR_STRUCTS) return RANKS.struct
+    return this.#credit >= 1 ? RANKS.table : RANKS.collection
   }
 
   /** Adds the allowance of trials that one call of a user's function earns. */

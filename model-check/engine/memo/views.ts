@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { INSPECT } from "../../../src/model/values/plain.ts"
 import { rejectMutation } from "../state/snapshot.ts"
 
 /** The keys that lead to a part of the state. */
@@ -60,14 +61,8 @@ export const declared = (object: object, path: Path, key: string | symbol): unkn
 }
 
 /**
- * The key of the method that `util.inspect` calls to get a view's contents. `util.inspect` bypasses proxy traps, so the
- * method must be on the proxy's target.
- */
-export const INSPECT = Symbol.for("nodejs.util.inspect.custom")
-
-/**
- * The prototype of the proxy target behind a record's view. It lets `console.log` show the record's values. The proxy
- * hides this prototype from the user's function.
+ * The prototype of the proxy target behind a record's view. It lets `console.log`, which bypasses proxy traps, show the
+ * record's values. The proxy hides this prototype from the user's function.
  */
 export const INSPECTABLE = {
   [INSPECT](this: object): object {
@@ -153,8 +148,10 @@ export const listView = (
   item: (index: number) => ReadonlyArray<unknown>,
 ): View<ReadonlyArray<unknown>> =>
   viewOf<Array<unknown>>(Object.assign([], { [INSPECT]: itemsOf }), {
-    get: (target, key, receiver) =>
-      key === "length" ? length() : at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown,
+    get: (target, key, receiver) => {
+      if (key === "length") return length()
+      return at(key) >= 0 ? item(at(key))[0] : Reflect.get(target, key, receiver) as unknown
+    },
     has: (target, key) => at(key) >= 0 ? item(at(key)).length > 0 : Reflect.has(target, key),
     ownKeys: () => [...Array.from({ length: length() }, (_, index) => String(index)), "length"],
     getOwnPropertyDescriptor: (target, key) => {

@@ -7,6 +7,7 @@
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { plainOf } from "../../../src/model/values/instance.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { partOf } from "../../../src/system/part.ts"
 import type { Sample } from "../../engine/explore/depth-samples.ts"
 import type { Growing } from "../../engine/report.ts"
@@ -37,8 +38,7 @@ const kindOf = (element: unknown): string => {
   const part = partOf(element)
   if (part?._tag === "Envelope") return `${part.from} → ${part.to}: ${kindOf(part.message)}`
   if (part?._tag === "Aged") return kindOf(part.message)
-  const isTagged = typeof element === "object" && element !== null && "_tag" in element
-  return isTagged ? String(element._tag) : showValue(element)
+  return isObject(element) && "_tag" in element ? String(element._tag) : showValue(element)
 }
 
 /** Adds up numbers by a key. */
@@ -54,8 +54,14 @@ const totals = <A, K>(counts: Iterable<readonly [A, number]>, keyOf: (item: A) =
 const collectionSize = (how: Size["how"], elements: ReadonlyArray<unknown>): Size => {
   // A bag can repeat one object a million times, which is then formatted only once.
   const objects = totals(elements.values().map((element) => [element, 1] as const), (element) => element)
-  const copies = totals(objects, showValue).values().reduce((most, count) => Math.max(most, count), 0)
+  const copies = totals(objects, showValue).values().reduce((max, count) => Math.max(max, count), 0)
   return { how, size: elements.length, kinds: totals(objects, kindOf), copies }
+}
+
+const partsOf = (value: object): ReadonlyArray<readonly [key: string, unknown]> => {
+  if (value instanceof Set) return []
+  if (value instanceof Map) return Array.from(value, ([key, item]) => [showValue(key), item])
+  return Object.entries(Array.isArray(value) || isPlain(value) ? value : plainOf(value) ?? {})
 }
 
 /** The sizes of a value and of its parts, by name. Parts with a finite domain are left out: they cannot keep growing. */
@@ -69,19 +75,12 @@ function* sizesOf(
   if (typeof value === "number" || typeof value === "bigint") {
     yield [name, { how: "number", size: Number(value), kinds: new Map() }]
   } else if (typeof value === "string") yield [name, { how: "longer", size: value.length, kinds: new Map() }]
-  if (typeof value !== "object" || value === null || depth === MAX_DEPTH) return
+  if (!isObject(value) || depth === MAX_DEPTH) return
   if (Array.isArray(value)) yield [name, collectionSize("more", value)]
   else if (value instanceof Set) yield [name, collectionSize("more", [...value])]
   else if (value instanceof Map) yield [name, collectionSize("more", [...value.keys()])]
-  const isPlain = [Object.prototype, null].includes(Object.getPrototypeOf(value))
-  const parts: ReadonlyArray<readonly [string, unknown]> = value instanceof Map
-    ? Array.from(value, ([key, item]) => [showValue(key), item])
-    : Array.isArray(value) || isPlain
-    ? Object.entries(value)
-    : value instanceof Set
-    ? []
-    : Object.entries(plainOf(value) ?? {})
-  if (!isPlain && parts.length > MAX_FIELDS) return
+  const parts = partsOf(value)
+  if (!isPlain(value) && parts.length > MAX_FIELDS) return
   for (const [key, part] of parts) yield* sizesOf(`${name}.${key}`, part, domain.of(key), depth + 1)
 }
 
@@ -104,6 +103,8 @@ const NOTHING: Size = { how: "more", size: 0, kinds: new Map() }
 
 const average = (numbers: ReadonlyArray<number>): number =>
   numbers.reduce((sum, number) => sum + number, 0) / numbers.length
+
+const directionOf = (from: number, to: number): Growing["how"] => to > from ? "higher" : "lower"
 
 const largest = (sizes: ReadonlyArray<Size>): number => Math.max(...sizes.map(({ size }) => size))
 
@@ -178,8 +179,8 @@ const evidenceIn = (
 export const growingIn = (model: AnyModel, samples: ReadonlyArray<Sample>): ReadonlyArray<Growing> => {
   const deepest = Math.max(...samples.map(({ depth }) => depth))
   const domain = PartDomain.ofState(model.variables)
-  const levels = [deepest / 4, deepest / 2, deepest].map((most) => {
-    const depth = Math.max(...samples.filter(({ depth }) => depth <= most).map(({ depth }) => depth))
+  const levels = [deepest / 4, deepest / 2, deepest].map((limit) => {
+    const depth = Math.max(...samples.filter(({ depth }) => depth <= limit).map(({ depth }) => depth))
     return samples.filter((sample) => sample.depth === depth).map(({ state }) => sizesIn(model, domain, state))
   })
   if (levels.some(({ length }) => length === 0)) return []
@@ -193,15 +194,13 @@ export const growingIn = (model: AnyModel, samples: ReadonlyArray<Sample>): Read
     const [, before = [], after = []] = found
     const { how } = found.flat().findLast((size) => size !== NOTHING) ?? NOTHING
     if (!grows) {
-      const [from, to] = (how === "number" ? records(name) : undefined) ?? []
-      return from === undefined || to === undefined
-        ? undefined
-        : { variable: name, how: to > from ? "higher" : "lower", from, to }
+      const extremes = how === "number" ? records(name) : undefined
+      return extremes && { variable: name, how: directionOf(...extremes), from: extremes[0], to: extremes[1] }
     }
     // A part that only takes the larger of the same few sizes more often does not grow.
     if ((how === "longer" || isLevel(name)) && largest(after) <= largest(before)) return undefined
     const [mostly, copies] = [dominantKind(before, after), growingCopies(found)]
-    const word = how !== "number" ? how : to > from ? "higher" : "lower"
+    const word = how === "number" ? directionOf(from, to) : how
     return { variable: name, how: word, from, to, ...(mostly !== undefined && { mostly }), ...(copies && { copies }) }
   }).filter((growing) => growing !== undefined)
     .toSorted((one, other) => Math.abs(other.to / other.from) - Math.abs(one.to / one.from)).slice(0, MAX_REPORTED)

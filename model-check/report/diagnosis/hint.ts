@@ -5,6 +5,7 @@
  */
 import type { Fairness } from "../../../src/model/actions/action.ts"
 import type { FunctionProfile } from "../../engine/report.ts"
+import { firstNames } from "../text/string.ts"
 import { bottleneckText } from "./profile.ts"
 
 /** A remedy for a problem that a report shows. */
@@ -35,9 +36,8 @@ export type Hint =
 const MAX_NAMES = 4
 
 const neverTaken = (names: ReadonlyArray<string>, happens: string): string => {
-  const others = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : ""
   const [are, one] = names.length === 1 ? ["is", "it"] : ["are", "one"]
-  return `${names.slice(0, MAX_NAMES).join(", ")}${others} ${are} enabled but optional; if ${one} must ${happens}`
+  return `${firstNames(names, MAX_NAMES)} ${are} enabled but optional; if ${one} must ${happens}`
 }
 
 const COPIES = "copies of a message accumulate in flight; if a process resends it without limit, "

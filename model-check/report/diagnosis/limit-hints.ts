@@ -57,13 +57,12 @@ const symbolicHint = (model: AnyModel, report: Report): Hint | undefined => {
     : undefined
 }
 
-const rulesHint = (_: AnyModel, report: Report): Hint | undefined => {
+const rulesHint = (report: Report): Hint | undefined => {
   const options = [...new Set(report.rules?.flatMap(({ costly = [] }) => costly))]
   return isTooLarge(report) && options.length > 0 ? { kind: "rules", options } : undefined
 }
 
 /** The changes to the model, or to the search strategy, that may let a search finish. */
 export const limitHints = (model: AnyModel, report: Report): ReadonlyArray<Hint> =>
-  [retryHints, counterHint, symbolicHint, rulesHint].flatMap((hintFor): Hint | ReadonlyArray<Hint> =>
-    hintFor(model, report) ?? []
-  )
+  [...retryHints(model, report), counterHint(model, report), symbolicHint(model, report), rulesHint(report)]
+    .filter((hint) => hint !== undefined)

@@ -5,6 +5,7 @@
  */
 import type { FunctionProfile } from "../../engine/report.ts"
 import { count } from "../text/count.ts"
+import { firstNames } from "../text/string.ts"
 
 /** The maximum number of rows in a profile, and of variables in a row. */
 const MAX_FUNCTIONS = 10
@@ -13,10 +14,7 @@ const MAX_VARIABLES = 6
 const functionName = ({ handler, kind, name }: FunctionProfile): string =>
   `${kind} ${name}${handler === undefined ? "" : ` (${handler})`}`
 
-const readsText = ({ reads }: FunctionProfile): string => {
-  const more = reads.length - MAX_VARIABLES
-  return `${reads.slice(0, MAX_VARIABLES).join(", ") || "nothing"}${more > 0 ? ` and ${more} more` : ""}`
-}
+const readsText = ({ reads }: FunctionProfile): string => firstNames(reads, MAX_VARIABLES) || "nothing"
 
 /** The table of the costliest functions, and a sentence about the remaining time. */
 export const profileTable = (

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { AnyModel, Refines } from "../../../src/model/model.ts"
+import type { AnyModel, Property, Refines } from "../../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import type { PropertyResult } from "../../engine/report.ts"
 import { abstractionOf, type Read, reads } from "../../engine/step/evaluator.ts"
@@ -47,19 +47,30 @@ const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, 
 export const readOf = (model: AnyModel, name: string, state: PlainState, of: (state: object) => unknown): string =>
   reads(model, name, [state], of).map((read) => readText(state, read)).join(", ")
 
-/** The fields that a predicate reads; undefined if the proxies change its answer, as they do for `structuredClone`. */
+/** The fields that a predicate reads; undefined if the proxies change its result, as they do for `structuredClone`. */
 const fieldsRead = (
   model: AnyModel,
-  predicate: (...views: ReadonlyArray<object>) => unknown,
+  predicate: Predicate,
   views: ReadonlyArray<object>,
-  answer: unknown,
+  outcome: unknown,
 ): FieldReads | undefined => {
   const fields = new FieldReads(model)
   try {
-    return predicate(...views.map((view) => fields.view(view))) === answer ? fields : undefined
+    return predicate(...views.map((view) => fields.view(view))) === outcome ? fields : undefined
   } catch {
     return undefined
   }
+}
+
+type Predicate = (...views: ReadonlyArray<object>) => unknown
+
+/** The function of a property whose reads explain its violation. */
+const predicateOf = (
+  property: Property,
+  parameters: NonNullable<PropertyResult["parameters"]>,
+): Predicate | undefined => {
+  if (property.about === "ends") return property.mayEnd as Predicate | undefined
+  return "holds" in property ? (...views) => property.holds(...views as [object, object], parameters) : undefined
 }
 
 const readPhrases = (
@@ -67,19 +78,13 @@ const readPhrases = (
   { name, parameters = {} }: PropertyResult,
   states: Parameters<typeof reads>[2],
 ) => {
-  const property = model.properties[name]
-  const of = property?.about === "ends"
-    ? property.mayEnd
-    : property !== undefined && "holds" in property
-    ? (...views: ReadonlyArray<object>) => property.holds(...views as [object, object], parameters)
-    : undefined
-  if (of === undefined) return []
-  const predicate = of as (...views: ReadonlyArray<object>) => unknown
+  const predicate = predicateOf(model.properties[name], parameters)
+  if (predicate === undefined) return []
   let fields: FieldReads | undefined
   const all = reads(model, name, states, (...views) => {
-    const answer = predicate(...views)
-    fields = fieldsRead(model, predicate, views, answer)
-    return answer
+    const outcome = predicate(...views)
+    fields = fieldsRead(model, predicate, views, outcome)
+    return outcome
   })
   const words = (isBefore: boolean) =>
     all.filter((read) => read.isBefore === isBefore)

@@ -6,7 +6,7 @@
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { ProtocolNarration, StepDetails } from "../../suite-definition/narration.ts"
-import { eventOf } from "../trace/flight.ts"
+import { eventOf, inputOf } from "../trace/flight.ts"
 import type { Narration } from "./space-time.ts"
 
 /** The details of a step, and the event name that selects its sentence. */
@@ -21,7 +21,7 @@ const detailsOf = (step: TraceStep, before: PlainState | undefined, processes: R
     before: before ?? after,
     after,
   }
-  if (before === undefined || action === null) return { event: "start", happening: details }
+  if (before === undefined || action === null) return { event: "start", details }
   const event = eventOf(step)
   const { channel, envelope = channel, process, timer } = withAffectedMessage(before, step)
   const about = partOf(envelope ?? timer)
@@ -29,16 +29,15 @@ const detailsOf = (step: TraceStep, before: PlainState | undefined, processes: R
     const { from, message, to } = about
     return {
       event: event.startsWith("lose") ? event : message._tag,
-      happening: { ...details, from, message, process: to },
+      details: { ...details, from, message, process: to },
     }
   }
   if (about?._tag === "Timer") {
-    return { event: "timeout", happening: { ...details, process: about.process, timer: about.timer } }
+    return { event: "timeout", details: { ...details, process: about.process, timer: about.timer } }
   }
-  const owner = processes.findLast((process) => event.startsWith(`${process}.`))
-  return owner === undefined
-    ? { event, happening: { ...details, process: typeof process === "string" ? process : "" } }
-    : { event: event.slice(owner.length + 1), happening: { ...details, process: owner } }
+  const input = inputOf(processes, step)
+  const affected = input?.process ?? (typeof process === "string" ? process : "")
+  return { event: input?.name ?? event, details: { ...details, process: affected } }
 }
 
 /** Builds the narration of a protocol for a model with these processes. */
@@ -47,16 +46,16 @@ export const narrationOf = (
   processes: ReadonlyArray<string> = [],
 ): Narration => ({
   says: (step, before) => {
-    const { event, happening } = detailsOf(step, before, processes)
+    const { event, details } = detailsOf(step, before, processes)
     const sentence = Object.hasOwn(words, event) ? words[event] : undefined
-    return typeof sentence === "function" ? sentence(happening) : sentence
+    return typeof sentence === "function" ? sentence(details) : sentence
   },
   label: ({ _tag }) => labels[_tag] ?? _tag,
   ...lanes !== undefined && { lanes: lanes(processes) },
   ...parties !== undefined && {
     parties: {
       names: parties.names,
-      concerned: (step, before) => parties.concerned(detailsOf(step, before, processes).happening),
+      concerned: (step, before) => parties.concerned(detailsOf(step, before, processes).details),
     },
   },
   ...look !== undefined && { look },

@@ -5,12 +5,12 @@
  */
 import { Data } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
-import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
+import type { PlainState, Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { Reply } from "../../../src/system/process/process.ts"
 import { showAction, showSet, showValue } from "../text/value.ts"
-import { crashesIn, type End, eventOf, type Flight, flightsOf, incarnationOf, isAlive } from "../trace/flight.ts"
+import { crashesIn, type End, type Flight, flightsOf, incarnationOf, inputOf, isAlive } from "../trace/flight.ts"
 import { without } from "../trace/trace.ts"
 import { sequenceText } from "./mermaid-text.ts"
 
@@ -42,6 +42,83 @@ const HEADS = { arrives: "->>", leaves: "-)", lost: "--x" } as const
  */
 const entersCycle = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
   sentAt <= loop && ends.some(({ at }) => at > loop)
+
+/** The statements of a diagram of these processes. */
+const statementsFor = (processes: ReadonlyArray<string>) => {
+  /** Participants are identified by index, since their names may be arbitrary text. */
+  const line = (of: Participant): string => of === NETWORK ? "network" : `p${processes.indexOf(of)}`
+  const over = (of: string, text: string): string => `Note over ${line(of)}: ${sequenceText(text)}`
+  const all = [...new Set([processes[0], processes.at(-1) as string])].map(line).join()
+  const overAll = (text: string): string => `Note over ${all}: ${sequenceText(text)}`
+  const arrow = (from: Participant, head: keyof typeof HEADS, to: Participant, text: string): string =>
+    `${line(from)}${HEADS[head]}${line(to)}: ${sequenceText(text)}`
+  return { arrow, line, over, overAll }
+}
+
+/** The arrows of a trace's messages. Those that are `passing` go through the network. */
+const messageArrows = (model: AnyModel, trace: Trace, arrow: ReturnType<typeof statementsFor>["arrow"]) => {
+  const { loop } = trace
+  const flights = flightsOf(model, trace)
+  /** Whether a message ends exactly once, in the step after it was sent, so that one arrow suffices. */
+  const isDirect = (flight: Flight): boolean => {
+    const { ends: [end, ...others], sentAt } = flight
+    return end?.at === sentAt + 1 && end.how !== "gone" && others.length === 0 && !entersCycle(flight, loop)
+  }
+  const passing = flights.filter((flight) => !isDirect(flight))
+  const numbered = passing.filter(({ ends }) => ends.length > 0)
+  /** Matches a message in flight at the end of a cycle with its counterpart at the start. */
+  const nextRound = ({ ends, envelope, sentAt }: Flight): Flight | undefined =>
+    ends.length > 0 || sentAt <= (loop ?? Infinity)
+      ? undefined
+      : numbered.find((other) => entersCycle(other, loop) && encode(other.envelope) === encode(envelope))
+  const number = (flight: Flight): string => {
+    const index = numbered.indexOf(nextRound(flight) ?? flight)
+    return index < 0 ? "" : `(${index + 1}) `
+  }
+  /** The arrow from a sender into the network. */
+  const sent = (flight: Flight): string => {
+    const { from, message, to } = flight.envelope
+    return arrow(from, "leaves", NETWORK, `${number(flight)}to ${to}: ${showValue(message)}`)
+  }
+  const endsAt = (at: number) =>
+    flights.flatMap((flight) => flight.ends.filter((end) => end.at === at).map((end) => ({ end, flight })))
+  /** The arrow for the delivery or loss of a message. */
+  const ended = ({ end: { at, how }, flight }: { readonly end: End; readonly flight: Flight }): string => {
+    const { from, message, to } = flight.envelope
+    const head = ["lost", "never sent", "gone"].includes(how) ? "lost" : "arrives"
+    const mark = how === "arrives" ? "" : ` (${how})`
+    if (isDirect(flight)) return arrow(from, head, to, `${showValue(message)}${mark}`)
+    const incarnation = incarnationOf(trace, from, at) === flight.incarnation
+      ? ""
+      : ` in incarnation ${flight.incarnation}`
+    return arrow(NETWORK, head, to, `${number(flight)}from ${from}${incarnation}: ${showValue(message)}${mark}`)
+  }
+  return { ended, endsAt, passing, sent }
+}
+
+/** The note on a step that delivers and loses no message, and its process unless it concerns them all. */
+const noteOn = (
+  processes: ReadonlyArray<string>,
+  trace: Trace,
+  before: PlainState,
+  at: number,
+): readonly [process: string | undefined, text: string] => {
+  const step = trace.steps[at]
+  const name = String(step.action)
+  const { by, end, process, side, timer, write } = withAffectedMessage(before, step)
+  const part = partOf(timer ?? end ?? write)
+  if (part?._tag === "Timer") return [part.process, `timeout ${part.timer}`]
+  if (part?._tag === "Channel") return [part.from, `connection to ${part.to} closed`]
+  if (part?._tag === "Unforced") return [part.process, `disk still holds ${showValue(part.before)}`]
+  if (name === "cut" && Array.isArray(side)) return [undefined, `partitioned: ${showSet(side)}`]
+  if (typeof process === "string" && processes.includes(process)) {
+    const restarts = !isAlive(before, process) && isAlive(step.state, process)
+    const incarnation = restarts ? `, incarnation ${incarnationOf(trace, process, at)}` : ""
+    return [process, `${by === undefined ? name : showAction(name, { by })}${incarnation}`]
+  }
+  const input = inputOf(processes, step)
+  return [input?.process, showAction(input?.name ?? name, step.parameters)]
+}
 
 /**
  * Renders a system's trace as a Mermaid `sequenceDiagram`.
@@ -87,53 +164,12 @@ const entersCycle = ({ ends, sentAt }: Flight, loop = Infinity): boolean =>
  *
  * @category Diagrams
  */
-export const sequenceDiagram = (model: AnyModel, { loop, steps }: Trace): string => {
+export const sequenceDiagram = (model: AnyModel, trace: Trace): string => {
+  const { loop, steps } = trace
   const { processes } = model
   if (processes === undefined) throw new NotASystem({ model: model.name })
-  /** Participants are identified by index, since their names may be arbitrary text. */
-  const line = (of: Participant): string => of === NETWORK ? "network" : `p${processes.indexOf(of)}`
-  const over = (of: string, text: string): string => `Note over ${line(of)}: ${sequenceText(text)}`
-  const all = [...new Set([processes[0], processes.at(-1) as string])].map(line).join()
-  const overAll = (text: string): string => `Note over ${all}: ${sequenceText(text)}`
-  const arrow = (from: Participant, head: keyof typeof HEADS, to: Participant, text: string): string =>
-    `${line(from)}${HEADS[head]}${line(to)}: ${sequenceText(text)}`
-
-  const trace = { steps }
-  const flights = flightsOf(model, trace)
-  /** Whether a message ends exactly once, in the step after it was sent, so that one arrow suffices. */
-  const isDirect = (flight: Flight): boolean => {
-    const { ends: [end, ...others], sentAt } = flight
-    return end?.at === sentAt + 1 && end.how !== "gone" && others.length === 0 && !entersCycle(flight, loop)
-  }
-  const passing = flights.filter((flight) => !isDirect(flight))
-  const numbered = passing.filter(({ ends }) => ends.length > 0)
-  /** Matches a message in flight at the end of a cycle with its counterpart at the start. */
-  const nextRound = ({ ends, envelope, sentAt }: Flight): Flight | undefined =>
-    ends.length > 0 || sentAt <= (loop ?? Infinity)
-      ? undefined
-      : numbered.find((other) => entersCycle(other, loop) && encode(other.envelope) === encode(envelope))
-  const number = (flight: Flight): string => {
-    const index = numbered.indexOf(nextRound(flight) ?? flight)
-    return index < 0 ? "" : `(${index + 1}) `
-  }
-  /** The arrow from a sender into the network. */
-  const sent = (flight: Flight): string => {
-    const { from, message, to } = flight.envelope
-    return arrow(from, "leaves", NETWORK, `${number(flight)}to ${to}: ${showValue(message)}`)
-  }
-  const endsAt = (at: number) =>
-    flights.flatMap((flight) => flight.ends.filter((end) => end.at === at).map((end) => ({ end, flight })))
-  /** The arrow for the delivery or loss of a message. */
-  const ended = ({ end: { at, how }, flight }: { readonly end: End; readonly flight: Flight }): string => {
-    const { from, message, to } = flight.envelope
-    const head = ["lost", "never sent", "gone"].includes(how) ? "lost" : "arrives"
-    const mark = how === "arrives" ? "" : ` (${how})`
-    if (isDirect(flight)) return arrow(from, head, to, `${showValue(message)}${mark}`)
-    const incarnation = incarnationOf(trace, from, at) === flight.incarnation
-      ? ""
-      : ` in incarnation ${flight.incarnation}`
-    return arrow(NETWORK, head, to, `${number(flight)}from ${from}${incarnation}: ${showValue(message)}${mark}`)
-  }
+  const { arrow, line, over, overAll } = statementsFor(processes)
+  const { ended, endsAt, passing, sent } = messageArrows(model, trace, arrow)
 
   const hasCrash = steps.some(({ state }) => processes.some((process) => !isAlive(state, process)))
   /** The activation bars that a step starts and ends, given the live processes before and after it. */
@@ -147,28 +183,12 @@ export const sequenceDiagram = (model: AnyModel, { loop, steps }: Trace): string
   const liveProcesses = (state: PlainState | undefined): ReadonlyArray<string> =>
     state === undefined ? [] : processes.filter((process) => isAlive(state, process))
 
-  const eventLines = (before: PlainState, step: TraceStep, at: number): ReadonlyArray<string> => {
-    const { parameters } = step
-    const [name, event] = [String(step.action), eventOf(step)]
-    const { by, end: closed, process, side, timer, write } = withAffectedMessage(before, step)
-    const crash = (of: string) => crashesIn(step) ? [over(of, "crash, before anything is sent")] : []
+  const eventLines = (before: PlainState, at: number): ReadonlyArray<string> => {
+    const crash = (of: string) => crashesIn(steps[at]) ? [over(of, "crash, before anything is sent")] : []
     const about = endsAt(at).find(({ end }) => end.how !== "gone")
     if (about !== undefined) return [ended(about), ...crash(about.flight.envelope.to)]
-    const part = partOf(timer ?? closed ?? write)
-    if (part?._tag === "Timer") return [over(part.process, `timeout ${part.timer}`), ...crash(part.process)]
-    if (part?._tag === "Channel") return [over(part.from, `connection to ${part.to} closed`), ...crash(part.from)]
-    if (part?._tag === "Unforced") return [over(part.process, `disk still holds ${showValue(part.before)}`)]
-    if (event === "cut" && Array.isArray(side)) return [overAll(`partitioned: ${showSet(side)}`)]
-    if (typeof process === "string" && processes.includes(process)) {
-      const restarts = !isAlive(before, process) && isAlive(step.state, process)
-      const incarnation = restarts ? `, incarnation ${incarnationOf(trace, process, at)}` : ""
-      return [over(process, `${by === undefined ? name : showAction(name, { by })}${incarnation}`)]
-    }
-    const owner = processes.findLast((process) => event.startsWith(`${process}.`))
-    if (owner !== undefined) {
-      return [over(owner, showAction(event.slice(owner.length + 1), parameters)), ...crash(owner)]
-    }
-    return [overAll(showAction(name, parameters))]
+    const [process, text] = noteOn(processes, trace, before, at)
+    return process === undefined ? [overAll(text)] : [over(process, text), ...crash(process)]
   }
 
   const half = Math.ceil(processes.length / 2)
@@ -177,7 +197,7 @@ export const sequenceDiagram = (model: AnyModel, { loop, steps }: Trace): string
     const before = steps[at - 1]?.state
     return [
       ...loop !== undefined && at === loop + 1 ? ["loop forever"] : [],
-      ...before === undefined ? [] : eventLines(before, step, at),
+      ...before === undefined ? [] : eventLines(before, at),
       ...bars(liveProcesses(before), liveProcesses(step.state)),
       ...endsAt(at).filter(({ end }) => end.how === "gone").map(ended),
       ...passing.filter(({ sentAt }) => sentAt === at).map(sent),

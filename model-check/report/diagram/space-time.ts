@@ -9,7 +9,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { LaneStatus } from "../../suite-definition/narration.ts"
-import { crashesIn, type End, eventOf, type Flight, flightsOf, isAlive } from "../trace/flight.ts"
+import { crashesIn, type End, eventOf, type Flight, flightsOf, inputOf, isAlive } from "../trace/flight.ts"
 import { stepSentence } from "../trace/step-sentence.ts"
 import { linesBelow, stateEntries } from "../trace/trace.ts"
 
@@ -127,10 +127,9 @@ export const affectedProcesses = (
   if (about?._tag === "Timer" || about?._tag === "Unforced") return [about.process]
   if (about?._tag === "Channel") return [about.from]
   if (typeof process === "string") return [process]
-  if (Array.isArray(ends)) {
-    if (ends.length > 0) return ends as ReadonlyArray<string>
-  }
-  return processes.filter((process) => event.startsWith(`${process}.`)).slice(-1)
+  if (Array.isArray(ends) && ends.length > 0) return ends as ReadonlyArray<string>
+  const input = inputOf(processes, step)
+  return input === undefined ? [] : [input.process]
 }
 
 /**

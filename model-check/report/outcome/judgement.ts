@@ -57,15 +57,16 @@ export interface JudgedOutcome
   readonly error?: unknown
 }
 
-const violated = (report: Judged): ReadonlyArray<string> =>
-  report.properties.filter(({ verdict }) => verdict === "violated").map(({ name }) => name)
+const namesWith = (wanted: Verdict) => ({ properties }: Judged): ReadonlyArray<string> =>
+  properties.filter(({ verdict }) => verdict === wanted).map(({ name }) => name)
+
+const violated = namesWith("violated")
 
 const verdictOf = (verdict: Verdict, details: ReadonlyArray<string>): string =>
   details.length === 0 ? verdict : `${verdict} (${details.join(", ")})`
 
 /** The properties without a verdict. */
-export const incomplete = (report: Judged): ReadonlyArray<string> =>
-  report.properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
+export const incomplete = namesWith("incomplete")
 
 /** The properties that an exhaustive symbolic search has left undecided, although the expectation needs their verdicts. */
 const missingVerdicts = ({ stopped, undecided = [] }: Judged, expected: Expected): ReadonlyArray<string> =>
@@ -129,25 +130,34 @@ const contradictions = (report: Judged, expected: Expected): ReadonlyArray<strin
       }`,
     ]
   }
-  if (expected.verdict === "holds") {
-    // Expected counts are those without symmetry reduction.
-    const isWhole = report.symmetric === undefined
-    const counts = [
-      ["distinct states", report.distinct, isWhole ? expected.distinct : undefined],
-      ["generated states", report.generated, isWhole ? expected.generated : undefined],
-      ["levels", report.depth, report.distinctExact !== undefined && report.depth === 0 ? undefined : expected.depth],
-    ] as const
-    return counts
-      .filter(([, found, wanted]) => wanted !== undefined && found !== wanted)
-      .map(([what, found, wanted]) => `${found} ${what}, expected ${wanted}`)
-  }
-  if (!violated(report).includes(expected.property)) {
-    return [`violated: ${violated(report).join(", ")}, expected ${expected.property}`]
-  }
-  const trace = report.properties.find(({ name }) => name === expected.property)?.trace
-  const steps = trace === undefined || report.walks !== undefined ? undefined : trace.steps.length - 1
-  if (steps === undefined || expected.steps === undefined || steps === expected.steps) return []
-  return [`${expected.property} violated in ${steps} steps, expected ${expected.steps}`]
+  return expected.verdict === "holds" ? countDifferences(report, expected) : violationDifferences(report, expected)
+}
+
+const countDifferences = (report: Judged, expected: Extract<Expected, { verdict: "holds" }>): ReadonlyArray<string> => {
+  // Expected counts are those without symmetry reduction.
+  const isWhole = report.symmetric === undefined
+  // Symbolic search has no depth unless it proceeds level by level.
+  const hasDepth = report.distinctExact === undefined || report.depth > 0
+  const counts = [
+    ["distinct states", report.distinct, isWhole ? expected.distinct : undefined],
+    ["generated states", report.generated, isWhole ? expected.generated : undefined],
+    ["levels", report.depth, hasDepth ? expected.depth : undefined],
+  ] as const
+  return counts
+    .filter(([, found, wanted]) => wanted !== undefined && found !== wanted)
+    .map(([what, found, wanted]) => `${found} ${what}, expected ${wanted}`)
+}
+
+const violationDifferences = (
+  report: Judged,
+  { property, steps }: Extract<Expected, { verdict: "violated" }>,
+): ReadonlyArray<string> => {
+  if (!violated(report).includes(property)) return [`violated: ${violated(report).join(", ")}, expected ${property}`]
+  const trace = report.properties.find(({ name }) => name === property)?.trace
+  // A random walk need not be a shortest trace.
+  if (trace === undefined || steps === undefined || report.walks !== undefined) return []
+  const found = trace.steps.length - 1
+  return found === steps ? [] : [`${property} violated in ${found} steps, expected ${steps}`]
 }
 
 /**

@@ -7,6 +7,7 @@ import { differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
 import type { TextOutcome } from "../outcome/rendered.ts"
 import { escaped } from "../text/markup.ts"
 import { plain } from "../text/paint.ts"
+import type { TextOptions } from "./property-text.ts"
 import { renderedText, unfinishedText } from "./text.ts"
 
 /** An outcome, with the error text if its check did not finish. */
@@ -20,6 +21,10 @@ export const failureSummary = ({ error, outcome }: Reported): string =>
   error === undefined
     ? differences(outcome.report, outcome.expected).join("; ")
     : unfinishedText(outcome).split("\n")[0]
+
+/** The text report of an outcome and its error, escaped for XML or HTML. */
+export const escapedText = ({ error, outcome }: Reported, options?: TextOptions): string =>
+  escaped(`${renderedText(outcome, plain, options)}${error === undefined ? "" : `\n${error}`}`)
 
 /**
  * Converts a suite name to a JUnit class name. Dots separate packages there, so `models/lock.ts` would otherwise be
@@ -36,12 +41,11 @@ const element = (name: string, attributes: { readonly [name: string]: string | n
 const testCase = (reported: Reported): string => {
   const { error, outcome } = reported
   const { configuration, report, suite } = outcome
-  const whole = escaped(`${renderedText(outcome, plain)}${error === undefined ? "" : `\n${error}`}`)
   const undecided = report.stopped === undefined ? incomplete(report) : []
   const note = undecided.length === 0 ? "" : element("system-out", {}, escaped(`undecided: ${undecided.join(", ")}`))
   const inside = isAsExpected(outcome)
     ? note
-    : element(error === undefined ? "failure" : "error", { message: failureSummary(reported) }, whole)
+    : element(error === undefined ? "failure" : "error", { message: failureSummary(reported) }, escapedText(reported))
   return `    ${
     element("testcase", { classname: classOf(suite), name: configuration, time: report.seconds.toFixed(3) }, inside)
   }\n`

@@ -10,11 +10,10 @@ import type { Renderer, TextOutcome, TextProperty } from "../outcome/rendered.ts
 import { nameOf, showConstants } from "../text/configuration.ts"
 import { count, counted } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
-import { plain } from "../text/paint.ts"
 import { legible, legibleData } from "../text/string.ts"
-import { failureSummary, type Reported } from "./junit.ts"
+import { escapedText, failureSummary, type Reported } from "./junit.ts"
 import { belowTrace, violationsFirst } from "./property-text.ts"
-import { coverageTable, renderedText, verdictText } from "./text.ts"
+import { coverageTable, verdictText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
 export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
@@ -61,12 +60,6 @@ const coverageOf = ({ report }: TextOutcome): string => {
   return rows.length === 0 ? "" : `<h3>coverage</h3><table class="coverage">${rows.join("")}</table>`
 }
 
-/** The text report without traces, which are drawn below it. */
-const textReport = ({ error, outcome }: Reported): string => {
-  const text = renderedText(outcome, plain, { untraced: true })
-  return `<pre>${escaped(`${text}${error === undefined ? "" : `\n${error}`}`.trim())}</pre>`
-}
-
 const section = (reported: Reported, isOpen: boolean): string => {
   const { outcome } = reported
   const { error, report } = outcome
@@ -81,7 +74,8 @@ const section = (reported: Reported, isOpen: boolean): string => {
     } distinct, ${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
       escaped(showConstants(outcome.constants))
     }</summary>`,
-    textReport(reported),
+    // The traces are drawn below.
+    `<pre>${escapedText(reported, { untraced: true }).trim()}</pre>`,
     ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
     ...violationsFirst(report.properties).map((property) => traceOf(property, outcome)),
     coverageOf(outcome),

@@ -65,9 +65,8 @@ export const progressLine = (name: string, progress: Progress, run?: RunProgress
   const fields = [
     ...(run === undefined ? [] : runFields(run)),
     ...(phase === undefined ? [] : [phase]),
-    ...(isSymbolic ? [`${magnitude(distinct)} distinct`] : walks === undefined
-      ? [`${magnitude(distinct)} distinct`, `${rate} generated/s`]
-      : [`${magnitude(walks)} walks`, `${rate} steps/s`]),
+    walks === undefined ? `${magnitude(distinct)} distinct` : `${magnitude(walks)} walks`,
+    ...(isSymbolic ? [] : [`${rate} ${walks === undefined ? "generated" : "steps"}/s`]),
     name,
     ...(isSymbolic && depth > 0 ? [`depth ${depth}`] : []),
     ...(walks === undefined && !isSymbolic ? [`depth ${depth}`, `queue ${magnitude(queue)}`] : []),

@@ -12,6 +12,10 @@ import type { CheckResult, TraceJson } from "./result-schema.ts"
 /** An outcome whose values are rendered as JSON. */
 export type OutcomeAsJson = RenderedOutcome<{ readonly [name: string]: unknown }, TraceJson["steps"][number]>
 
+/** The defined fields among these, in this order. The supervisor loads this module, and does not load Effect. */
+const pick = <A, K extends keyof A>(from: A, ...keys: ReadonlyArray<K>): Pick<A, K> =>
+  Object.fromEntries(keys.flatMap((key) => from[key] === undefined ? [] : [[key, from[key]]])) as Pick<A, K>
+
 /** The JSON result of one configuration; see `checkResult`. */
 export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
   const { configuration, constants, error, expected, report, suite } = outcome
@@ -24,42 +28,16 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     expected: expected.verdict,
     asExpected: isAsExpected(outcome),
     ...(differing.length > 0 && { differences: differing }),
-    properties: report.properties.map(({ fairness, kind, name, parameters, reachedBy, replay, trace, verdict }) => ({
-      name,
-      kind,
-      verdict,
-      ...(parameters !== undefined && { parameters }),
-      ...(trace !== undefined && { trace }),
-      ...(fairness !== undefined && { fairness }),
-      ...(replay !== undefined && { replay }),
-      ...(reachedBy !== undefined && { reachedBy }),
-    })),
-    coverage: report.coverage,
-    stuttering: report.stuttering,
-    ...(report.symmetric !== undefined && { symmetric: report.symmetric }),
-    ...(report.outside !== undefined && { outside: report.outside }),
+    properties: report.properties.map((property) =>
+      pick(property, "name", "kind", "verdict", "parameters", "trace", "fairness", "replay", "reachedBy")
+    ),
+    ...pick(report, "coverage", "stuttering", "symmetric", "outside"),
     ...((report.outside ?? 0) > 0 && { withinConstraint: true }),
-    ...(report.vacuous !== undefined && { vacuous: report.vacuous }),
-    ...(report.caught !== undefined && { caught: report.caught }),
-    ...(report.remarks !== undefined && { remarks: report.remarks }),
-    ...(report.assumptions !== undefined && { assumptions: report.assumptions }),
+    ...pick(report, "vacuous", "caught", "remarks", "assumptions"),
     ...appliedRulesOf(report),
-    ...(report.unaudited !== undefined && { unaudited: report.unaudited }),
-    ...(report.sampledAudits !== undefined && { sampledAudits: report.sampledAudits }),
-    ...(report.auditCost !== undefined && { auditCost: report.auditCost }),
-    ...(report.undecided !== undefined && { undecided: report.undecided }),
-    distinct: report.distinct,
-    ...(report.distinctExact !== undefined && { distinctExact: report.distinctExact }),
-    generated: report.generated,
-    depth: report.depth,
-    ...(report.walks !== undefined && { walks: report.walks }),
-    seconds: report.seconds,
-    userCalls: report.userCalls,
-    peakMemoryBytes: report.peakMemoryBytes,
-    collisionProbability: report.collisionProbability,
-    ...(report.stopped !== undefined && { stopped: report.stopped }),
-    ...(report.growing !== undefined && { growing: report.growing }),
-    ...(report.profile !== undefined && { profile: report.profile }),
+    ...pick(report, "unaudited", "sampledAudits", "auditCost", "undecided"),
+    ...pick(report, "distinct", "distinctExact", "generated", "depth", "walks", "seconds", "userCalls"),
+    ...pick(report, "peakMemoryBytes", "collisionProbability", "stopped", "growing", "profile"),
     ...(error !== undefined && { error }),
   }
 }

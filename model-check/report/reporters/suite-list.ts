@@ -18,12 +18,15 @@ export const overviewText = (suites: ReadonlyArray<Suite>, width: number): strin
   return [...lines.toSorted(), "", "touchstone list SUITE shows its configurations and constants"].join("\n")
 }
 
-const showExpected = (expected: Expected): string =>
-  expected.verdict === "holds"
-    ? expected.fuzz === undefined
-      ? expected.search === undefined ? "holds" : "holds, by symbolic search"
-      : `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
-    : `violates ${expected.property}${expected.steps === undefined ? "" : ` in ${counted(expected.steps, "step")}`}`
+const showExpected = (expected: Expected): string => {
+  if (expected.verdict === "violated") {
+    return `violates ${expected.property}${
+      expected.steps === undefined ? "" : ` in ${counted(expected.steps, "step")}`
+    }`
+  }
+  if (expected.fuzz !== undefined) return `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
+  return expected.search === undefined ? "holds" : "holds, by symbolic search"
+}
 
 /**
  * Formats suites with their configurations, constants and expected verdicts, as `touchstone list` does.

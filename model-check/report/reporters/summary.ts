@@ -73,12 +73,13 @@ const suiteCount = (outcomes: Outcomes): number => new Set(outcomes.map(({ suite
 
 const isLargeRun = (outcomes: Outcomes): boolean => outcomes.length > MAX_LISTED && suiteCount(outcomes) > 1
 
-const isShown = (outcome: SummaryOutcome): boolean => outcome.expected.verdict === "violated" && isAsExpected(outcome)
+const isViolatedAsExpected = (outcome: SummaryOutcome): boolean =>
+  outcome.expected.verdict === "violated" && isAsExpected(outcome)
 
 const isSeededBug = (outcome: SummaryOutcome): boolean =>
-  isShown(outcome) && outcome.configuration.startsWith("sabotage")
+  isViolatedAsExpected(outcome) && outcome.configuration.startsWith("sabotage")
 
-const isLimitation = (outcome: SummaryOutcome): boolean => isShown(outcome) && !isSeededBug(outcome)
+const isLimitation = (outcome: SummaryOutcome): boolean => isViolatedAsExpected(outcome) && !isSeededBug(outcome)
 
 const isOnlyFuzzed = (outcome: SummaryOutcome): boolean =>
   outcome.expected.verdict === "holds" && outcome.report.walks !== undefined && isAsExpected(outcome)

@@ -8,7 +8,7 @@
 import type { Growing, Report, Stopped } from "../../engine/report.ts"
 import { hintText } from "../diagnosis/hint.ts"
 import { profileTable } from "../diagnosis/profile.ts"
-import { differences, isAsExpected } from "../outcome/judgement.ts"
+import { differences, incomplete, isAsExpected } from "../outcome/judgement.ts"
 import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
 import { showByteSize } from "../text/byte-size.ts"
 import { nameOf, showConstants } from "../text/configuration.ts"
@@ -42,15 +42,15 @@ const STOPPED: { readonly [why in Stopped]: string } = {
   error: "an error occurred",
 }
 
-const reasonOf = ({ outside = 0, properties, stopped, typedRemarks = [], undecided }: TextReport): string => {
+const reasonOf = (report: TextReport): string => {
+  const { outside = 0, stopped, typedRemarks = [], undecided } = report
   if (stopped !== undefined) return STOPPED[stopped]
   if (outside > 0 && undecided === undefined) {
     return "a state that was not reached within the constraint may be reachable beyond it"
   }
   // The search was complete, so a bound of the model left a property open. A remark names the bound.
-  const open = properties.filter(({ verdict }) => verdict === "incomplete").map(({ name }) => name)
   return typedRemarks.find(({ kind }) => kind === "undecided")?.text ??
-    `a bound of the model leaves ${open.join(", ")} undecided`
+    `a bound of the model leaves ${incomplete(report).join(", ")} undecided`
 }
 
 /** Formats a verdict, qualified if it holds only within a constraint. */
@@ -102,25 +102,25 @@ const symmetryText = (lists: ReadonlyArray<ReadonlyArray<string>> = []): string 
 }
 
 /** Formats the state counts and the depth. */
-const exploredText = (
-  { depth, distinct, distinctExact, generated, stopped, symmetric, walks }: TextReport,
-): string =>
-  distinctExact !== undefined
-    ? [
-      `${separated(distinctExact)} distinct ${distinct === 1 ? "state" : "states"}`,
-      ...(stopped === undefined || stopped === "violation" ? [`${count(generated)} generated`] : []),
-      ...(depth > 0 ? [`depth ${depth}`] : []),
-    ].join(", ")
-    : walks === undefined
-    ? `${counted(distinct, "distinct state")}${symmetryText(symmetric)}, ${count(generated)} generated, depth ${depth}`
-    : `${counted(walks, "walk")}, ${count(generated)} steps in total, longest ${depth - 1}`
+const exploredText = ({ depth, distinct, distinctExact, generated, stopped, symmetric, walks }: TextReport): string => {
+  if (walks !== undefined) return `${counted(walks, "walk")}, ${count(generated)} steps in total, longest ${depth - 1}`
+  if (distinctExact === undefined) {
+    return `${counted(distinct, "distinct state")}${symmetryText(symmetric)}, ${
+      count(generated)
+    } generated, depth ${depth}`
+  }
+  return [
+    `${separated(distinctExact)} distinct ${distinct === 1 ? "state" : "states"}`,
+    ...(stopped === undefined || stopped === "violation" ? [`${count(generated)} generated`] : []),
+    ...(depth > 0 ? [`depth ${depth}`] : []),
+  ].join(", ")
+}
 
 /** Formats the rendered outcome of one configuration; see `outcomeText`. */
 export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOptions = {}): string => {
   const { detailed = false, longest = Infinity } = options
   const { constants, error, expected, hints = [], report } = outcome
   const { collisionProbability, stopped } = report
-  const complete = stopped === undefined
   const shown = showConstants(constants)
   const isTruncated = report.properties.some((property) =>
     shownSteps(property, options).some((line) => line.length > longest)
@@ -137,7 +137,9 @@ export const renderedText = (outcome: TextOutcome, paint: Paint, options: TextOp
         collisionProbability === 0 ? "0" : `at most ${collisionProbability.toExponential(1)}`
       }`,
     ]),
-    ...(complete || stopped === "violation" ? [] : [`  ${paint("yellow", `stopped: ${reasonOf(report)}`)}`]),
+    ...(stopped === undefined || stopped === "violation"
+      ? []
+      : [`  ${paint("yellow", `stopped: ${reasonOf(report)}`)}`]),
     ...[...growingLines(report), ...hints.map(hintText)].map((line) => `  ${paint("yellow", line)}`),
     ...outsideLines(report, paint),
     ...stutteringLines(outcome, paint),

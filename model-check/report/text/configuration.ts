@@ -10,6 +10,11 @@ import { showString } from "./string.ts"
 export const nameOf = ({ configuration, suite }: { readonly suite: string; readonly configuration: string }): string =>
   suite === "" ? configuration : `${suite}/${configuration}`
 
+const showConstant = (value: ConstantsOf[string]): string => {
+  if (typeof value === "string") return showString(value)
+  return typeof value === "object" ? JSON.stringify(value) : String(value)
+}
+
 /**
  * Formats the constants of a configuration on one line.
  *
@@ -24,10 +29,4 @@ export const nameOf = ({ configuration, suite }: { readonly suite: string; reado
  * @category Reports
  */
 export const showConstants = (constants: ConstantsOf): string =>
-  Object.entries(constants)
-    .map(([name, value]) =>
-      `${name}=${
-        typeof value === "string" ? showString(value) : typeof value === "object" ? JSON.stringify(value) : value
-      }`
-    )
-    .join(", ")
+  Object.entries(constants).map(([name, value]) => `${name}=${showConstant(value)}`).join(", ")

@@ -27,27 +27,26 @@ export const legible = (text: string, isOneLine = false): string =>
 
 /** Applies {@link legible} to every string and key in plain data. */
 export const legibleData = <A>(data: A, isOneLine = true): A => {
-  const made = (value: unknown): unknown =>
-    typeof value === "string"
-      ? legible(value, isOneLine)
-      : typeof value !== "object" || value === null
-      ? value
-      : Array.isArray(value)
-      ? value.map((item) => legibleData(item))
-      : Object.fromEntries(
-        // An error message may span several lines.
-        Object.entries(value).map(([name, item]) => [legible(name, true), legibleData(item, name !== "message")]),
-      )
-  return made(data) as A
+  if (typeof data === "string") return legible(data, isOneLine) as A
+  if (typeof data !== "object" || data === null) return data
+  if (Array.isArray(data)) return data.map((item: unknown) => legibleData(item)) as A
+  // An error message may span several lines.
+  return Object.fromEntries(
+    Object.entries(data).map(([name, item]) => [legible(name, true), legibleData(item, name !== "message")]),
+  ) as A
 }
 
 /** Formats a string: unquoted if it looks like an identifier, otherwise quoted and escaped. */
 export const showString = (value: string): string =>
   /^[\p{L}_][\p{L}\p{N}_.-]*$/u.test(value) ? value : legible(JSON.stringify(value), true)
 
-/** Truncates text to at most `most` characters. */
-export const shortened = (text: string, most: number): string =>
-  text.length <= most ? text : `${text.slice(0, most - 1)}…`
+/** Truncates text to at most `maxLength` characters. */
+export const shortened = (text: string, maxLength: number): string =>
+  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`
+
+/** Lists the first names, and counts the others: `a, b and 3 more`. */
+export const firstNames = (names: ReadonlyArray<string>, shown: number): string =>
+  `${names.slice(0, shown).join(", ")}${names.length > shown ? ` and ${names.length - shown} more` : ""}`
 
 /** Indents lines by a number of spaces. */
 export const indented = (lines: ReadonlyArray<string>, width: number): ReadonlyArray<string> =>

@@ -26,6 +26,16 @@ export const crashesIn = ({ action }: Pick<TraceStep, "action">): boolean => END
 /** The name of a step's action, without the suffix that marks a crash in the middle of the step. */
 export const eventOf = ({ action }: Pick<TraceStep, "action">): string => String(action).replace(ENDS_IN_CRASH, "")
 
+/** If a step is an input, whose action is named `process.input`: these two names. */
+export const inputOf = (
+  processes: ReadonlyArray<string>,
+  step: Pick<TraceStep, "action">,
+): { readonly process: string; readonly name: string } | undefined => {
+  const event = eventOf(step)
+  const process = processes.findLast((process) => event.startsWith(`${process}.`))
+  return process === undefined ? undefined : { process, name: event.slice(process.length + 1) }
+}
+
 /**
  * A message in flight, without its age: the step that sent it (0 is the start), and the sender's incarnation number.
  */

@@ -7,7 +7,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import { showAction, showValue } from "../text/value.ts"
-import { crashesIn, eventOf } from "./flight.ts"
+import { crashesIn, eventOf, inputOf } from "./flight.ts"
 
 /** A step without the state that it leads to. */
 type Step = Pick<TraceStep, "action" | "parameters">
@@ -50,8 +50,8 @@ const systemSentence = (
   }
   if (event === "heal") return "The partition heals"
   if (event === "tick") return "Time passes"
-  const owner = processes.findLast((process) => event.startsWith(`${process}.`))
-  return owner && `${owner}: ${showAction(event.slice(owner.length + 1), step.parameters)}`
+  const input = inputOf(processes, step)
+  return input && `${input.process}: ${showAction(input.name, step.parameters)}`
 }
 
 /**

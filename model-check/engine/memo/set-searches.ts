@@ -1,0 +1,99 @@
+/**
+ * The distinct searches of a model's sets and bags, each with the known elements that match its pattern.
+ *
+ * @module
+ */
+import { assertInvariant } from "../assert-invariant.ts"
+import { type Layout, OutsideDomain } from "../state/layout.ts"
+import { snapshot } from "../state/snapshot.ts"
+
+/** A pattern search of a set or bag. */
+export interface Search {
+  readonly slot: number
+  readonly pattern: unknown
+  readonly matches: (element: unknown) => boolean
+  /** The fields of the known elements that match, in the order of discovery. */
+  readonly fields: Array<number>
+}
+
+/** The estimated size of a search without matches. */
+const SEARCH_BYTES = 600
+/** The estimated size that each matching field adds to a search. */
+const MATCH_BYTES = 12
+
+type Pattern = { readonly [field: string]: unknown }
+
+const PATTERNS: ReadonlySet<unknown> = new Set([Object.prototype, Array.prototype, null])
+
+/**
+ * Returns a test of whether an element agrees with a pattern in every field that the pattern names. For a pattern
+ * without fields (a string, a date, a class instance), the test is equality.
+ */
+export const matcher = (
+  pattern: unknown,
+  encode: (value: unknown) => string,
+): (element: unknown) => boolean => {
+  if (typeof pattern !== "object" || pattern === null || !PATTERNS.has(Object.getPrototypeOf(pattern))) {
+    const wanted = encode(pattern)
+    return (element) => encode(element) === wanted
+  }
+  const wanted = Object.entries(pattern).map(([field, value]) => [field, encode(value)] as const)
+  // `null` and `undefined` match no field of a pattern.
+  const has = (element: unknown): element is Pattern => element !== null && element !== undefined
+  return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
+}
+
+/** The pattern that matches all elements. Iteration and `size` search for it. */
+const everything = {}
+
+/** Numbers the searches of one model, and adds each newly discovered element to those that it matches. */
+export class SetSearches {
+  readonly all: Array<Search> = []
+  readonly #layout: Layout
+  readonly #numbers = new Map<string, number>()
+  /** Per slot: the number of the search for all its elements. */
+  readonly #ofAll: Array<number | undefined> = []
+
+  constructor(layout: Layout) {
+    this.#layout = layout
+    layout.onElement((slot, field, element) => {
+      for (const search of this.all) {
+        if (search.slot !== slot || !search.matches(element)) continue
+        layout.memory.take(MATCH_BYTES)
+        search.fields.push(field)
+      }
+    })
+  }
+
+  /** The number of the search of another slot, for a pattern that is derived from that of `search`. */
+  like(search: number, slot: number, derive: (pattern: unknown) => unknown): number {
+    const { pattern } = this.all[search]
+    return pattern === everything ? this.ofAll(slot) : this.of(slot, derive(pattern))
+  }
+
+  /** The number of the search for all elements of a slot. */
+  ofAll(slot: number): number {
+    return this.#ofAll[slot] ??= this.of(slot, everything)
+  }
+
+  /** The number of the search of a slot for a pattern. */
+  of(slot: number, pattern: unknown): number {
+    const layout = this.#layout
+    const encode = (value: unknown) => layout.encode(slot, value)
+    const key = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
+    const known = this.#numbers.get(key)
+    if (known !== undefined) return known
+    assertInvariant(layout.valueField[slot] < 0, "only sets and bags are searched")
+    const { instances, name, patternObjection } = layout.slots[slot]
+    const problem = patternObjection?.(pattern)
+    // A pattern that can never match is probably a typo, which would make a property hold vacuously.
+    if (problem !== undefined) throw new OutsideDomain({ name, expected: () => problem }, pattern)
+    const matches = pattern === everything ? () => true : matcher(pattern, encode)
+    const fields = layout.elementFields[slot].filter((field) => matches(layout.elementOf(field)))
+    layout.memory.entry(this.#numbers, SEARCH_BYTES + key.length + MATCH_BYTES * fields.length)
+    // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
+    const copy = pattern === everything ? everything : snapshot(pattern, instances)
+    this.#numbers.set(key, this.all.length)
+    return this.all.push({ slot, pattern: copy, matches, fields }) - 1
+  }
+}
