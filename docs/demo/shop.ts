@@ -32,6 +32,12 @@ const sale: NondeterministicObject<number, Order, OrderOk> = {
 /** The length of a day, and how long processes retain a day's state, in milliseconds. */
 const [DAY, MEMORY] = [3_000, 15_000]
 
+/** Raft's timeouts, in milliseconds. */
+const TIMEOUTS: { readonly [timer: string]: number | readonly [number, number] } = {
+  election: [400, 800],
+  heartbeat: 75,
+}
+
 const raft: ReplicatedStore = (service) =>
   raftCluster({ ...service, servers: ["s1", "s2", "s3"], seeking: {}, faults: { crashRecovery: "unbounded" } })
     .definition
@@ -58,7 +64,6 @@ export const bookshop = (
   const all = system.definition.processes
   const isStore = (name: string) => name.includes(".")
   const timersOf = (name: string) => Object.keys(all.find((one) => one.name === name)?.process.timers ?? {})
-  const timeOf = (timer: string) => timer === "election" ? [400, 800] as const : timer === "heartbeat" ? 75 : 300
   const known = new Set<string>()
   let onResponse: ((day: string, answer: unknown) => void) | undefined
   return {
@@ -69,7 +74,7 @@ export const bookshop = (
     clients: all.flatMap(({ name }) => name.startsWith("c") ? [name] : []),
     object: sale,
     options: (name, node) => ({
-      milliseconds: Object.fromEntries(timersOf(name).map((timer) => [timer, timeOf(timer)])),
+      milliseconds: Object.fromEntries(timersOf(name).map((timer) => [timer, TIMEOUTS[timer] ?? 300])),
       changed: (day, state) => {
         onResponse?.(day, state.answer)
         if (known.has(day)) return

@@ -56,8 +56,12 @@ export class FiniteQuery {
     ])
   }
 
+  #domain(sort: string): ReadonlyArray<string> {
+    return this.#domains.get(sort)!
+  }
+
   #tuples(sorts: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<string>> {
-    return product(sorts.map((sort) => this.#domains.get(sort)!))
+    return product(sorts.map((sort) => this.#domain(sort)))
   }
 
   #ground(formula: Formula, values: { readonly [variable: string]: string } = {}): string {
@@ -77,14 +81,14 @@ export class FiniteQuery {
   symbols({ assumptions, conclusion, step }: Condition): number {
     const total = (formulas: ReadonlyArray<Formula>): number =>
       formulas.reduce((sum, { bound, operands }) => {
-        const instances = bound.reduce((count, { sort }) => count * this.#domains.get(sort)!.length, 1)
+        const instances = bound.reduce((count, { sort }) => count * this.#domain(sort).length, 1)
         return sum + 1 + instances * total(operands)
       }, 0)
     return total([...assumptions, ...step.given, conclusion])
   }
 
   #isInRange(term: string): string {
-    return call("or", this.#domains.get(INT.name)!.map((point) => `(= ${term} ${point})`))
+    return call("or", this.#domain(INT.name).map((point) => `(= ${term} ${point})`))
   }
 
   /** In an exact query, a relation holds only of integers in range, so that the decoded state has all of its tuples. */
@@ -133,11 +137,11 @@ export class FiniteQuery {
       ...[...numbers, ...constants.map(({ name }) => name)].map((term) => this.#isInRange(term)),
       ...isExact ? this.#meanings() : [],
     ]
-    const constructors = (sort: string): string => this.#domains.get(sort)!.map((element) => `(${element})`).join(" ")
+    const constructors = (sort: string): string => this.#domain(sort).map((element) => `(${element})`).join(" ")
     return [
       ...space.vocabulary.sorts.map(({ name }) => `(declare-datatypes ((${name} 0)) ((${constructors(name)})))`),
       ...typeof integers === "number"
-        ? this.#domains.get(INT.name)!.map((point) => `(declare-const ${point} Int)`)
+        ? this.#domain(INT.name).map((point) => `(declare-const ${point} Int)`)
         : [],
       ...isExact
         ? Object.entries(NONLINEAR).map(([name, { definition }]) =>

@@ -7,7 +7,7 @@
  */
 import { type Callback, flatten, isList, list, partsOf, sampleOf, vague } from "./list.ts"
 import { type Body, type Exit, iterationOf } from "./loop.ts"
-import { alternatives, currentTracking, memoized, oneOf, untrackedRefusal } from "./nondeterminism.ts"
+import { activeTracking, alternatives, currentTracking, memoized, oneOf, untrackedRefusal } from "./nondeterminism.ts"
 import { objectLiteral, originOf } from "./object.ts"
 import { assign, type Local } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
@@ -42,7 +42,7 @@ export const TRUSTED_RESULT = arbitrary(untrackedRefusal)
 /** Values that together cover the elements of a list. */
 export const samplesOf = (parts: ReadonlyArray<Part>): Values =>
   parts.flatMap((part) => alternatives(() => sampleOf(part))).filter((sample) => sample !== ABSENT)
-    .map((sample) => currentTracking()!.isUntrackedCommand(sample) ? UNTRACKED_COMMAND : sample)
+    .map((sample) => activeTracking().isUntrackedCommand(sample) ? UNTRACKED_COMMAND : sample)
 
 /** The samples of the lists that `listOf` has made. */
 const summaries = new WeakMap<object, Values>()
@@ -72,7 +72,7 @@ const joinObjects = (one: object, other: object, widens: boolean): unknown => {
     const both = Object.hasOwn(one, name) && Object.hasOwn(other, name)
       ? join(own, Reflect.get(other, name), widens)
       : APART
-    if (both === APART && (STRUCTURAL.has(name) || currentTracking()!.tracksField(name))) return APART
+    if (both === APART && (STRUCTURAL.has(name) || activeTracking().tracksField(name))) return APART
     // A field with an arbitrary value may also be absent.
     if (!Object.is(both, own) && !isArbitrary(own)) changes[name] = both === APART ? UNTRACKED : both
   }
@@ -90,7 +90,8 @@ const join = (one: unknown, other: unknown, widens: boolean): unknown => {
     // Only a trusted result may be called, so it does not cover another value.
     return [one, other].find((value) => isArbitrary(value) && value !== TRUSTED_RESULT) ?? UNTRACKED
   }
-  if (termOf(one) !== undefined && termOf(one)!.formula.text === termOf(other)?.formula.text) return one
+  const text = termOf(one)?.formula.text
+  if (text !== undefined && text === termOf(other)?.formula.text) return one
   if (widens && isInteger(one) && isInteger(other)) return UNTRACKED
   if (isList(one) && isList(other)) return joinLists(one, other, widens)
   return isPlainObject(one) && isPlainObject(other) ? joinObjects(one, other, widens) : APART

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { equal, less } from "../logic/formula.ts"
 import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
 import { guess } from "./nondeterminism.ts"
@@ -38,7 +39,8 @@ const termEquals = (one: Term, other: unknown): boolean => {
 
 /** `one === other`. */
 export const isEqual = (one: unknown, other: unknown): boolean => {
-  if (isArbitrary(one) || isArbitrary(other)) return guessFor(one, other)!
+  const guessed = guessFor(one, other)
+  if (guessed !== undefined) return guessed
   // No other symbolic value is null or undefined.
   if ([one, other].some((value) => value === null || value === undefined)) return one === other
   for (const symbolic of [symbolicOf(one), symbolicOf(other)]) {
@@ -92,13 +94,13 @@ export const isTruthy = (value: unknown): boolean => {
 /** Like `isSameValue`, but it branches on symbolic terms, and is `undefined` for collections, whose order is unknown. */
 export const isSameData = (one: unknown, other: unknown): boolean | undefined => {
   if (isArbitrary(one) || isArbitrary(other)) return undefined
+  // Unlike `===`, it takes NaN to equal itself.
+  if (isPrimitive(one) && isPrimitive(other)) return isSameValue(one, other)
   if ([one, other].some((value) => isPrimitive(value) || termOf(value))) return isEqual(one, other)
   if (!isPlainObject(one) || !isPlainObject(other) || [one, other].flatMap(Object.values).some(isArbitrary)) {
     return undefined
   }
   const keys = Object.keys(one)
   if (keys.length !== Object.keys(other).length || !keys.every((key) => Object.hasOwn(other, key))) return false
-  // `isSameValue` compares the encodings of objects, in which NaN equals itself.
-  const isSameField = (key: string) => [one[key], other[key]].every(Number.isNaN) || isSameData(one[key], other[key])
-  return keys.reduce<boolean | undefined>((isSame, key) => isSame && isSameField(key), true)
+  return keys.reduce<boolean | undefined>((isSame, key) => isSame && isSameData(one[key], other[key]), true)
 }

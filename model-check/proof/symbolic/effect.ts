@@ -99,9 +99,10 @@ const WRAPPERS = new Map<unknown, Wrapper>([
   [Match.exhaustive, exhaustive],
 ])
 
+WRAPPERS.forEach(trust)
+
 /** The wrapper of one of Effect's functions, if it has one. */
-export const effectFunction = (callee: unknown): Wrapper | undefined =>
-  WRAPPERS.has(callee) ? trust(WRAPPERS.get(callee)!) : undefined
+export const effectFunction = (callee: unknown): Wrapper | undefined => WRAPPERS.get(callee)
 
 /** The result of `make`. It fills in tags, and drops the fields that a struct does not declare. */
 const made = (ast: SchemaAST.AST, value: unknown): unknown => {

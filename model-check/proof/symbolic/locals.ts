@@ -139,7 +139,7 @@ export class Locals {
   #accept(declaration: AnyNode, binding: Binding): void {
     const statement = this.#parents.get(declaration)!
     const isConstant = statement.type === "VariableDeclaration" && statement.kind === "const"
-    const assignments = binding.changes.filter((change) => targetOf(change)!.type === "Identifier")
+    const assignments = binding.changes.filter((change) => targetOf(change)?.type === "Identifier")
     const isOwned = assignments.length === 0 && this.#isUnshared(declaration, binding)
     // A change that is left out here is refused when it runs. An assignment to a constant must not start to work.
     const allowed = isConstant ? [] : assignments
@@ -155,6 +155,10 @@ export class Locals {
     this.#accepted.push({ ...binding, changes })
   }
 
+  #isResultUsed(change: AnyNode): boolean {
+    return this.#parents.get(change)?.type !== "ExpressionStatement"
+  }
+
   /** Whether a node runs only if some value is, or is not, nullish. An arbitrary value would take just one branch. */
   #isOptional(node: AnyNode): boolean {
     const path = [node, ...this.ancestors(node)]
@@ -168,7 +172,7 @@ export class Locals {
 
   /** The uses of a variable that may run before a position. Shadowing is ignored, which only adds some. */
   #usesBefore({ changes, name, scope }: Binding, end: number): ReadonlyArray<AnyNode> {
-    const targets = changes.map((change) => targetOf(change)!)
+    const targets = changes.flatMap((change) => targetOf(change) ?? [])
     return descendantsOf(scope).filter((node) => {
       if (node.type !== "Identifier" || node.name !== name || targets.some(({ start }) => start === node.start)) {
         return false
@@ -197,7 +201,7 @@ export class Locals {
     const end = Math.max(...changes.map((change) => this.#lastPosition(change, scope)))
     // `sort` and `add` return their receiver, which is a second reference if a change can follow.
     const leaks = (change: AnyNode): boolean =>
-      CHAINABLE.has(methodOf(change)) && this.#parents.get(change)!.type !== "ExpressionStatement" &&
+      CHAINABLE.has(methodOf(change)) && this.#isResultUsed(change) &&
       (change.end < end || this.ancestors(change).some((outer) => isLoop(outer) || changes.includes(outer)))
     // The methods of an object are the user's, whatever their names, and can pass `this` on.
     const init = unwrapped(declaration.init)
@@ -220,7 +224,7 @@ export class Locals {
       const changes = binding.changes.filter((change) => contains(loop, change))
       if (changes.length === 0 || contains(loop, binding.scope)) return []
       const own = this.ancestors(loop).find(isFunction)
-      const isRead = changes.some((change) => this.#parents.get(change)!.type !== "ExpressionStatement") ||
+      const isRead = changes.some((change) => this.#isResultUsed(change)) ||
         this.#usesBefore(binding, this.#lastPosition(loop, binding.scope))
           .some((use) => contains(loop, use) || this.ancestors(use).find(isFunction) !== own)
       const kinds = new Set(changes.map(accumulationOf))
@@ -235,5 +239,5 @@ export const accumulationOf = (change: AnyNode): string | undefined => {
   const addsOne = change.type === "AssignmentExpression"
     ? change.operator === "+=" && change.right.type === "Literal" && change.right.value === 1
     : change.type === "UpdateExpression" && change.operator === "++"
-  return addsOne && targetOf(change)!.type === "Identifier" ? "count" : undefined
+  return addsOne && targetOf(change)?.type === "Identifier" ? "count" : undefined
 }

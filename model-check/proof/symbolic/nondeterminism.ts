@@ -39,6 +39,12 @@ let frame: Frame | undefined
 /** The focus of the handler that is being translated. Statements have none: they must be exact. */
 export const currentTracking = (): Tracking | undefined => tracking
 
+/** The focus, for code that approximates. */
+export const activeTracking = (): Tracking => {
+  assertInvariant(tracking !== undefined, "only a handler with a focus is approximated")
+  return tracking!
+}
+
 /** Runs `body` with a focus. */
 export const withTracking = <A>(given: Tracking | undefined, body: () => A): A => {
   assertInvariant(tracking === undefined, "one handler is translated at a time")

@@ -177,7 +177,8 @@ export const lookUp = (container: object, given: unknown): unknown => {
 
 /** `Object.hasOwn(record, key)`. */
 export const hasKey = (record: any, key: any): boolean => {
-  if (isArbitrary(record) || isArbitrary(key)) return guessFor(record, key)!
+  const guessed = guessFor(record, key)
+  if (guessed !== undefined) return guessed
   if ((symbolicOf(record) ?? symbolicOf(key) ?? currentTracking()) === undefined) return Object.hasOwn(record, key)
   const value = lookUp(record, key)
   return guessFor(value) ?? value !== ABSENT

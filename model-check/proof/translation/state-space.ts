@@ -111,19 +111,19 @@ export class StateSpace {
 
   #heap(path: string, kind: CollectionKind): Heap {
     const name = `${path}/${kind}`
-    if (!this.heaps.has(name)) {
-      if (this.heaps.size >= MAX_TEMPLATES) refuse("collections of unbounded depth", "keep them in a flat list")
-      const heap = new CollectionHeap(name, kind, {
-        cell: (path, parameters, result) => this.#cell(undefined, path, parameters, result),
-        heaps: this.heapsAt(name),
-        noteStored: (template) => this.noteStored(name, template),
-        noteIndexed: () => this.noteIndexed(path),
-        noteCounted: () => this.noteCounted(name),
-      })
-      this.heaps.set(name, heap)
-      this.version++
-    }
-    return this.heaps.get(name)!
+    const known = this.heaps.get(name)
+    if (known !== undefined) return known
+    if (this.heaps.size >= MAX_TEMPLATES) refuse("collections of unbounded depth", "keep them in a flat list")
+    const heap = new CollectionHeap(name, kind, {
+      cell: (path, parameters, result) => this.#cell(undefined, path, parameters, result),
+      heaps: this.heapsAt(name),
+      noteStored: (template) => this.noteStored(name, template),
+      noteIndexed: () => this.noteIndexed(path),
+      noteCounted: () => this.noteCounted(name),
+    })
+    this.heaps.set(name, heap)
+    this.version++
+    return heap
   }
 
   /** The heaps for the values of a place. Once a path has had unknown keys, every object there counts as a record. */

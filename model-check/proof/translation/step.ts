@@ -75,7 +75,7 @@ export const stepAlong = ({ facts, guard, parameters }: Transition, paths: Reado
     next: (cell) => {
       const old = oldValue(cell)
       const own = paths.reduce(
-        (rest, { writes }, index) => writes.has(cell) ? ifThenElse(isTaken(index), writes.get(cell)!, rest) : rest,
+        (rest, { writes }, index) => ifThenElse(isTaken(index), writes.get(cell) ?? rest, rest),
         old,
       )
       const written = ifThenElse(isOwn(cell), own, old)

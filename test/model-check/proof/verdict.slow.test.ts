@@ -274,6 +274,7 @@ describe("a violation that is too deep for the model check", () => {
     [afterLookUp("Math.ceil(7 / (i + 1)) * (i + 1)"), "not-inductive"],
     ["s.n > 1001 && Number() === 0", "not-inductive"],
     ["s.n > 1001 && isSameValue({ a: NaN }, { a: NaN })", "not-inductive"],
+    ["s.n > 1001 && isSameValue(NaN, NaN)", "not-inductive"],
     ["s.n > 1001 && Map.groupBy([1], () => NaN).has(NaN)", "not-inductive"],
     ["{ const o = { b: false, at() { return this } }, alias = o.at(); o.b = s.n > 1001; return alias.b }", "refused"],
   ])("is not proved away: %s", async (isBad, verdict) => {
