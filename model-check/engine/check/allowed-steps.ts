@@ -16,7 +16,7 @@ const STEPS = 16
 /** The table and bit that record in which states a step is allowed. */
 export interface Allowed {
   readonly table: LookUpTable<Uint16Array<ArrayBuffer>>
-  /** The mask of the step's bit in each cell. */
+  /** The bit that is set in a cell of the table if the step is allowed in that cell's states. */
   readonly bit: number
 }
 

@@ -164,8 +164,8 @@ export class Refinement implements OutcomeMarshaller {
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
-    // The steps' decision trees are kept apart from the concrete model's. Otherwise, each growth of a step's read set
-    // would invalidate the caches that depend on the concrete model's trees.
+    // The trees that cache allowed steps get a store of their own. In the concrete model's store, each new read by one
+    // of them would invalidate that model's tables.
     this.#trees = new DecisionTrees(calls.layout, calls.recorder)
     this.#allowed = new AllowedSteps(calls.layout)
   }

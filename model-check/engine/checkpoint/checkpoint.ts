@@ -364,7 +364,7 @@ export class Part {
     return (this.#rest.values() as Generator<Int32Array>).drop(2).take(this.header.liveness?.attached ?? 0)
   }
 
-  /** The stored frontier. */
+  /** The unexpanded states that the checkpoint stores, in batches. */
   *waiting(): Generator<StateTransfer> {
     yield* (this.#rest.values() as Generator<StateTransfer>).drop(2 + (this.header.liveness?.attached ?? 0))
   }

@@ -114,8 +114,8 @@ class Resumption {
   }
 
   /**
-   * Loads the states of a part. Before the first part is loaded, the visited set must contain exactly the initial
-   * states.
+   * Loads the states from one thread's part of the checkpoint. Before the first part is loaded, the visited set must
+   * contain exactly the initial states.
    */
   *#loadStates(part: Part, instances: Int32Array): Generator<Batch> {
     const { traces } = this.#search

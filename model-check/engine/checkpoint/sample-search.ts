@@ -58,7 +58,7 @@ export class SampleSearch implements VisitedSet {
   readonly ids: ReadonlyArray<number>
   /** The fingerprints of the successors that are not in the sample. */
   readonly outside = { lo: new Array<number>(), hi: new Array<number>() }
-  /** The id of each state that this search has entered, indexed by the state's number in this search. */
+  /** The id of each state that this search has explored, indexed by the state's number in this search. */
   readonly reached: Array<number> = []
   /** Maps the id of a sampled state to the minimum depth at which this search has reached the state. */
   readonly depths = new Map<number, number>()
@@ -70,7 +70,7 @@ export class SampleSearch implements VisitedSet {
   /** Whether some state has a shorter path than the stored one. */
   hasShortcut = false
 
-  /** The sampled states, in the order of `ids`. An entry is cleared once the search has entered its state. */
+  /** The sampled states, in the order of `ids`. An entry is cleared once the audit has reached its state. */
   readonly #pending: Array<SampledState | undefined>
   readonly #indices = new FingerprintSet(new Memory(), true)
   readonly #names: Array<string> = []
@@ -136,8 +136,8 @@ export class SampleSearch implements VisitedSet {
   }
 
   /**
-   * Records a step that the audit has taken. Returns whether the audit should enter the step's target. It does so only
-   * if the target is in the sample, and the checkpointed search first reached it by this step.
+   * Records a step that the audit has taken. Returns whether the audit should explore the step's target. It explores
+   * only sampled states, and each only by the step that the checkpoint stores for it.
    */
   #enters(index: number, from: number, instance: number, depth: number): boolean {
     if (from >= 0 && this.exploration.liveness !== undefined) {

@@ -28,8 +28,8 @@ interface Settings {
 export class DeadMessageReduction implements Reduction {
   /**
    * Whether to drop all but a sample of the successors. This is a cheap way to discover more local steps of the
-   * processes, from which dead messages are inferred. A successor that adds an entry to the tables of `MessageRemoval`
-   * is always kept.
+   * processes, from which dead messages are inferred. A successor that shows something new about a process or its
+   * messages is always kept.
    */
   isSampling = false
 

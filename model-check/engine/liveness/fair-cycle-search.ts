@@ -188,9 +188,7 @@ export class FairCycleSearch {
     return { state, isOutside: !this.#explored.isExpanded(state) }
   }
 
-  /**
-   * A successor that the search has not found also leaves a property undecided. The first initial state stands for it.
-   */
+  /** If a step leads to a state that the search has not found, the property is undecided. It is reported at state 0. */
   #unknownCutOff(): CutOff | undefined {
     return this.#isWhole ? undefined : { state: 0, isOutside: true }
   }

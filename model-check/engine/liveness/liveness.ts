@@ -61,13 +61,13 @@ export interface Scope {
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/** The position of a label that is false in every state. */
+/** The position, among a state's label bits, of a bit that is never set. */
 const NEVER = 0
-/** The position of the label that is set once the state is expanded. */
+/** The position, among a state's label bits, of the bit that is set once the state is expanded. */
 const EXPANDED = 1
-/** The position of the label that is set if fairness forces a step out of the state. */
+/** The position, among a state's label bits, of the bit that is set if fairness forces a step out of the state. */
 const MUST_LEAVE = 2
-/** The position of the first label that a predicate of the model computes. */
+/** The position, among a state's label bits, of the first bit that holds the value of one of the model's predicates. */
 const FIRST = 3
 
 /** The bytes needed to store the abstract state of one state under one refinement. */

@@ -70,8 +70,8 @@ export interface Occurrence {
   /** The high 32 bits of the same signatures. */
   readonly hi: ReadonlyArray<number>
   /**
-   * Caches the change to the fingerprint when this fact is permuted, indexed by what its names are mapped to. Absent if
-   * the names can be mapped in more than `DENSE_IMAGES` ways.
+   * Caches the change to the fingerprint when the names in this field and value are permuted. It is indexed by the
+   * permuted names. Absent if the names can be mapped in more than `DENSE_IMAGES` ways.
    */
   readonly dense: Int32Array | undefined
   /** Replaces `dense` if that is absent. The key is the comma-separated list of the permuted names. */

@@ -41,7 +41,7 @@ const ascending = (one: number, other: number): number => one - other
 
 /** Evaluates calls on permuted states, using the memo where possible. */
 export class PermutedRun implements StateOverride {
-  /** The node of the memo that the last run reached. */
+  /** The node that the last evaluation reached in the trie of earlier calls (`run-memo.ts`). */
   node = 0
   /**
    * The number of entries of `ReadSet.items` that the last run has read. It is -1 if the run read a field that has no
@@ -64,7 +64,7 @@ export class PermutedRun implements StateOverride {
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The searches that this run has made, each encoded by `encodeSearch`. */
+  /** The pattern searches of sets and bags that this evaluation has made, each encoded by `encodeSearch`. */
   readonly #searched: Array<number> = []
   /**
    * The *trail*: the reads of this run, up to its first search. The run for the next permutation usually starts with
@@ -109,15 +109,15 @@ export class PermutedRun implements StateOverride {
     this.items = 0
     this.node = root
     this.#resume(permutation)
-    // Follow the memo as far as it knows this run, without calling the function.
+    // Look up the reads in the trie of earlier calls for as long as they match, without calling the function.
     while (memo.kind(this.node) === READS) {
       const read = memo.datum(this.node)
       if (read >= 0) this.#read(read)
       else this.#search(read)
     }
     if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
-    // The memo ends here, so the function must run. It first repeats the reads made so far, from `#shown`; its further
-    // reads extend the memo.
+    // No earlier call has made these reads, so the function must run. Its first reads are answered from `#shown`, and
+    // its further reads extend the trie.
     let result = 0
     this.#failure = undefined
     this.#logged = this.#layout.holdsInstances || this.#calls.onReads !== undefined ? new Set() : undefined

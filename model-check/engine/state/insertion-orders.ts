@@ -28,8 +28,8 @@ import { AUDITS, type SkippedCalls, type Suspicion, VaryingLocations } from "./v
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
 
 /**
- * An implication found by the order audit. Its premises are locations, and it takes effect once the insertion order
- * varies at all of them. It then either marks `target` as varying, or reports `dependence` as an error.
+ * An implication that the order audit has found. If the insertion order varies at all `premises`, then either it varies
+ * at `target` too, or a result is ambiguous, which is reported as the error `dependence`.
  */
 interface Rule<L> {
   readonly premises: ReadonlyArray<L>

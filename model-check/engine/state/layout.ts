@@ -132,7 +132,7 @@ export class Layout {
    * computed lazily.
    */
   readonly #ranks: Array<number> = []
-  /** For each slot: whether the entries of `#ranks` for its elements are up to date. */
+  /** For each slot: whether `#ranks` has the current sort position of each of its elements. */
   readonly #isRanked: Array<boolean> = []
   /** For each field: its width in bits once the layout has settled. */
   readonly #bits: Array<number> = []

@@ -380,8 +380,8 @@ export class Examiner {
   }
 
   /**
-   * Whether a stuttering step in the current case would satisfy a predicate's premise, although no real step has yet.
-   * The caller must then not evaluate this hypothetical step, which would make a vacuous property look exercised.
+   * Whether a stuttering step would be the first step to satisfy the premise of an implication. The caller must then
+   * skip this hypothetical step, because it would make a vacuous property look exercised.
    */
   #satisfiesPremise({ property, call }: Predicate): boolean {
     const { premises } = this.predicates

@@ -325,7 +325,7 @@ export class Reachability {
       const set = this.#reached = diagrams.union(found, examined)
       if (set !== examined) {
         sets.admit(set)
-        // Only the new states need to be examined, but the whole set is used if its diagram is smaller.
+        // Only the new states need to be examined. Examine all states instead if their diagram has fewer nodes.
         added = diagrams.difference(set, examined)
         const isRetried = Number.isInteger(Math.log2(round)) && examiner.retry()
         if (isRetried || diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set

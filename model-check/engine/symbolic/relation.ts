@@ -81,7 +81,7 @@ export const UNSATURATED: Relation = { id: 0, level: 0, byValue: NO_ARCS, always
 
 const labelOf = ({ field, operand, operation, read }: Literal): string => `${field} ${read} ${operation} ${operand}`
 
-/** A label that is equal only for equal cubes. */
+/** A map key that is equal only for equal cubes. */
 export const labelOfCube = (cube: Cube): string => cube.map(labelOf).join()
 
 /** Builds the relations of one search. */
