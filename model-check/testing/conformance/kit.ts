@@ -229,6 +229,7 @@ export const runKit = async <Case extends string>(
   let run = new KitRun(kit, settings)
   if (settings.replay !== undefined) return run.replay(settings.replay, () => ({ scenario }), options)
   let result = await run.search(scenario, { maxSteps: ordinarySteps, ...options })
+  // The second search starts afresh, so that the executions which the first cut off do not make it incomplete.
   if (result.violation === undefined && result.cut > 0 && ordinarySteps < SEARCH_LIMITS.maxSteps) {
     run = new KitRun(kit, settings)
     result = await run.search(scenario, options)

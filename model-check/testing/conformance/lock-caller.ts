@@ -185,6 +185,7 @@ export class LockCaller {
     const { method, monitor, reach, token, world } = this.#context
     const owner = this.id
     const isShared = this.#isShared
+    // A call that waits gets its lease just before it returns, unless a fault has delayed the reply.
     const since = this.#since = method === "tryAcquire" || monitor.wasDisturbed(owner, called) ? called : world.now
     this.#earlierFaults = world.faults.length
     const issued = token && !isShared ? checkToken(token(handle)) : undefined

@@ -126,6 +126,7 @@ export class LockMonitor {
   #isValid({ owner, since }: Grant): boolean {
     const { lease, renews } = this.#terms
     if (hasCrashed(this.#world, owner)) return false
+    // Background renewals keep a lease alive, unless a fault may have hit one of them.
     return this.#world.now < since + lease || (renews && !this.wasDisturbed(owner, since))
   }
 }

@@ -84,6 +84,7 @@ const probe = async (context: LockContext, create: (id: string) => LockClient<un
     world.fail("progress", `every holder has released the lock, but ${outcome}`)
     return false
   }
+  // After a fault or an overrun, the lock may rightly stay taken until a lease expires.
   if (world.faults.length === 0 && !monitor.hasOverrun) {
     const readers = hasReaders ? callersOf("reader", 2, true) : []
     if (hasReaders && await expectFree(readers)) await releaseAll(readers)

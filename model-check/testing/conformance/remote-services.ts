@@ -114,6 +114,7 @@ export class RemoteServices {
     world.invariant("progress", () => {
       this.steps++
       const lastFault = Math.max(this.lastFailure ?? 0, world.faults.at(-1)?.time ?? 0)
+      // The time allowed counts from the end of a backoff that the faults may have caused, or from any later progress.
       const time = Math.max(lastFault * (1 + BACKOFF_FACTOR), this.#lastArrival, this.lastProgress)
       if (time > this.#since.time) this.#since = { time, step: this.steps }
     })

@@ -120,6 +120,7 @@ const scenarioOf = (
     const lost = recovery.losesMinority ? [nodes[first]] : []
     recover(world, nodes, { ...recovery, losesMinority: false })
     for (const node of lost) node.crash()
+    // These nodes need not serve, but their responses must still be linearizable.
     if (lost.length > 0 || beyond === "blocks") await clients.probe(nodes)
     for (const node of lost) node.restart()
     if (beyond === "recovers") await requireService(nodes)

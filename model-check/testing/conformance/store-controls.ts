@@ -75,6 +75,7 @@ export class StoreControls {
     if (first.error !== undefined) throw this.#explained(first.error)
     const second = this.#baseline = await this.#run(this.#simplest)
     if (first.hasPassed && !second.hasPassed) throw this.#survives(second)
+    // Only a real server or a reused object can have data from before the first execution.
     if (first.hasPassed || first.hasSucceeded || !(this.isReal || connector.isReused)) return
     throw new SimulationError({
       reason: "invalid",

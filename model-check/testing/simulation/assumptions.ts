@@ -243,6 +243,7 @@ export class Assumptions {
 
   #timing(): ReadonlyArray<string> {
     const { faults: { late, pause }, search } = this.#settings
+    // A lone process can race only with its own timers.
     const hasTimeouts = this.#hasSeveralProcesses ? this.#hasTimers : this.#hasBeatenTimer
     if (search === "swarm" || !(hasTimeouts || (this.#hasReadClock && this.#called.size > 0))) return []
     if (this.#called.size > 0) {

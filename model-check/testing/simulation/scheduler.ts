@@ -105,6 +105,7 @@ export class Scheduler {
     const receiver = event === undefined ? actor : receiverOf(event)
     execution.trace?.add(agenda.now, choice)
     if (execution.isIsolated) execution.touch(receiver.history)
+    // Dropping a message and prolonging a delay are consequences of an earlier fault or abort, and cost no budget.
     if (action !== "run" && action !== "drop" && action !== "prolong") {
       agenda.budgets[action]--
       execution.injected(action, actor.service ?? actor.name)

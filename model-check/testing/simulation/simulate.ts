@@ -228,6 +228,7 @@ const unviolated = async (progress: Progress, limit: string | undefined): Promis
   const replay = cut && tokenOf(settings, cut)
   const report = [
     headline(progress, reason),
+    // A larger search would not help a scenario that calls no remote.
     ...reason === undefined || reason === warning ? [] : coverageLines(progress),
     ...warningLines(warnings.filter(({ message }) => message !== reason)),
     ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],

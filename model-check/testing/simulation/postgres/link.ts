@@ -180,6 +180,7 @@ export class Link implements Carrier {
 
   #break(actor: Actor): void {
     const isAnswerPending = this.#statement !== undefined
+    // If the session holds nothing, no other session can tell when the server learns of the break.
     if (!isAnswerPending && !holdsAnything(this.state)) return this.lose(connectionLost(this.connection.remote))
     this.#isBroken = true
     this.#sendClose(actor)

@@ -76,6 +76,7 @@ export class ClientPort implements Port {
     const command = backend.scripts.resolve(given, () => driver.scriptsOf(this.#client))
     const name = nameOf(command)
     const batch = id !== undefined && id === this.#batch?.id ? this.#batch : undefined
+    // A blocking command may be sent alone, or within MULTI, where it returns immediately.
     this.#check(actor, command, batch?.isTransaction === true || id === undefined)
     if (name === "QUIT") this.#closed.add(actor)
     if (batch !== undefined) {

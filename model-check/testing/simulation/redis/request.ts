@@ -124,6 +124,7 @@ export class Request extends Call implements Waiter {
       this.connection.network.openCalls.delete(this)
       this.loseRequest()
     } else if (this.#channel.backlog.push(this) === 1) this.#start()
+    // It waits behind an earlier request of its connection, so the execution must not wait for it.
     else this.nested = 1
   }
 

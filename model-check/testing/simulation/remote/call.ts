@@ -262,6 +262,7 @@ export abstract class Call implements OpenCall {
     const isRunning = this.phase === "remote"
     const hasReplied = this.#parts !== undefined
     const loss = this.loss()
+    // The error must wait for the end of a pause, and must not overtake earlier replies.
     if (caller.isPaused || connection.lanesOf(caller)?.replies.length) {
       this.#send(loss, false)
       this.#isBroken = true
