@@ -3,51 +3,13 @@
  *
  * @module
  */
-import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
 import { MAX_THREADS } from "../../engine/threads/shared-memory.ts"
-import { parseByteSize } from "../../report/text/byte-size.ts"
+import { atMost, fileFlag, limitFlags, natural, optional, parsed, toggle } from "../flags.ts"
 import { parseShard } from "./shard.ts"
 
 /** Each worker takes about 100 MiB, so a mistyped number could exhaust the memory. */
 const MAX_WORKERS = 256
-
-/** A flag whose value is a positive integer. */
-export const natural = (name: string): Flag.Flag<number> =>
-  Flag.Int(name).pipe(
-    Flag.filter((value) => value >= 1, (value) => `a positive integer, not ${value}`),
-  )
-
-const atMost = (name: string, max: number): Flag.Flag<number> =>
-  natural(name).pipe(Flag.filter((value) => value <= max, (value) => `at most ${max}, not ${value}`))
-
-/** A flag whose text is parsed. The parser returns nothing for a text that is not as `expected`. */
-const parsed = <A>(name: string, metavar: string, parse: (text: string) => A | undefined, expected: string) =>
-  Flag.String(name).pipe(
-    Flag.filterMap((text) => Option.fromUndefinedOr(parse(text)), (text) => `${expected}, not ${text}`),
-    Flag.withMetavar(metavar),
-  )
-
-/** A flag that has no default value. */
-export const optional = <A>(flag: Flag.Flag<A>, description: string): Flag.Flag<Option.Option<A>> =>
-  flag.pipe(Flag.withDescription(description), Flag.optional)
-
-/** A boolean flag. */
-export const toggle = (name: string, description: string, isOn = false): Flag.Flag<boolean> =>
-  Flag.Boolean(name).pipe(Flag.withDescription(description), Flag.withDefault(isOn))
-
-/** A flag that names a file. */
-export const fileFlag = (name: string, description: string): Flag.Flag<Option.Option<string>> =>
-  optional(Flag.String(name).pipe(Flag.withMetavar("file")), description)
-
-/** The `--max-seconds` and `--memory` flags, with descriptions that suit the command. */
-export const limitFlags = (described: { readonly seconds: string; readonly memory: string }) => ({
-  maxSeconds: optional(
-    Flag.Finite("max-seconds").pipe(Flag.filter((value) => value > 0, (value) => `a positive number, not ${value}`)),
-    described.seconds,
-  ),
-  memory: optional(parsed("memory", "size", parseByteSize, "a size such as 512M or 2G"), described.memory),
-})
 
 const parseNumbers = (text: string): Array<number> | undefined =>
   /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : undefined

@@ -5,8 +5,9 @@
  */
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
-import { type CheckFlags, fileFlag, sharedFlags } from "../check/check-flags.ts"
+import { type CheckFlags, sharedFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
+import { fileFlag } from "../flags.ts"
 
 export const clusterFlags = {
   target: Argument.String("suite/configuration | file").pipe(Argument.withDescription("the model to check")),

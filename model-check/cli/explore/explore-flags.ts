@@ -4,7 +4,8 @@
  * @module
  */
 import { Argument, type Command, Flag } from "effect/cli"
-import { sharedFlags, toggle } from "../check/check-flags.ts"
+import { sharedFlags } from "../check/check-flags.ts"
+import { toggle } from "../flags.ts"
 
 /** @param target - the argument that names what to explore. */
 export const exploreFlags = (target: Argument.Argument<string>) => ({

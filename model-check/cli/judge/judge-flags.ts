@@ -8,7 +8,7 @@ import { Argument, type Command, Flag } from "effect/cli"
 import { CONSISTENCIES, type Consistency } from "../../oracle/histories/consistency.ts"
 import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
 import { levels } from "../../oracle/transactions/isolation-level.ts"
-import { fileFlag, limitFlags, natural, toggle } from "../check/check-flags.ts"
+import { fileFlag, limitFlags, natural, toggle } from "../flags.ts"
 
 /** The object types that a history can be checked against. */
 export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableName>

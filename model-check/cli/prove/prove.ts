@@ -5,7 +5,7 @@
  */
 import { Effect } from "effect"
 import { Argument, Command, Flag } from "effect/cli"
-import { toggle } from "../check/check-flags.ts"
+import { toggle } from "../flags.ts"
 
 export const proveCommand = Command.make(
   "prove",
