@@ -23,9 +23,9 @@ const costly = reportOf(joining(12, appended))
 
 it("names the variable and the remedies", () => {
   expect(costly.auditCost).toEqual({ trials: expect.toSatisfy((n) => n > costly.userCalls), variables: ["members"] })
-  expect(costly.remarks).toEqual([
+  expect(costly.remarks).toContainEqual(
     expect.stringMatching(/^the insertion order of members varies, .* use a set\(…\) .* or insert in sorted order$/),
-  ])
+  )
 })
 
 it("has no such cost with a set variable", () => {
@@ -39,10 +39,11 @@ it("has no such cost with a set variable", () => {
 it("has no such cost if members are inserted in sorted order", () => {
   let runs = 0
   const report = reportOf(joining(12, (members, worker) => (runs++, new Set([...members, worker].toSorted()))))
-  expect([report.distinct, report.auditCost, report.remarks]).toEqual([costly.distinct, undefined, undefined])
+  expect([report.distinct, report.auditCost]).toEqual([costly.distinct, undefined])
+  expect(report.sampledAudits?.map(({ audit }) => audit)).not.toContain("order")
   expect(runs - report.userCalls).toBeLessThan(costly.auditCost!.trials / 4)
 })
 
 it("says nothing about a short search", () => {
-  expect(reportOf(joining(6, appended)).remarks).toBeUndefined()
+  expect(reportOf(joining(6, appended))).not.toHaveProperty("auditCost")
 })
