@@ -7,10 +7,9 @@
 import { encode } from "../model/values/encoding.ts"
 import { rearranged, unchanged } from "../model/values/insertion-order.ts"
 import { plainOf } from "../model/values/instance.ts"
-import { isPlain } from "../model/values/plain.ts"
+import { isObject, isPlain } from "../model/values/plain.ts"
 import { markStandIn, originalOf } from "../model/values/snapshots.ts"
 
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 const mayDiffer = (value: unknown): boolean => value === 0 || isObject(value)
 
 /** The parts of a container that may differ, and perhaps others, regardless of its insertion order. */

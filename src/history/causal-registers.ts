@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../model/values/lookup.ts"
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import type { Entry } from "./witness.ts"
@@ -35,6 +36,7 @@ interface Step {
 
 /** Finds, by binary search, the last of one process's writes that has reached a replica. */
 const lastReceived = (writes: ReadonlyArray<Write>, reached: Int32Array): Write | undefined => {
+  // The callback of `partitionPoint` would slow the whole check by a tenth.
   let [low, high] = [0, writes.length]
   while (low < high) {
     const middle = (low + high) >> 1
@@ -78,14 +80,15 @@ const saturateReplica = (
       while (of < known.length && wanted[of] <= known[of]) of++
       if (of === known.length && earlier.rank < known[earlier.process]) return
       changed.add(write)
+      // What precedes an own write here precedes it everywhere. For the writes of others it holds only at this replica.
       if (write.process === process) hasAdvanced = true
       else if (known === write.before) localClocks.set(write, known.slice())
       add(before(write), earlier)
     }
     for (const { others, seen, write } of steps) {
       if (write !== undefined) {
-        for (const [of, writes_] of writes.entries()) {
-          const last = writes_[reached[of] - 1]
+        for (const [of, own] of writes.entries()) {
+          const last = own[reached[of] - 1]
           if (last !== undefined) addEdge(write, last)
         }
         add(reached, write)
@@ -94,6 +97,7 @@ const saturateReplica = (
         for (const writes of others) {
           const last = lastReceived(writes, reached)
           if (last === undefined || last === seen) continue
+          // A read of the initial value cannot follow any write to its register.
           if (seen === undefined) return undefined
           addEdge(seen, last)
         }
@@ -112,6 +116,7 @@ const saturateReplica = (
             const last = writes[of]?.[before(write)[of] - 1]
             if (last !== undefined && (earlier.has(last) || changed.has(last))) addEdge(write, last)
           }
+          // The write precedes itself.
           if (before(write)[process] > rank) return undefined
         }
       }
@@ -163,12 +168,8 @@ export const checkCausalRegisters = (
   const writes = threads.map((): Array<Write> => [])
   const writeByEntry = new Map<number, Write>()
   const parts = new Map<string | undefined, ReadonlyArray<Array<Write>>>()
-  const partOf = ({ operation }: Entry): ReadonlyArray<Array<Write>> => {
-    const name = object.part?.(operation)
-    const part = parts.get(name) ?? threads.map(() => [])
-    parts.set(name, part)
-    return part
-  }
+  const partOf = ({ operation }: Entry): ReadonlyArray<Array<Write>> =>
+    getOrInsert(parts, object.part?.(operation), () => threads.map(() => []))
   let entry = 0
   for (const [process, thread] of threads.entries()) {
     for (const recorded of thread) {

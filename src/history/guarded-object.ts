@@ -19,7 +19,8 @@ import { operationSchemasOf, withOperationSchemas } from "./operation-schemas.ts
 import { type Call, callPurely, hasSameResult, type Method, onCopies, type Outcome, statesIn } from "./pure-call.ts"
 import type { Answer, During, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
 
-type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
+/** A deterministic or nondeterministic specification. */
+export type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
 
 /** An object as a search uses it. */
 export type GuardedObject = AnyObject & {

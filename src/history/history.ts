@@ -86,8 +86,8 @@ const clientOf = (history: History, client: string): ClientHistory =>
  * @category Histories
  */
 export const invoked = (history: History, client: string, operation: unknown): History => {
-  const { abandoned = [], pending, ...answered } = clientOf(history, client)
-  const own = answered.completed.length
+  const { abandoned = [], pending, ...rest } = clientOf(history, client)
+  const own = rest.completed.length
   const allAbandoned = pending === null
     ? abandoned
     : [...abandoned, { ...pending, after: { ...pending.after, ...(own > 0 && { [client]: own }) } }]
@@ -99,7 +99,7 @@ export const invoked = (history: History, client: string, operation: unknown): H
   return {
     ...history,
     [client]: {
-      ...answered,
+      ...rest,
       pending: { operation, after },
       ...(allAbandoned.length > 0 && { abandoned: allAbandoned }),
     },
@@ -114,8 +114,8 @@ export const invoked = (history: History, client: string, operation: unknown): H
  * ```ts
  * import { emptyHistory, invoked, returned } from "touchstone"
  *
- * const asked = invoked(emptyHistory, "c1", { _tag: "Read" })
- * returned(asked, "c1", { _tag: "ReadOk", value: 0 })["c1"]?.completed.length // => 1
+ * const pending = invoked(emptyHistory, "c1", { _tag: "Read" })
+ * returned(pending, "c1", { _tag: "ReadOk", value: 0 })["c1"]?.completed.length // => 1
  * ```
  *
  * @category Histories
@@ -134,9 +134,9 @@ const isCompleted = (operation: Operation): operation is Completed => "result" i
 type IndexedOperation = readonly [operation: Operation, own: number]
 
 const placed = (client: string, { abandoned = [], completed, pending }: ClientHistory) => ({
-  answered: completed.map((operation, index): IndexedOperation => [operation, index]),
-  open: pending === null ? [] : [[pending, completed.length] as IndexedOperation],
-  givenUp: abandoned.map((operation): IndexedOperation => [operation, operation.after[client] ?? 0]),
+  completed: completed.map((operation, index): IndexedOperation => [operation, index]),
+  pending: pending === null ? [] : [[pending, completed.length] as IndexedOperation],
+  abandoned: abandoned.map((operation): IndexedOperation => [operation, operation.after[client] ?? 0]),
 })
 
 /** The logical time of an invocation: the number of operations completed before it. */
@@ -151,8 +151,8 @@ const responseTimes = (history: History): ReadonlyMap<string, ReadonlyArray<numb
   const clients = Object.entries(history)
   const latest = new Map(clients.map(([client, { completed }]) => [client, completed.map(() => Infinity)]))
   for (const [client, own] of clients) {
-    const { answered, givenUp, open } = placed(client, own)
-    for (const operation of [...answered, ...givenUp, ...open]) {
+    const { completed, abandoned, pending } = placed(client, own)
+    for (const operation of [...completed, ...abandoned, ...pending]) {
       const before = invokedAt(operation, client) - 1
       for (const [other, answers] of Object.entries({ ...operation[0].after, [client]: operation[1] })) {
         const times = latest.get(other) ?? []
@@ -176,7 +176,7 @@ const responseTimes = (history: History): ReadonlyMap<string, ReadonlyArray<numb
 const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyArray<Entry>> => {
   const times = realTime ? responseTimes(history) : undefined
   return Object.entries(history).flatMap(([client, own]) => {
-    const { answered, givenUp, open } = placed(client, own)
+    const { completed, abandoned, pending } = placed(client, own)
     const entry = (operation: IndexedOperation, returned = Infinity): Entry => ({
       operation: operation[0].operation,
       answer: isCompleted(operation[0]) ? { result: operation[0].result } : undefined,
@@ -186,15 +186,17 @@ const threadsOf = (history: History, realTime: boolean): ReadonlyArray<ReadonlyA
     if (times === undefined) {
       // The sort is stable, so an abandoned operation precedes the later operation that has the same index.
       return [
-        [...givenUp, ...answered, ...open].toSorted(([, one], [, other]) => one - other).map((placed) => entry(placed)),
+        [...abandoned, ...completed, ...pending].toSorted(([, one], [, other]) => one - other).map((placed) =>
+          entry(placed)
+        ),
       ]
     }
     return [
       [
-        ...answered.map((operation, index) => entry(operation, times.get(client)?.[index])),
-        ...open.map((open) => entry(open)),
+        ...completed.map((operation, index) => entry(operation, times.get(client)?.[index])),
+        ...pending.map((operation) => entry(operation)),
       ],
-      ...givenUp.map((operation) => [entry(operation)]),
+      ...abandoned.map((operation) => [entry(operation)]),
     ]
   })
 }

@@ -15,22 +15,22 @@ import { aliasingOf } from "./aliasing.ts"
  */
 export const intactParts = (copies: ReadonlyMap<object, unknown>): ReadonlyMap<object, object> | undefined => {
   const changed = new Set<object>()
-  const isKept = (part: unknown, copy: unknown): boolean =>
+  const isSamePart = (part: unknown, copy: unknown): boolean =>
     typeof part === "object" && part !== null ? copies.get(part) === copy && !changed.has(part) : Object.is(part, copy)
-  const areKept = (parts: ReadonlyArray<unknown>, copy: ReadonlyArray<unknown>): boolean => {
-    for (let at = 0; at < parts.length; at++) if (!isKept(parts[at], copy[at])) return false
+  const areSameParts = (parts: ReadonlyArray<unknown>, copy: ReadonlyArray<unknown>): boolean => {
+    for (let at = 0; at < parts.length; at++) if (!isSamePart(parts[at], copy[at])) return false
     return parts.length === copy.length
   }
   const isIntact = (original: object, copy: any): boolean => {
-    if (Array.isArray(original)) return areKept(original, copy)
+    if (Array.isArray(original)) return areSameParts(original, copy)
     if (isPlain(original)) {
       const keys = Object.keys(original)
       let at = 0
-      for (const key in copy) if (key !== keys[at++] || !isKept(original[key], copy[key])) return false
+      for (const key in copy) if (key !== keys[at++] || !isSamePart(original[key], copy[key])) return false
       return at === keys.length
     }
     if (original instanceof Set || original instanceof Map) {
-      return areKept([...original.keys(), ...original.values()], [...copy.keys(), ...copy.values()])
+      return areSameParts([...original.keys(), ...original.values()], [...copy.keys(), ...copy.values()])
     }
     return original === copy || (isSameInOrder(original, copy) && aliasingOf(original) === aliasingOf(copy))
   }

@@ -71,6 +71,101 @@ const accessesOf = (
     .toSorted((one, other) => one.returned - other.returned || one.invoked - other.invoked)
 }
 
+const isEnabled = ({ after, isWrite, register }: Access): boolean =>
+  (!isWrite || register.readers.size === 0) && after.every(({ isDone }) => isDone)
+
+/** A prefix of a linearization, which can be extended and undone. */
+class Schedule {
+  readonly order: Array<Access> = []
+  /** The index of the first access that has not taken effect. */
+  due = 0
+  readonly #accesses: ReadonlyArray<Access>
+  /** The earliest invocation from each access on. */
+  readonly #earliest: Array<number>
+
+  constructor(accesses: ReadonlyArray<Access>) {
+    this.#accesses = accesses
+    const earliest = this.#earliest = accesses.map(({ invoked }) => invoked)
+    for (let at = earliest.length - 2; at >= 0; at--) earliest[at] = Math.min(earliest[at], earliest[at + 1])
+  }
+
+  /** Identifies the set of linearized accesses by the minimal ones outside it. */
+  get key(): string {
+    return this.#frontier().filter(({ after }) => after.every(({ isDone }) => isDone)).map(({ entry }) => entry).join()
+  }
+
+  take(access: Access): void {
+    this.order.push(access)
+    access.isDone = true
+    access.register.readers.delete(access)
+    for (const read of access.reads) access.register.readers.add(read)
+    while (this.#accesses[this.due]?.isDone) this.due++
+  }
+
+  /** Returns to an earlier prefix. */
+  undo({ due, length }: { readonly due: number; readonly length: number }): void {
+    for (const access of this.order.splice(length).toReversed()) {
+      access.isDone = false
+      // A write takes effect only when its register has no readers left.
+      if (access.isWrite) access.register.readers.clear()
+      else access.register.readers.add(access)
+    }
+    this.due = due
+  }
+
+  /** Takes all accesses that hold no register, since they disable nothing. */
+  propagate(): void {
+    for (let length = -1; length < this.order.length;) {
+      length = this.order.length
+      for (const access of this.#frontier()) if (access.reads.length === 0 && isEnabled(access)) this.take(access)
+    }
+  }
+
+  /** The writes to try, from last to first. Those that release their register sooner are tried first. */
+  choices(): Array<Access> {
+    const next = this.#frontier()
+    const writes = Map.groupBy(next.filter(({ isWrite }) => isWrite), ({ register }) => register)
+    const found: Array<readonly [Access, number]> = []
+    for (const write of next.filter(isEnabled)) {
+      // No other write of its register can come first.
+      if (write.returned === this.#accesses[this.due].returned && writes.get(write.register)!.length === 1) {
+        return [write]
+      }
+      const awaited = this.#awaitedBy(write)
+      if (awaited === undefined) continue
+      // It releases its register without a further choice.
+      if (awaited.values().every(({ reads }) => reads.length === 0)) return [write]
+      found.push([write, awaited.size])
+    }
+    return found.toSorted((one, other) => other[1] - one[1]).map(([write]) => write)
+  }
+
+  /** The accesses that real time allows next. */
+  #frontier(): ReadonlyArray<Access> {
+    const [accesses, found] = [this.#accesses, Array<Access>()]
+    for (let at = this.due; at < accesses.length && this.#earliest[at] <= accesses[this.due].returned; at++) {
+      if (!accesses[at].isDone && accesses[at].invoked <= accesses[this.due].returned) found.push(accesses[at])
+    }
+    return found
+  }
+
+  /** The accesses that the reads of a write wait for; `undefined` if one needs the register, which is a deadlock. */
+  #awaitedBy(write: Access): ReadonlySet<Access> | undefined {
+    const awaited = new Set(write.reads)
+    const add = (access: Access): void => {
+      if (!access.isDone && access !== write) awaited.add(access)
+    }
+    let at = this.due
+    for (const { after, invoked, isWrite, register } of awaited) {
+      if (isWrite && register === write.register) return undefined
+      after.forEach(add)
+      if (isWrite) register.readers.forEach(add)
+      while (at < this.#accesses.length && this.#accesses[at].returned < invoked) add(this.#accesses[at++])
+    }
+    return awaited
+  }
+}
+
 /**
  * Looks for a linearization that respects program order across partitions.
  *
@@ -84,95 +179,27 @@ export const linearizeJointly = (
 ): ReadonlyArray<number> | undefined => {
   const accesses = accessesOf(object, threads)
   if (accesses === undefined) return undefined
-  /** The earliest invocation from each access on. */
-  const earliest = accesses.map(({ invoked }) => invoked)
-  for (let at = earliest.length - 2; at >= 0; at--) earliest[at] = Math.min(earliest[at], earliest[at + 1])
-  const order: Array<Access> = []
-  /** The first access that has not taken effect. */
-  let due = 0
-
-  const take = (access: Access): void => {
-    order.push(access)
-    access.isDone = true
-    access.register.readers.delete(access)
-    for (const read of access.reads) access.register.readers.add(read)
-    while (accesses[due]?.isDone) due++
-  }
-  const undo = (access: Access): void => {
-    access.isDone = false
-    if (access.isWrite) access.register.readers.clear()
-    else access.register.readers.add(access)
-  }
-  /** The accesses that real time allows next. */
-  const frontier = (): ReadonlyArray<Access> => {
-    const found: Array<Access> = []
-    for (let at = due; at < accesses.length && earliest[at] <= accesses[due].returned; at++) {
-      if (!accesses[at].isDone && accesses[at].invoked <= accesses[due].returned) found.push(accesses[at])
-    }
-    return found
-  }
-  const isEnabled = ({ after, isWrite, register }: Access): boolean =>
-    (!isWrite || register.readers.size === 0) && after.every(({ isDone }) => isDone)
-  /** Takes all accesses that hold no register, since they disable nothing. */
-  const propagate = (): void => {
-    for (let length = -1; length < order.length;) {
-      length = order.length
-      for (const access of frontier()) if (access.reads.length === 0 && isEnabled(access)) take(access)
-    }
-  }
-  /** The accesses that the reads of a write wait for; `undefined` if one needs the register, which is a deadlock. */
-  const awaitedBy = (write: Access): ReadonlySet<Access> | undefined => {
-    const awaited = new Set(write.reads)
-    const add = (access: Access): void => {
-      if (!access.isDone && access !== write) awaited.add(access)
-    }
-    let at = due
-    for (const { after, invoked, isWrite, register } of awaited) {
-      if (isWrite && register === write.register) return undefined
-      after.forEach(add)
-      if (isWrite) register.readers.forEach(add)
-      while (at < accesses.length && accesses[at].returned < invoked) add(accesses[at++])
-    }
-    return awaited
-  }
-  /** The writes to try, from last to first. */
-  const choices = (next: ReadonlyArray<Access>): Array<Access> => {
-    const writes = Map.groupBy(next.filter(({ isWrite }) => isWrite), ({ register }) => register)
-    const found: Array<readonly [Access, number]> = []
-    for (const write of next.filter(isEnabled)) {
-      // No other write of its register can come first.
-      if (write.returned === accesses[due].returned && writes.get(write.register)!.length === 1) return [write]
-      const awaited = awaitedBy(write)
-      if (awaited === undefined) continue
-      // It releases its register without a further choice.
-      if (awaited.values().every(({ reads }) => reads.length === 0)) return [write]
-      found.push([write, awaited.size])
-    }
-    return found.toSorted((one, other) => other[1] - one[1]).map(([write]) => write)
-  }
-
+  const schedule = new Schedule(accesses)
+  const { order } = schedule
   const stack: Array<{ readonly length: number; readonly due: number; readonly writes: Array<Access> }> = []
   const deadEnds = new Set<string>()
-  /** Identifies the set of linearized accesses by the minimal ones outside it. */
-  const key = (): string =>
-    frontier().filter(({ after }) => after.every(({ isDone }) => isDone)).map(({ entry }) => entry).join()
   let longest = 0
-  for (propagate(); due < accesses.length; propagate()) {
+  for (schedule.propagate(); schedule.due < accesses.length; schedule.propagate()) {
+    // Progress renews the budget, so that a long history may have many small dead ends.
     if (order.length > longest) deadEnds.clear()
     longest = Math.max(longest, order.length)
     if (deadEnds.size > MAX_DEAD_ENDS || !hasTime()) return undefined
-    if (deadEnds.size === 0 || !deadEnds.has(key())) {
-      stack.push({ length: order.length, due, writes: choices(frontier()) })
+    if (deadEnds.size === 0 || !deadEnds.has(schedule.key)) {
+      stack.push({ length: order.length, due: schedule.due, writes: schedule.choices() })
     }
     for (;; stack.pop()) {
       const choice = stack.at(-1)
       if (choice === undefined) return undefined
-      while (order.length > choice.length) undo(order.pop()!)
-      due = choice.due
+      schedule.undo(choice)
       if (choice.writes.length > 0) break
-      deadEnds.add(key())
+      deadEnds.add(schedule.key)
     }
-    take(stack.at(-1)!.writes.pop()!)
+    schedule.take(stack.at(-1)!.writes.pop()!)
   }
   return order.map(({ entry }) => entry)
 }

@@ -4,10 +4,44 @@
  *
  * @module
  */
-import type { NondeterministicObject } from "./sequential-object.ts"
+import type { Locked, NondeterministicObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import { type Block, orderBlocks, type ZoneVerdict } from "./zones.ts"
+
+/**
+ * The critical sections of one owner.
+ *
+ * @param own - its entries, in invocation order.
+ * @returns `wrong` if its own results conflict; `undefined` if only a search can decide.
+ */
+const sectionsOf = (
+  { initial, step }: NondeterministicObject<any, any, any>,
+  entries: ReadonlyArray<Entry>,
+  effects: ReadonlyArray<Locked>,
+  own: ReadonlyArray<number>,
+): ReadonlyArray<Block> | "wrong" | undefined => {
+  const blocks: Array<Block> = []
+  let held: Block | undefined
+  for (const [at, index] of own.entries()) {
+    const { answer, invoked, operation, returned } = entries[index]
+    const { _tag } = effects[index]
+    // Overlapping operations of one owner may have taken effect in either order.
+    if (at + 1 < own.length && returned >= entries[own[at + 1]].invoked) return undefined
+    // The lock is not reentrant, and a release must report whether its owner held the lock.
+    if (held === undefined ? _tag === "Unlocked" : _tag === "Locked" || _tag === "NotHeld") return "wrong"
+    if (_tag === "Locked") {
+      // Leave an invalid result to the general search.
+      if (step(initial, operation, answer).length === 0) return undefined
+      // Until its release is found, no block can follow this one.
+      blocks.push(held = { write: index, reads: [], answered: returned, first: index, invoked: Infinity, last: index })
+    } else if (held !== undefined && (_tag === "Unlocked" || _tag === "Left")) {
+      Object.assign(held, { reads: [index], invoked, last: index })
+      held = undefined
+    }
+  }
+  return blocks
+}
 
 /**
  * Checks the history of a lock without a search. It applies if each owner's operations are sequential, and only the
@@ -16,51 +50,25 @@ import { type Block, orderBlocks, type ZoneVerdict } from "./zones.ts"
  * @returns `undefined` if it does not apply, or if an owner was denied the lock and nothing else is wrong.
  */
 export const checkLockHistory = (
-  { initial, locked, step }: NondeterministicObject<any, any, any>,
+  object: NondeterministicObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
 ): ZoneVerdict | undefined => {
+  const { locked } = object
   if (locked === undefined) return undefined
-  const owners = new Map<string, Array<number>>()
-  const changes: Array<ReturnType<typeof locked>> = []
-  for (const [index, { answer, operation }] of entries.entries()) {
-    const change = answer === ANY_RESULT ? undefined : locked(operation, answer)
-    if (change === undefined) return undefined
-    changes.push(change)
-    const own = owners.get(change.owner)
-    if (own === undefined) owners.set(change.owner, [index])
-    else own.push(index)
-  }
+  const effects = entries.map(({ answer, operation }) => answer === ANY_RESULT ? undefined : locked(operation, answer))
+  if (!effects.every((effect) => effect !== undefined)) return undefined
+  const owners = [...Map.groupBy(entries.keys(), (index) => effects[index].owner).values()]
   const blocks: Array<Block> = []
-  /** Whether an acquire was denied, or a non-holder released. Such operations change nothing and belong to no block. */
-  let hasNoOps = false
-  for (const own of owners.values()) {
+  for (const own of owners) {
     own.sort((one, other) => entries[one].invoked - entries[other].invoked)
-    let held: Block | undefined
-    for (const [at, index] of own.entries()) {
-      const { invoked, returned } = entries[index]
-      const next = own[at + 1]
-      if (next !== undefined && returned >= entries[next].invoked) return undefined
-      const { _tag: tag } = changes[index] as { readonly _tag: string }
-      if (tag === "Taken" || (["NotHeld", "Left"].includes(tag) && held === undefined)) hasNoOps = true
-      else if (tag === "Locked") {
-        if (held !== undefined) return { wrong: own }
-        const { answer, operation } = entries[index]
-        // Leave an invalid result to the general search.
-        if (step(initial, operation, answer).length === 0) return undefined
-        held = { write: index, reads: [], answered: returned, first: index, invoked, last: index }
-        blocks.push(held)
-      } else if (tag === "NotHeld" || (tag === "Unlocked" && held === undefined)) return { wrong: own }
-      else if (tag !== "Asked" && held !== undefined) {
-        held.reads.push(index)
-        held.invoked = invoked
-        held.last = index
-        held = undefined
-      }
-    }
-    // The lock is never released, so no block can follow this one.
-    if (held !== undefined) held.invoked = Infinity
+    const sections = sectionsOf(object, entries, effects, own)
+    if (sections === undefined) return undefined
+    if (sections === "wrong") return { wrong: own }
+    for (const block of sections) blocks.push(block)
   }
   const found = orderBlocks(blocks, entries)
-  if ("order" in found) return hasNoOps ? undefined : found
-  return { wrong: [...owners.values()].filter((own) => own.some((index) => found.wrong.includes(index))).flat() }
+  // That an owner held the lock follows only from all its results together.
+  if ("wrong" in found) return { wrong: owners.filter((own) => own.some((at) => found.wrong.includes(at))).flat() }
+  // A denied acquire, or a release by a non-holder, belongs to no block, and needs a search to find its place.
+  return found.order.length === effects.filter(({ _tag }) => _tag !== "Asked").length ? found : undefined
 }

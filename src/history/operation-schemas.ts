@@ -6,6 +6,7 @@
  */
 import { Schema } from "effect"
 import { nearest, typoCandidates } from "../model/validation/nearest.ts"
+import { getOrInsert } from "../model/values/lookup.ts"
 import { show } from "../model/values/show.ts"
 
 /** Schemas by `_tag`. */
@@ -39,15 +40,9 @@ const tagOf = (value: unknown): string | undefined =>
 const requiredFields = new WeakMap<Schema.Struct.Fields, ReadonlyArray<string>>()
 
 /** The first required field that a value lacks. */
-const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined => {
-  let required = requiredFields.get(fields)
-  if (required === undefined) {
-    required = Object.keys(fields).filter((name) => fields[name]?.ast.context?.isOptional !== true)
-    requiredFields.set(fields, required)
-  }
-  for (const name of required) if (!(name in value)) return name
-  return undefined
-}
+const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined =>
+  getOrInsert(requiredFields, fields, () => Object.keys(fields).filter((name) => !fields[name].ast.context?.isOptional))
+    .find((name) => !(name in value))
 
 /** An error message if a value has an unknown tag or lacks a required field. Extra fields are ignored. */
 const shapeError = (what: string, value: unknown, cases: Cases): string | undefined => {

@@ -8,6 +8,7 @@
  */
 import { encode } from "../model/values/encoding.ts"
 import { type Arrangement, isSameInOrder, rearranged, unchanged } from "../model/values/insertion-order.ts"
+import { isObject } from "../model/values/plain.ts"
 import { intactParts } from "./intact-parts.ts"
 import { ImpureObject } from "./object-errors.ts"
 
@@ -23,7 +24,6 @@ type Impurity = Pick<ImpureObject, "first" | "operation" | "second">
 
 const twins = new WeakMap<object, { readonly state: unknown; readonly cause: Impurity }>()
 
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null
 const isSame = (one: unknown, other: unknown): boolean => isSameInOrder(one, other) || encode(one) === encode(other)
 
 /** The next states in an outcome. */

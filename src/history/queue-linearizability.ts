@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { getOrInsert, partitionPoint } from "../model/values/lookup.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
@@ -66,6 +67,7 @@ const queueOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined
   const pass = (item: Item): void => {
     const count = (passed.get(item) ?? 0) + 1
     passed.set(item, count)
+    // An item must pass each gate, and its predecessor in a batch.
     if (count === gates.length + 1) ready.push(item)
   }
   const taken = new Set(items.map((item) => item.taken))
@@ -111,7 +113,7 @@ const placeEmptyDequeues = (
   items: ReadonlyArray<Item>,
   empty: ReadonlyArray<number>,
   entries: ReadonlyArray<Entry>,
-): ReadonlyArray<EmptyDequeue> | { readonly wrong: ReadonlyArray<Item>; readonly look: number } => {
+): ReadonlyArray<EmptyDequeue> | { readonly wrong: ReadonlyArray<Item>; readonly dequeue: number } => {
   /** The maximal intervals in which the queue was certainly non-empty. */
   const nonEmpty: Array<{ readonly start: number; end: number; readonly items: Array<Item> }> = []
   const inside = items.filter(({ takenFrom, until }) => until < takenFrom)
@@ -126,15 +128,14 @@ const placeEmptyDequeues = (
   }
   const found: Array<EmptyDequeue> = []
   let next = 0
-  for (
-    const look of empty.toSorted((one, other) => entries[one].invoked - entries[other].invoked)
-  ) {
-    const { invoked, returned } = entries[look]
-    while (next < nonEmpty.length && (nonEmpty[next]?.end) <= invoked) next++
+  for (const dequeue of empty.toSorted((one, other) => entries[one].invoked - entries[other].invoked)) {
+    const { invoked, returned } = entries[dequeue]
+    while (next < nonEmpty.length && nonEmpty[next].end <= invoked) next++
     const { end = invoked, items = [], start = invoked } = nonEmpty[next] ?? {}
+    // If the queue was non-empty at the invocation, the dequeue must wait for the end of that interval.
     const at = start < invoked ? end : invoked
-    if (at > returned) return { wrong: items, look }
-    found.push({ entry: look, at })
+    if (at > returned) return { wrong: items, dequeue }
+    found.push({ entry: dequeue, at })
   }
   return found.toSorted((one, other) => one.at - other.at)
 }
@@ -157,11 +158,6 @@ export const unmatchedDequeues = (
   const put = new Map<number, Array<number>>()
   /** The dequeues by value, and also by process if each has a replica. */
   const taken = new Map<number | string, Array<{ readonly entry: number; readonly until: number }>>()
-  const add = <Key, Value>(to: Map<Key, Array<Value>>, key: Key, value: Value): void => {
-    const list = to.get(key)
-    if (list === undefined) to.set(key, [value])
-    else list.push(value)
-  }
   let entry = -1
   for (const [thread, own] of threads.entries()) {
     for (const { answer, invoked, operation, returned } of own) {
@@ -169,14 +165,15 @@ export const unmatchedDequeues = (
       const effect = queued(operation, answer === ANY_RESULT ? undefined : answer)
       if (effect?._tag !== "Put" && effect?._tag !== "Taken") continue
       const value = interner.of(part === undefined ? effect.value : [part(operation), effect.value])
-      if (effect._tag === "Put") add(put, value, invoked)
-      else add(taken, isShared ? value : `${value} ${thread}`, { entry, until: returned })
+      if (effect._tag === "Put") getOrInsert(put, value, () => []).push(invoked)
+      else getOrInsert(taken, isShared ? value : `${value} ${thread}`, () => []).push({ entry, until: returned })
     }
   }
   for (const from of put.values()) from.sort((one, other) => one - other)
   for (const [value, out] of taken) {
     const from = put.get(Number.parseInt(`${value}`)) ?? []
     out.sort((one, other) => one.until - other.until)
+    // The nth dequeue to return needs n enqueues that were invoked by then.
     const without = out.findIndex(({ until }, index) => !((from[index] ?? Infinity) <= until))
     if (without >= 0) return out.slice(0, without + 1).map(({ entry }) => entry)
   }
@@ -202,9 +199,8 @@ const matchItems = (
       const value = interner.of(effect.value)
       if (put.has(value)) return undefined
       put.set(value, index)
-    } else if (effect._tag === "Taken") {
-      taken.set(interner.of(effect.value), index)
-    } else if (effect._tag === "Empty") empty.push(index)
+    } else if (effect._tag === "Taken") taken.set(interner.of(effect.value), index)
+    else if (effect._tag === "Empty") empty.push(index)
     else isAnyUnknown = true
   }
   /** Whether a result is valid for its operation. Invalid results are left to the general search. */
@@ -229,6 +225,7 @@ const matchItems = (
       put: index,
       taken: out,
       from: invoked,
+      // A value is enqueued before it is dequeued, which narrows both intervals.
       until: Math.min(returned, other.returned),
       takenFrom: Math.max(invoked, other.invoked),
       takenUntil: other.returned,
@@ -248,14 +245,9 @@ const segmentsOf = (
   const segments = Array.from({ length: emptyDequeues.length + 1 }, (): Array<Item> => [])
   for (const item of items) {
     const time = Math.min(item.until, item.takenFrom)
-    let [low, high] = [0, emptyDequeues.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if (emptyDequeues[middle].at <= time) low = middle + 1
-      else high = middle
-    }
-    const [start, end] = [emptyDequeues[low - 1]?.at ?? -Infinity, emptyDequeues[low]?.at ?? Infinity]
-    segments[low]?.push({
+    const index = partitionPoint(emptyDequeues.length, (at) => emptyDequeues[at].at <= time)
+    const [start, end] = [emptyDequeues[index - 1]?.at ?? -Infinity, emptyDequeues[index]?.at ?? Infinity]
+    segments[index].push({
       ...item,
       from: Math.max(item.from, start),
       until: Math.min(item.until, end),
@@ -285,9 +277,10 @@ export const checkQueueHistory = (
   const all = entries.flatMap(({ answer }, index) => answer === undefined ? [] : [index])
   const emptyDequeues = placeEmptyDequeues(items, empty, entries)
   const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
+    // That an item was never dequeued follows only from all results together.
     wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
   })
-  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.look)
+  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.dequeue)
   // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
   const isSplitAmbiguous = emptyDequeues.length > 0 && items.some(({ after }) => after !== undefined)
   const order: Array<number> = []
@@ -295,8 +288,8 @@ export const checkQueueHistory = (
     const ordered = queueOrder(segment)
     if (ordered === undefined) return isSplitAmbiguous ? undefined : wrong(segment)
     for (const entry of operationsOn(ordered)) order.push(entry)
-    const look = emptyDequeues[index]
-    if (look !== undefined) order.push(look.entry)
+    const dequeue = emptyDequeues[index]
+    if (dequeue !== undefined) order.push(dequeue.entry)
   }
   if (isSplitAmbiguous) {
     const places = new Map(order.map((entry, place) => [entry, place]))

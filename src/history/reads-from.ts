@@ -4,6 +4,7 @@
  * @module
  */
 import { Data } from "effect"
+import { getOrInsert } from "../model/values/lookup.ts"
 import { show } from "../model/values/show.ts"
 import { QueryChangesState } from "./object-errors.ts"
 import type { SequentialObject } from "./sequential-object.ts"
@@ -48,15 +49,8 @@ export const readsFrom = (
   if (isQuery === undefined || overwrites === undefined) return undefined
   const interner = new ValueInterner()
   const parts = new Map<string | undefined, Partition>()
-  const partOf = (operation: unknown): Partition => {
-    const name = part?.(operation)
-    let found = parts.get(name)
-    if (found === undefined) {
-      found = { states: [object.initial], writes: [INITIAL_WRITE], answers: new Map() }
-      parts.set(name, found)
-    }
-    return found
-  }
+  const empty = (): Partition => ({ states: [object.initial], writes: [INITIAL_WRITE], answers: new Map() })
+  const partOf = (operation: unknown): Partition => getOrInsert(parts, part?.(operation), empty)
   const queries: Array<number> = []
   for (const [index, { answer, operation }] of entries.entries()) {
     if (isQuery(operation)) {
@@ -66,6 +60,7 @@ export const readsFrom = (
     if (!overwrites(operation)) return undefined
     const { states, writes } = partOf(operation)
     const [state, result] = object.apply(object.initial, operation)
+    // A wrong `overwrites` would give a wrong verdict, so test it on a second state.
     const [again, same] = object.apply(states.at(-1), operation)
     if (interner.of(state) !== interner.of(again) || interner.of(result) !== interner.of(same)) {
       throw new KeepsState({ operation })
@@ -80,9 +75,7 @@ export const readsFrom = (
   for (const index of queries) {
     const { answer, operation } = entries[index]
     const { answers, states, writes } = partOf(operation)
-    const query = interner.of(operation)
-    let from = answers.get(query)
-    if (from === undefined) {
+    const writeByResult = getOrInsert(answers, interner.of(operation), () => {
       const found = new Map<number, number>()
       for (const [at, state] of states.entries()) {
         const [after, answer] = object.apply(state, operation)
@@ -90,10 +83,9 @@ export const readsFrom = (
         const result = interner.of(answer)
         found.set(result, found.has(result) ? AMBIGUOUS : writes[at])
       }
-      from = found
-      answers.set(query, from)
-    }
-    const seen = from.get(interner.of(answer?.result))
+      return found
+    })
+    const seen = writeByResult.get(interner.of(answer?.result))
     if (seen === undefined) return { wrong: [index] }
     if (seen === AMBIGUOUS) return undefined
     sources.set(index, seen)

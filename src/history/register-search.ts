@@ -52,7 +52,7 @@ class ByValue {
   readonly operations: Int32Array
   /** Per value: the index of its first member, which is also the end of the previous group. */
   readonly starts: Int32Array
-  readonly least: Int32Array
+  readonly minima: Int32Array
   readonly #key: Int32Array
 
   /** @param sorted - operations in the order of their keys; all of them, if it is absent. */
@@ -70,14 +70,14 @@ class ByValue {
     // Without members the array stays untouched, and takes no memory.
     for (let group = 1; group <= values; group++) if (starts[group - 1] > 0) starts[group] += starts[group - 1]
     const operations = this.operations = new Int32Array(starts[values])
-    const least = this.least = new Int32Array(operations.length)
+    const minima = this.minima = new Int32Array(operations.length)
     for (let at = (sorted ?? value).length - 1; at >= 0; at--) {
       const operation = sorted === undefined ? at : sorted[at]
       if (isMember(operation)) operations[--starts[value[operation]]] = operation
     }
     for (let group = 0; group < values; group++) {
       for (let at = starts[group + 1] - 1, time = NEVER; at >= starts[group]; at--) {
-        least[at] = time = Math.min(time, other[operations[at]])
+        minima[at] = time = Math.min(time, other[operations[at]])
       }
     }
   }
@@ -216,14 +216,14 @@ class RegisterSearch {
   /** The earliest response time among the reads of `value` invoked after `time`, or {@link NEVER}. */
   #due(value: number, time: number): number {
     const at = this.#reads.from(value, time)
-    return at < this.#reads.starts[value + 1] ? this.#reads.least[at] : NEVER
+    return at < this.#reads.starts[value + 1] ? this.#reads.minima[at] : NEVER
   }
 
   /** The write of `value` that returns first, among those invoked before `before` and not yet linearized. */
   #available(value: number, now: number, before: number, except: number): number {
     const { invoked } = this.#history
-    const { least, operations, starts } = this.#writes
-    for (let at = this.#writes.from(value, now); at < starts[value + 1] && least[at] < before; at++) {
+    const { minima, operations, starts } = this.#writes
+    for (let at = this.#writes.from(value, now); at < starts[value + 1] && minima[at] < before; at++) {
       const write = operations[at]
       if (invoked[write] < before && this.#isLinearized[write] === 0 && write !== except) return write
       this.#credit--

@@ -10,6 +10,7 @@
 import { groupBy } from "../model/validation/runtime-support.ts"
 import { encode } from "../model/values/encoding.ts"
 import { maximum, minimum } from "../model/values/extremes.ts"
+import { getOrInsert } from "../model/values/lookup.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import type { Entry } from "./witness.ts"
 import type { ZoneVerdict } from "./zones.ts"
@@ -29,11 +30,8 @@ const classified = (entries: ReadonlyArray<Entry>) => {
   for (const [entry, { answer, operation }] of entries.entries()) {
     const [{ _tag: tag, value }, result] = [Object(operation), Object(answer?.result)]
     if (answer !== undefined && answer !== ANY_RESULT && result._tag !== `${tag}Ok`) return undefined
-    if (tag === "Add") {
-      const key = encode(value)
-      if (!adds.has(key)) adds.set(key, [])
-      adds.get(key)!.push(entry)
-    } else if (Array.isArray(result.values)) {
+    if (tag === "Add") getOrInsert(adds, encode(value), () => []).push(entry)
+    else if (Array.isArray(result.values)) {
       reads.push({ entry, values: new Set(result.values.map((member: unknown) => encode(member))) })
     } else return undefined
   }
@@ -72,6 +70,7 @@ export const checkGrowOnlySetHistory = (object: object, entries: ReadonlyArray<E
     if (!fresh.every((value) => unread.has(value))) return { wrong: [first] }
     const adds = fresh.map((value) => unread.get(value)!)
     place(adds.flat())
+    // Any one add of a value explains it, so the reads wait only for the earliest add of each.
     raise(maximum(adds.map((same) => minimum(same.map(invokedAt)))), first)
     place(equal.map(({ entry }) => entry))
     for (const { entry } of equal) raise(invokedAt(entry), entry)

@@ -5,9 +5,10 @@
  * @module
  */
 import { ChildTable } from "../model/values/child-table.ts"
+import { encode } from "../model/values/encoding.ts"
 import { minimum } from "../model/values/extremes.ts"
 import { OperationParts } from "./aliasing.ts"
-import type { GuardedObject } from "./guarded-object.ts"
+import type { AnyObject, GuardedObject } from "./guarded-object.ts"
 import { NoAnswer, QueryChangesState } from "./object-errors.ts"
 import type { Answer, During } from "./sequential-object.ts"
 import { ValueInterner } from "./value-interner.ts"
@@ -21,6 +22,19 @@ export interface Recorded {
   readonly answer: Answer<unknown>
   /** The interval in which it took effect, for timed objects. */
   readonly during?: During | undefined
+}
+
+/** The states that an operation can lead to with this result, for either kind of object. */
+export const nextStates = (
+  object: AnyObject,
+  state: unknown,
+  operation: unknown,
+  answer: Answer<unknown>,
+  during?: During,
+): ReadonlyArray<unknown> => {
+  if ("step" in object) return object.step(state, operation, answer, during)
+  const [next, result] = object.apply(state, operation)
+  return answer === undefined || encode(result) === encode(answer.result) ? [next] : []
 }
 
 /** Stands for a missing successor state. */
@@ -146,8 +160,12 @@ export class Transitions {
     return next === NONE ? NONE : this.#lists[-2 - next]?.[alternative] ?? NONE
   }
 
-  /** All successors of a state under a kind. */
-  statesAfter(state: number, kind: number): ReadonlyArray<number> {
+  /** All successors of a state under an operation. */
+  successors(state: number, recorded: Recorded): ReadonlyArray<number> {
+    return this.#statesAfter(state, this.kindOf(recorded))
+  }
+
+  #statesAfter(state: number, kind: number): ReadonlyArray<number> {
     const states: Array<number> = []
     for (let after = this.after(state, kind, 0); after !== NONE; after = this.after(state, kind, states.length)) {
       states.push(after)
@@ -209,6 +227,7 @@ export class Transitions {
       /** Maps the kind of each update to the kind of the same operation without a result. */
       const changes = new Map<number, number>()
       let updateCount = 0
+      // Backwards, so that each kind maps to its first entry.
       for (const entry of part.toReversed()) {
         const recorded = entries[entry]
         const kind = this.kindOf(recorded)
@@ -217,28 +236,28 @@ export class Transitions {
         changes.set(kind, changes.get(kind) ?? this.kindOf({ operation: recorded.operation, answer: undefined }))
         updateCount++
       }
+      const updates = [...new Set(changes.values())]
       // Breadth-first search. Each update takes effect at most once, so their number bounds the depth.
       const seen = new Set([this.initial])
-      let last = [this.initial]
-      for (let depth = 0; depth <= updateCount && last.length > 0 && suspects.size > 0; depth++) {
+      for (
+        let depth = 0, level = [this.initial];
+        depth <= updateCount && level.length > 0 && suspects.size > 0;
+        depth++
+      ) {
+        const hasUpdatesLeft = depth < updateCount
         const next: Array<number> = []
-        for (const state of last) {
+        for (const state of level) {
           left -= suspects.size + changes.size
           if (left < 0) return undefined
           for (const kind of suspects.keys()) {
-            if ((depth < updateCount || this.isQuery(kind)) && this.after(state, kind, 0) !== NONE) {
-              suspects.delete(kind)
-            }
+            if ((hasUpdatesLeft || this.isQuery(kind)) && this.after(state, kind, 0) !== NONE) suspects.delete(kind)
           }
-          for (const change of depth < updateCount ? new Set(changes.values()) : []) {
-            for (const after of this.statesAfter(state, change)) {
-              if (seen.has(after)) continue
-              seen.add(after)
-              next.push(after)
-            }
+          for (const after of hasUpdatesLeft ? updates.flatMap((kind) => this.#statesAfter(state, kind)) : []) {
+            if (!seen.has(after)) next.push(after)
+            seen.add(after)
           }
         }
-        last = next
+        level = next
       }
       if (suspects.size > 0) return minimum([...suspects.values()])
     }

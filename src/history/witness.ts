@@ -150,79 +150,83 @@ export class WitnessSearch {
     this.#kind = new Int32Array(count)
     this.#invoked = new Float64Array(count)
     this.#returned = new Float64Array(count + 1).fill(Infinity)
-    /** Whether all its successors were invoked after it returned. */
-    const isFree = new Uint8Array(count)
-    let end = 0
-    for (const [thread, { length }] of threads.entries()) {
-      this.#done[thread] = end
-      end += length
-      this.#end[thread] = end
-      let [answered, later] = [end - 1, Infinity]
-      for (let entry = end - 1; entry >= end - length; entry--) {
-        const { answer, invoked, returned } = entries[entry]
-        if (answer !== undefined) {
-          answered = entry
-          this.#returned[entry] = returned
-        }
-        this.#thread[entry] = thread
-        this.#nextCompleted[entry] = answered
-        this.#invoked[entry] = invoked
-        this.#kind[entry] = transitions.kindOf(entries[entry])
-        isFree[entry] = entry === end - 1 || later > this.#returned[entry] ? 1 : 0
-        later = Math.min(later, invoked)
-      }
-    }
-    this.#predecessors = predecessorsIn(entries)
-    for (const earlier of this.#predecessors.values()) for (const entry of earlier) isFree[entry] = 0
-
-    const byInvocation = Int32Array.from(entries.keys()).toSorted((one, other) =>
-      this.#invoked[one] - this.#invoked[other] || one - other
-    )
-    const byReturn = byInvocation.toSorted((one, other) => {
-      const [first, second] = [this.#returned[one], this.#returned[other]]
-      return first === second ? 0 : first - second
-    })
-    this.#remaining = entries.reduce((answered, { answer }) => answer === undefined ? answered : answered + 1, 0)
-    this.#configurations = new Configurations(this.#remaining, count - this.#remaining)
     this.#bit = new Int32Array(count)
-    let [answered, open] = [0, 0]
-    for (const entry of byInvocation) {
-      const isCompleted = entries[entry]?.answer !== undefined
-      this.#bit[entry] = this.#configurations.bitOf(isCompleted ? answered++ : open++, isCompleted)
-    }
-    const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry]))
-    this.#blindWrites = Map.groupBy(overwriting, (entry) => parts?.[entry])
-    this.#members = parts && Map.groupBy(byInvocation, (entry) => parts[entry])
     this.#rank = new Int32Array(count + 1)
     this.#earliest = new Float64Array(count + 1).fill(Infinity)
     this.#twin = new Int32Array(count)
     this.#next = new Int32Array(count + 1)
     this.#previous = new Int32Array(count + 1)
-    this.#next[count] = this.#previous[count] = this.#rank[count] = count
-    const last = new Map<number, number>()
-    for (const [rank, entry] of byReturn.entries()) {
-      this.#rank[entry] = rank
-      const kind = this.#kind[entry]
-      this.#twin[entry] = isFree[entry] === 1 ? last.get(kind) ?? -1 : -1
-      last.set(kind, entry)
-      if (entry <= this.#nextCompleted[this.#done[this.#thread[entry]]]) {
-        this.#insert(entry, count)
-      }
-    }
-    for (let rank = count - 1; rank >= 0; rank--) {
-      this.#earliest[rank] = Math.min(
-        this.#earliest[rank + 1],
-        this.#invoked[byReturn[rank]],
-      )
-    }
-
     this.#picked = new Int32Array(count)
     this.#before = new Int32Array(count)
     this.#doneBefore = new Int32Array(count)
     this.#alternativeOf = new Int32Array(count)
     this.#lowBefore = new Int32Array(count)
     this.#highBefore = new Int32Array(count)
+    this.#predecessors = predecessorsIn(entries)
+    this.#remaining = entries.filter(({ answer }) => answer !== undefined).length
+    this.#configurations = new Configurations(this.#remaining, count - this.#remaining)
     this.#state = transitions.initial
+
+    const isFree = this.#indexThreads(threads)
+    const byInvocation = Int32Array.from(entries.keys())
+      .toSorted((one, other) => this.#invoked[one] - this.#invoked[other] || one - other)
+    let [completed, pending] = [0, 0]
+    for (const entry of byInvocation) {
+      const isCompleted = entries[entry].answer !== undefined
+      this.#bit[entry] = this.#configurations.bitOf(isCompleted ? completed++ : pending++, isCompleted)
+    }
+    const overwriting = byInvocation.filter((entry) => transitions.overwrites(this.#kind[entry]))
+    this.#blindWrites = Map.groupBy(overwriting, (entry) => parts?.[entry])
+    this.#members = parts && Map.groupBy(byInvocation, (entry) => parts[entry])
+    // The difference of two infinite times is NaN.
+    this.#indexResponses(
+      byInvocation.toSorted((one, other) => this.#returned[one] - this.#returned[other] || 0),
+      isFree,
+    )
+  }
+
+  /** Fills the tables by thread and entry. Returns whether each entry is *free*: real time implies all its successors. */
+  #indexThreads(threads: ReadonlyArray<ReadonlyArray<Entry>>): Uint8Array {
+    const isFree = new Uint8Array(this.entries.length)
+    let end = 0
+    for (const [thread, { length }] of threads.entries()) {
+      this.#done[thread] = end
+      this.#end[thread] = end += length
+      let [completed, laterInvoked] = [end - 1, Infinity]
+      for (let entry = end - 1; entry >= end - length; entry--) {
+        const { answer, invoked, returned } = this.entries[entry]
+        if (answer !== undefined) {
+          completed = entry
+          this.#returned[entry] = returned
+        }
+        this.#thread[entry] = thread
+        this.#nextCompleted[entry] = completed
+        this.#invoked[entry] = invoked
+        this.#kind[entry] = this.#transitions.kindOf(this.entries[entry])
+        isFree[entry] = entry === end - 1 || laterInvoked > this.#returned[entry] ? 1 : 0
+        laterInvoked = Math.min(laterInvoked, invoked)
+      }
+    }
+    for (const earlier of this.#predecessors.values()) for (const entry of earlier) isFree[entry] = 0
+    return isFree
+  }
+
+  /** Fills the tables that follow response order, and links the first entries of all threads. */
+  #indexResponses(byReturn: Int32Array, isFree: Uint8Array): void {
+    const sentinel = byReturn.length
+    this.#next[sentinel] = this.#previous[sentinel] = this.#rank[sentinel] = sentinel
+    const lastOfKind = new Map<number, number>()
+    for (const [rank, entry] of byReturn.entries()) {
+      this.#rank[entry] = rank
+      // Letting the twin go first delays this entry, and so a successor that real time would allow earlier.
+      this.#twin[entry] = isFree[entry] === 1 ? lastOfKind.get(this.#kind[entry]) ?? -1 : -1
+      lastOfKind.set(this.#kind[entry], entry)
+      // Pending entries may be skipped, so a thread offers all up to its first completed one.
+      if (entry <= this.#nextCompleted[this.#done[this.#thread[entry]]]) this.#insert(entry, sentinel)
+    }
+    for (let rank = sentinel - 1; rank >= 0; rank--) {
+      this.#earliest[rank] = Math.min(this.#earliest[rank + 1], this.#invoked[byReturn[rank]])
+    }
   }
 
   /** The witness as indices into {@link entries}, if one was found; otherwise the order that is being tried. */
@@ -278,10 +282,12 @@ export class WitnessSearch {
     const pick = this.#pick
     if (pick === this.entries.length) return this.#backtrack()
     const state = this.#transitions.after(this.#state, this.#kind[pick], this.#alternative)
+    // A pending operation without an effect may as well be left out.
+    const isIdle = state === this.#state && this.entries[pick].answer === undefined
     if (state === NONE) {
       this.#pick = this.#candidate(this.#next[pick])
       this.#alternative = 0
-    } else if (state === this.#state && this.entries[pick]?.answer === undefined) this.#alternative++
+    } else if (isIdle) this.#alternative++
     else this.#linearize(pick, state, this.#alternative)
   }
 
@@ -336,6 +342,7 @@ export class WitnessSearch {
    */
   #invalidatedEntry(members: ReadonlyMap<unknown, ReadonlyArray<number>>): number {
     let depth = this.#depth - 1
+    // Forced steps are queries, which invalidate nothing.
     while (depth >= 0 && this.#alternativeOf[depth] === FORCED) depth--
     if (depth < 0) return -1
     const own = members.get(this.#parts![this.#picked[depth]])!
@@ -407,6 +414,7 @@ export class WitnessSearch {
   #hasTwin(entry: number, limit: number): boolean {
     const first = this.#rank[this.#next[this.entries.length]]
     for (let twin = this.#twin[entry]; twin >= 0; twin = this.#twin[twin]) {
+      // The entries that returned before the one that is due are no candidates.
       if (this.#rank[twin] < first) return false
       if (this.#done[this.#thread[twin]] === twin && this.#isReady(twin, limit)) return true
     }
@@ -429,7 +437,7 @@ export class WitnessSearch {
       this.#remove(entry)
     }
     this.#done[thread] = pick + 1
-    if (this.entries[pick]?.answer !== undefined) {
+    if (this.entries[pick].answer !== undefined) {
       this.#remaining--
       for (let entry = pick + 1; entry <= this.#lastReady(pick); entry++) {
         let place = this.#next[this.#previous[pick]]
@@ -443,9 +451,7 @@ export class WitnessSearch {
 
   /** The last entry of its thread that becomes available once the completed entry `pick` is linearized. */
   #lastReady(pick: number): number {
-    return pick + 1 < this.#end[this.#thread[pick]]
-      ? this.#nextCompleted[pick + 1]
-      : pick
+    return pick + 1 < this.#end[this.#thread[pick]] ? this.#nextCompleted[pick + 1] : pick
   }
 
   /**
@@ -458,7 +464,7 @@ export class WitnessSearch {
     this.#shared = Math.min(this.#shared, depth)
     const pick = this.#picked[depth]
     const thread = this.#thread[pick]
-    if (this.entries[pick]?.answer !== undefined) {
+    if (this.entries[pick].answer !== undefined) {
       this.#remaining++
       for (let entry = this.#lastReady(pick); entry > pick; entry--) this.#remove(entry)
     }
@@ -515,7 +521,7 @@ export class WitnessSearch {
     const end = this.entries.length
     for (let entry = this.#next[end]; entry !== end; entry = this.#next[entry]) {
       if (!this.#isReady(entry, this.#limit()) || stubborn?.has(this.#parts?.[entry]) === false) continue
-      if (this.entries[entry]?.answer !== undefined) possible.push(entry)
+      if (this.entries[entry].answer !== undefined) possible.push(entry)
     }
     return possible
   }

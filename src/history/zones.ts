@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { getOrInsert, partitionPoint } from "../model/values/lookup.ts"
 import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import type { Entry } from "./witness.ts"
@@ -45,17 +46,11 @@ export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray
   const backwardZones = new Map<number, Array<Block>>()
   for (const block of byResponse) {
     if (block.answered < block.invoked) continue
-    let [low, high] = [0, forwardZones.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if (forwardZones[middle].answered < block.invoked) low = middle + 1
-      else high = middle
-    }
-    const before = forwardZones[low - 1]
+    const index = partitionPoint(forwardZones.length, (at) => forwardZones[at].answered < block.invoked)
+    // A backward zone that lies within a forward zone would interrupt that block.
+    const before = forwardZones[index - 1]
     if (before !== undefined && block.answered < before.invoked) return pair(before, block)
-    const group = backwardZones.get(low)
-    if (group === undefined) backwardZones.set(low, [block])
-    else group.push(block)
+    getOrInsert(backwardZones, index, () => []).push(block)
   }
   const inOrder = Array.from(
     { length: forwardZones.length + 1 },
@@ -83,16 +78,9 @@ export const checkByZones = (
 ): ZoneVerdict | undefined => {
   const sources = readsFrom(object, entries)
   if (sources === undefined || "wrong" in sources) return sources
-  const blocks = new Map<number, Block>([
-    [INITIAL_WRITE, {
-      write: undefined,
-      reads: [],
-      answered: -Infinity,
-      first: undefined,
-      invoked: -Infinity,
-      last: undefined,
-    }],
-  ])
+  // The initial state precedes everything, like a write that returned before the history started.
+  const start = { reads: [], answered: -Infinity, first: undefined, invoked: -Infinity, last: undefined }
+  const blocks = new Map<number, Block>([[INITIAL_WRITE, { write: undefined, ...start }]])
   for (const [index, { answer, invoked, operation, returned }] of entries.entries()) {
     if (object.isQuery?.(operation) === true) continue
     blocks.set(index, {

@@ -109,7 +109,8 @@ export type JudgeFlags = Omit<ParsedFlags, "format"> & { readonly format: Option
 /** Infers the format from file extensions. */
 export const formatOf = (files: ReadonlyArray<string>): JudgeFlags["format"] => {
   const all = (ending: string) => files.every((file) => file.toLowerCase().endsWith(ending))
-  return all(".edn") ? "jepsen" : all(".itf.json") ? "itf" : "json-lines"
+  if (all(".edn")) return "jepsen"
+  return all(".itf.json") ? "itf" : "json-lines"
 }
 
 /** The kinds of input. */
@@ -129,29 +130,29 @@ export const misplaced = (flags: JudgeFlags, kind: Kind): string | undefined => 
   }
   const ofTraces = { unlogged: flags.unlogged, "unlogged-actions": flags.unloggedActions, merge: flags.merge }
   const isLevel = consistency !== undefined && !isConsistency(consistency)
-  return Object.entries(
-    kind === "transactions"
-      ? {
-        "format itf": flags.format === "itf",
-        [`consistency ${consistency}`]: consistency !== undefined && !isLevel,
-        set: Object.keys(flags.set).length > 0,
-        memory: flags.memory,
-        ...ofObjects,
-        ...ofTraces,
-      }
-      : kind === "history"
-      ? {
-        "format itf": flags.format === "itf",
-        [`consistency ${consistency}`]: isLevel,
-        [`independent with --format ${flags.format}`]: flags.independent && !flags.format.startsWith("jepsen"),
-        ...ofTraces,
-      }
-      : {
-        [`format ${flags.format}`]: flags.format.startsWith("jepsen"),
-        consistency: consistency !== undefined && consistency !== "linearizable",
-        ...ofObjects,
-        "allow-empty": flags.allowEmpty,
-        html: flags.html,
-      },
-  ).find(([, given]) => typeof given === "boolean" ? given : Option.isSome<unknown>(given))?.[0]
+  const wrong = {
+    transactions: {
+      "format itf": flags.format === "itf",
+      [`consistency ${consistency}`]: consistency !== undefined && !isLevel,
+      set: Object.keys(flags.set).length > 0,
+      memory: flags.memory,
+      ...ofObjects,
+      ...ofTraces,
+    },
+    history: {
+      "format itf": flags.format === "itf",
+      [`consistency ${consistency}`]: isLevel,
+      [`independent with --format ${flags.format}`]: flags.independent && !flags.format.startsWith("jepsen"),
+      ...ofTraces,
+    },
+    trace: {
+      [`format ${flags.format}`]: flags.format.startsWith("jepsen"),
+      consistency: consistency !== undefined && consistency !== "linearizable",
+      ...ofObjects,
+      "allow-empty": flags.allowEmpty,
+      html: flags.html,
+    },
+  }[kind]
+  return Object.entries(wrong).find(([, given]) => typeof given === "boolean" ? given : Option.isSome<unknown>(given))
+    ?.[0]
 }

@@ -4,7 +4,9 @@
  * @module
  */
 import { Console, Effect, Option, Result } from "effect"
+import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { emptiness, type Evidence } from "../../oracle/histories/evidence.ts"
+import { InvalidHistory } from "../../oracle/histories/recorded-operation.ts"
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { count, counted } from "../../report/text/count.ts"
 import { write } from "../output-file.ts"
@@ -41,6 +43,24 @@ export const sizeOf = (noun: string, recorded: ReadonlyArray<{ readonly process:
   return `${counted(recorded.length, noun)} by ${counted(processes.size, "process", "processes")}`
 }
 
+/** Times a check of the history in a file, and reports a malformed history with its line. */
+export const timedCheck = <Verdict>(
+  file: string,
+  reader: { readonly lines: ReadonlyArray<number> },
+  check: () => Verdict,
+): Effect.Effect<{ readonly verdict: Verdict; readonly seconds: number }, UsageError> =>
+  Effect.suspend(() => {
+    const startedAt = performance.now()
+    try {
+      return Effect.succeed({ verdict: check(), seconds: (performance.now() - startedAt) / 1_000 })
+    } catch (error) {
+      if (error instanceof InvalidHistory) {
+        return new UsageError(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
+      }
+      return error instanceof InvalidDefinition ? new UsageError(error.message) : Effect.die(error)
+    }
+  })
+
 /** The history has no completed operation. */
 class VacuousHistory extends UsageError {}
 
@@ -57,7 +77,8 @@ export const withEvidence = (
     : new VacuousHistory(`${file}: ${empty}; pass --allow-empty to accept it`)
 }
 
-const statuses = {
+/** The exit status for each verdict. */
+export const statuses = {
   consistent: ExitStatus.asExpected,
   inconsistent: ExitStatus.notAsExpected,
   unknown: ExitStatus.notCarriedOut,
@@ -121,11 +142,8 @@ const judgeMany = Effect.fnUntraced(function*(
       ...(inconsistent === 0 ? [] : ["To see why a history is rejected, run the command on that file alone."]),
     ].join("\n"),
   )
-  process.exitCode = unknown + unanswered + unreadable > 0
-    ? ExitStatus.notCarriedOut
-    : inconsistent > 0
-    ? ExitStatus.notAsExpected
-    : ExitStatus.asExpected
+  const worst = inconsistent > 0 ? "inconsistent" : "consistent"
+  process.exitCode = statuses[unknown + unanswered + unreadable > 0 ? "unknown" : worst]
 })
 
 /** Checks the histories in the files and prints the verdicts. */

@@ -4,14 +4,12 @@
  * @module
  */
 import { Effect } from "effect"
-import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { parseEdn } from "../../oracle/formats/edn.ts"
 import {
   type Consistency,
   explain,
   HistoryReader,
   independentObjects,
-  InvalidHistory,
   judge,
   type JudgeOptions,
   type RecordableName,
@@ -23,7 +21,7 @@ import { count } from "../../report/text/count.ts"
 import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
-import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
+import { type HistoryJudge, type JudgedHistory, sizeOf, timedCheck, withEvidence } from "./judge-histories.ts"
 import { judgeResult } from "./judge-result.ts"
 
 /**
@@ -73,19 +71,8 @@ export const objectJudge = Effect.fnUntraced(function*(
       flags,
       (format) => new HistoryReader(as, { ...flags, format }),
     )
-    const startedAt = performance.now()
-    const staleness = { versions: flags.staleVersions, time: flags.staleTime }
-    const verdict = yield* Effect.try({
-      try: () => judge(object, operations, { consistency, staleness, ...limits }),
-      catch: (error) => error,
-    }).pipe(Effect.catch((error) =>
-      error instanceof InvalidHistory
-        ? new UsageError(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
-        : error instanceof InvalidDefinition
-        ? new UsageError(error.message)
-        : Effect.die(error)
-    ))
-    const seconds = (performance.now() - startedAt) / 1_000
+    const options = { consistency, staleness: { versions: flags.staleVersions, time: flags.staleTime }, ...limits }
+    const { seconds, verdict } = yield* timedCheck(file, reader, () => judge(object, operations, options))
     const { torn } = reader
     // Only an explanation needs the lines, and the map is as large as the history.
     let lines: ReadonlyMap<RecordedOperation, number> | undefined

@@ -117,13 +117,13 @@ export const judgeResultsJsonSchema = (): object =>
 
 /** Serialises a result on one line. EDN sets and maps become arrays, and large integers keep all their digits. */
 export const printed = (result: JudgeResult | UnjudgedResult | JudgeSummary): string =>
-  JSON.stringify(result, (_, value: unknown) =>
-    value instanceof Set || value instanceof Map
-      ? [...value]
-      : typeof value === "bigint"
-      // `JSON.rawJSON` is missing from the type declarations.
-      ? (JSON as unknown as { readonly rawJSON: (text: string) => unknown }).rawJSON(`${value}`)
-      : value)
+  JSON.stringify(result, (_, value: unknown) => {
+    if (value instanceof Set || value instanceof Map) return [...value]
+    // `JSON.rawJSON` is missing from the type declarations.
+    return typeof value === "bigint"
+      ? (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(`${value}`)
+      : value
+  })
 
 /**
  * Converts the verdict on a history to JSON.

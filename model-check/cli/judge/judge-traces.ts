@@ -24,6 +24,7 @@ import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { select, UnknownName } from "../load/selection.ts"
 import { UsageError } from "../usage-error.ts"
+import { statuses } from "./judge-histories.ts"
 import { readText } from "./recorded-file.ts"
 
 /** The options of trace validation. */
@@ -66,115 +67,91 @@ const coverageGapLines = (model: AnyModel, { actions, milestones }: CoverageGaps
     : [`Never happened: ${grouped(milestones, systemPartsOf(model).subjects).join("; ")}`]),
 ]
 
-/**
- * Runs a validation, reporting contradictory ordering in the logs as a usage error.
- *
- * @throws UsageError with the line at which the contradiction appears.
- */
-const ordered = (
-  files: ReadonlyArray<string>,
-  readers: ReadonlyArray<TraceReader>,
-  judge: () => TraceVerdict,
-): TraceVerdict => {
+/** The logs of one run. */
+interface Run {
+  readonly files: ReadonlyArray<string>
+  readonly readers: ReadonlyArray<TraceReader>
+}
+
+/** Runs a validation, and reports a contradiction in the order of the logs as a usage error, with its line. */
+const ordered = ({ files, readers }: Run, judge: () => TraceVerdict): TraceVerdict => {
   try {
     return judge()
   } catch (error) {
     if (!(error instanceof InvalidOrder)) throw error
-    throw new UsageError(`${files[error.log]}:${readers[error.log]?.lines[error.event]}:1: ${error.reason}`)
+    throw new UsageError(`${files[error.log]}:${readers[error.log].lines[error.event]}:1: ${error.reason}`)
   }
+}
+
+/** Validates a single log while it is read, so that it need not fit in memory. */
+const judgeStreamed = (oracle: Oracle, run: Run) => {
+  const { files: [file], readers: [reader] } = run
+  const record = (events: ReadonlyArray<TraceEvent>) => ordered(run, () => oracle.recordAll(events))
+  oracle.begin()
+  return readText(file, { read: (piece) => record(reader.readText(piece)), end: () => record(reader.end()) })
+}
+
+/** Reads all logs, and searches for an interleaving of them. */
+const judgeMerged = Effect.fnUntraced(function*(oracle: Oracle, run: Run) {
+  const logs = yield* Effect.forEach(run.readers, (reader, log) => {
+    const events: Array<TraceEvent> = []
+    const read = (piece: string) => reader.readText(piece).forEach((event) => events.push(event))
+    return readText(run.files[log], { read, end: () => [...events, ...reader.end()] })
+  })
+  return yield* Effect.catchDefect(
+    Effect.sync(() => ordered(run, () => oracle.judge(...logs))),
+    (error) => error instanceof UsageError ? error : Effect.die(error),
+  )
+})
+
+/** The verdict on a run, as text or as JSON. */
+const printed = (
+  { as, json }: TraceValidationOptions,
+  model: AnyModel,
+  oracle: Oracle,
+  { files, readers }: Run,
+  { seconds, verdict }: { readonly seconds: number; readonly verdict: TraceVerdict },
+): string => {
+  const lineOf = (log: number, index: number) => readers[log].lines[index]
+  const events = readers.reduce((sum, { lines }) => sum + lines.length, 0)
+  if (json) {
+    const { caught, sampledAudits } = oracle
+    const remarks = { ...(caught.length > 0 && { caught }), ...(sampledAudits.length > 0 && { sampledAudits }) }
+    const about = { files, as, events, seconds, ...remarks }
+    return JSON.stringify(traceResult(model, about, verdict, oracle.unseen, lineOf))
+  }
+  const is = files.length === 1 ? "is" : "are"
+  const found = { consistent: is, inconsistent: `${is} not`, unknown: "may or may not be" }[verdict.verdict]
+  const where = (log: number, index: number) =>
+    `   (${files.length === 1 ? "" : `${files[log]}, `}line ${lineOf(log, index)})`
+  return [
+    `${files.join(" and ")} ${found} a behaviour of ${as}`,
+    `${counted(events, "event")}, checked in ${seconds.toFixed(2)} s`,
+    ...(verdict.verdict === "consistent" && verdict.unlogged === 0
+      ? ruleLines(verdict)
+      : ["", explainTrace(model, verdict, where)]),
+  ].join("\n")
 }
 
 /** Validates each file, or all of them as one run with `--merge`, and prints the verdicts. */
 export const judgeTraces = Effect.fnUntraced(
-  function*(
-    files: ReadonlyArray<string>,
-    validation: TraceValidationOptions,
-    objects: ReadonlyArray<string>,
-  ) {
-    const { as, format, json, merge, options } = validation
+  function*(paths: ReadonlyArray<string>, validation: TraceValidationOptions, objects: ReadonlyArray<string>) {
+    const { format, json, merge, options } = validation
     const model = yield* modelNamed(validation, objects)
-    // ITF records only states, so allow one unlogged step before each.
-    const oracle = yield* Effect.try({
-      try: () => new Oracle(model, { unlogged: format === "itf" ? 1 : 0, ...options }),
-      catch: (error) => error,
-    }).pipe(
-      Effect.catch((error) =>
-        error instanceof InvalidEvent ? new UsageError(`--unlogged-actions: ${error.reason}`) : Effect.die(error)
-      ),
+    const oracle = yield* Effect.catchDefect(
+      // ITF records only states, so allow one unlogged step before each.
+      Effect.sync(() => new Oracle(model, { unlogged: format === "itf" ? 1 : 0, ...options })),
+      (error) =>
+        error instanceof InvalidEvent ? new UsageError(`--unlogged-actions: ${error.reason}`) : Effect.die(error),
     )
     let status: number = ExitStatus.asExpected
-    const printVerdict = (
-      files: ReadonlyArray<string>,
-      readers: ReadonlyArray<TraceReader>,
-      verdict: TraceVerdict,
-      seconds: number,
-    ) => {
-      const lineOf = (log: number, index: number) => readers[log]?.lines[index]
-      const events = readers.reduce((sum, { lines }) => sum + lines.length, 0)
-      status = Math.max(
-        status,
-        {
-          consistent: ExitStatus.asExpected,
-          inconsistent: ExitStatus.notAsExpected,
-          unknown: ExitStatus.notCarriedOut,
-        }[verdict.verdict],
-      )
-      if (json) {
-        const { caught, sampledAudits } = oracle
-        const about = {
-          files,
-          as,
-          events,
-          seconds,
-          ...(caught.length > 0 && { caught }),
-          ...(sampledAudits.length > 0 && { sampledAudits }),
-        }
-        return Console.log(
-          JSON.stringify(traceResult(model, about, verdict, oracle.unseen, lineOf)),
-        )
-      }
-      const is = files.length === 1 ? "is" : "are"
-      const found = { consistent: is, inconsistent: `${is} not`, unknown: "may or may not be" }[verdict.verdict]
-      const where = (log: number, index: number) =>
-        `   (${files.length === 1 ? "" : `${files[log]}, `}line ${lineOf(log, index)})`
-      return Console.log([
-        `${files.join(" and ")} ${found} a behaviour of ${as}`,
-        `${counted(events, "event")}, checked in ${seconds.toFixed(2)} s`,
-        ...(verdict.verdict === "consistent" && verdict.unlogged === 0
-          ? ruleLines(verdict)
-          : ["", explainTrace(model, verdict, where)]),
-      ].join("\n"))
-    }
-    if (merge) {
+    for (const files of merge ? [paths] : paths.map((path) => [path])) {
       const startedAt = performance.now()
-      const readers = files.map(() => new TraceReader(model, format))
-      const logs = yield* Effect.forEach(readers, (reader, log) => {
-        const events: Array<TraceEvent> = []
-        const read = (piece: string) => reader.readText(piece).forEach((event) => events.push(event))
-        return readText(files[log], { read, end: () => [...events, ...reader.end()] })
-      })
-      const verdict = yield* Effect.try({
-        try: () => ordered(files, readers, () => oracle.judge(...logs)),
-        catch: (error) => error,
-      }).pipe(Effect.catch((error) => error instanceof UsageError ? error : Effect.die(error)))
-      yield* printVerdict(files, readers, verdict, (performance.now() - startedAt) / 1_000)
-    } else {
-      for (const file of files) {
-        const startedAt = performance.now()
-        const reader = new TraceReader(model, format)
-        oracle.begin()
-        const verdict = yield* readText(file, {
-          read: (piece) => {
-            const events = reader.readText(piece)
-            ordered([file], [reader], () => oracle.recordAll(events))
-          },
-          end: () => {
-            const events = reader.end()
-            return ordered([file], [reader], () => oracle.recordAll(events))
-          },
-        })
-        yield* printVerdict([file], [reader], verdict, (performance.now() - startedAt) / 1_000)
-      }
+      const run = { files, readers: files.map(() => new TraceReader(model, format)) }
+      const verdict = yield* (merge ? judgeMerged : judgeStreamed)(oracle, run)
+      const seconds = (performance.now() - startedAt) / 1_000
+      yield* Console.log(printed(validation, model, oracle, run, { seconds, verdict }))
+      status = Math.max(status, statuses[verdict.verdict])
     }
     const unseen = coverageGapLines(model, oracle.unseen)
     if (!json && status === ExitStatus.asExpected && unseen.length > 0) yield* Console.log(["", ...unseen].join("\n"))

@@ -6,7 +6,6 @@
 import { Effect } from "effect"
 import {
   type Anomaly,
-  InvalidHistory,
   type IsolationLevel,
   judgeTransactions,
   type JudgeTransactionsOptions,
@@ -18,7 +17,7 @@ import {
 import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
-import { type HistoryJudge, type JudgedHistory, sizeOf, withEvidence } from "./judge-histories.ts"
+import { type HistoryJudge, type JudgedHistory, sizeOf, timedCheck, withEvidence } from "./judge-histories.ts"
 
 /** Creates a checker for histories of transactions at an isolation level. */
 export const transactionJudge = (
@@ -33,16 +32,7 @@ export const transactionJudge = (
       flags,
       (format) => new TransactionReader(format),
     )
-    const startedAt = performance.now()
-    const verdict = yield* Effect.try({
-      try: () => judgeTransactions(level, transactions, limits),
-      catch: (error) => error,
-    }).pipe(Effect.catch((error) =>
-      error instanceof InvalidHistory
-        ? new UsageError(`${file}:${reader.lines[error.index]}:1: ${error.reason}`)
-        : Effect.die(error)
-    ))
-    const seconds = (performance.now() - startedAt) / 1_000
+    const { seconds, verdict } = yield* timedCheck(file, reader, () => judgeTransactions(level, transactions, limits))
     if (verdict.verdict === "consistent" && !reader.hasInvocations && level.startsWith("strict")) {
       return yield* new UsageError(
         `${file} has no invocations, so its real-time order is unknown; record them, or use --consistency serializable`,

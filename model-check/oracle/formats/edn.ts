@@ -77,6 +77,69 @@ interface Open {
 
 const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}", "#{": "}" }
 
+/** Throws an error for an offset in the text. */
+type Fail = (at: number, reason: string) => never
+
+/** The value of a bare token. */
+const atomOf = (token: string): EdnValue => {
+  if (Object.hasOwn(LITERALS, token)) return LITERALS[token]
+  if (!INTEGER.test(token)) return DECIMAL.test(token) ? Number.parseFloat(token) : ednWord(token)
+  const exact = BigInt(token.replace(/^\+|N$/g, ""))
+  return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
+}
+
+/** The offset after the string literal that starts at `at`. */
+const endOfString = (text: string, at: number, fail: Fail): number => {
+  let end = at + 1
+  for (; text[end] !== "\""; end += text[end] === "\\" ? 2 : 1) {
+    if (end >= text.length) fail(at, "this quotation mark is not closed")
+  }
+  return end + 1
+}
+
+/** The value of the string literal that starts at `at`, given the text between its quotes. */
+const unescaped = (content: string, at: number, fail: Fail): string =>
+  !content.includes("\\") ? content : content.replace(ESCAPE, (escape, code?: string, letter = "") =>
+    code === undefined
+      ? ESCAPED[letter] ?? fail(at, `unknown escape sequence ${escape} in an EDN string`)
+      : String.fromCharCode(Number.parseInt(code, 16)))
+
+/** Adds a value to the innermost open collection or tag, or else to the values of the top level. */
+const add = (value: EdnValue, open: Array<Open>, found: Array<EdnValue>): void => {
+  const within = open.at(-1)
+  if (within === undefined || !within.sign.startsWith("#") || within.sign === "#{") {
+    return void (within?.parts ?? found).push(value)
+  }
+  open.pop()
+  // A tag that contains a dot names a Clojure record, which is read as a plain map. `#_` discards its value.
+  if (within.sign.includes(".") && value instanceof Map) add(value, open, found)
+  else if (within.sign !== "#_") add({ tag: within.sign.slice(1), value }, open, found)
+}
+
+/** The value of a collection that has been closed. */
+const collectionOf = ({ at, parts, sign }: Open, fail: Fail): EdnValue => {
+  if (sign !== "{") return sign === "#{" ? new Set(parts) : parts
+  if (parts.length % 2 === 1) fail(at, "this map has a key without a value")
+  const map = new Map<EdnValue, EdnValue>()
+  for (let key = 0; key < parts.length; key += 2) map.set(parts[key], parts[key + 1])
+  return map
+}
+
+/** Whether a token opens a collection or is a tag. `##Inf` and `#<…>` are values. */
+const isOpening = (token: string): boolean =>
+  token[0] === "#" ? token[1] !== "#" && token[1] !== "<" : token === "(" || token === "[" || token === "{"
+
+/** The offset after the token that starts at `at`. Whitespace and brackets are tokens too. */
+const endOfToken = (text: string, at: number, fail: Fail): number => {
+  const first = text[at]
+  if (first === "\"") return endOfString(text, at, fail)
+  if (first === ";") return text.indexOf("\n", at) + 1 || text.length
+  if (first === "#" && text[at + 1] === "{") return at + 2
+  if (first === " " || first === ",") return at + 1
+  WORD.lastIndex = at
+  return WORD.test(text) ? WORD.lastIndex : at + 1
+}
+
 /**
  * Parses the values in a text.
  *
@@ -85,101 +148,23 @@ const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}"
  */
 export const parseEdn = (written: WrittenValue, limit = Infinity): ReadonlyArray<EdnValue> => {
   const { text } = written
-  const fail = (at: number, reason: string): never => {
+  const fail: Fail = (at, reason) => {
     throw new UnreadableHistory({ ...positionsIn(written)(at), reason })
   }
   const found: Array<EdnValue> = []
-  let next = 0
   const open: Array<Open> = []
-  /** Adds a parsed value to the enclosing collection, tag or top level. */
-  const add = (value: EdnValue): void => {
-    const within = open.at(-1)
-    if (within === undefined) found.push(value)
-    else if (!within.sign.startsWith("#") || within.sign === "#{") within.parts.push(value)
-    else {
-      open.pop()
-      // A tag that contains a dot names a Clojure record, which is read as a plain map.
-      if (within.sign.includes(".") && value instanceof Map) add(value)
-      else if (within.sign !== "#_") add({ tag: within.sign.slice(1), value })
-    }
-  }
-  const close = (end: string, at: number): EdnValue => {
-    const within = open.pop()
-    if (within === undefined || ENDS[within.sign] !== end) {
-      return fail(at, `unmatched ${end}`)
-    }
-    const { parts, sign } = within
-    if (sign === "#{") return new Set(parts)
-    if (sign !== "{") return parts
-    if (parts.length % 2 === 1) fail(within.at, "this map has a key without a value")
-    const map = new Map<EdnValue, EdnValue>()
-    for (let key = 0; key < parts.length; key += 2) map.set(parts[key], parts[key + 1])
-    return map
-  }
-  /** Parses the string literal that starts at `at`. */
-  const quoted = (at: number): string => {
-    let end = at + 1
-    while (text[end] !== "\"") {
-      if (end >= text.length) fail(at, "this quotation mark is not closed")
-      end += text[end] === "\\" ? 2 : 1
-    }
-    next = end + 1
-    const content = text.slice(at + 1, end)
-    return !content.includes("\\") ?
-      content :
-      content.replace(ESCAPE, (escape, code?: string, letter = "") =>
-        code === undefined
-          ? ESCAPED[letter] ?? fail(at, `unknown escape sequence ${escape} in an EDN string`)
-          : String.fromCharCode(Number.parseInt(code, 16)))
-  }
-  const valueOf = (token: string): EdnValue => {
-    if (Object.hasOwn(LITERALS, token)) return LITERALS[token]
-    if (INTEGER.test(token)) {
-      const exact = BigInt(token.replace(/^\+|N$/g, ""))
-      return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact
-    }
-    if (DECIMAL.test(token)) return Number.parseFloat(token)
-    return ednWord(token)
-  }
-  for (let at = next; at < text.length && found.length < limit; at = next) {
+  for (let at = 0, end = 0; at < text.length && found.length < limit; at = end) {
+    end = endOfToken(text, at, fail)
     const first = text[at]
-    next = at + 1
-    switch (first) {
-      case " ":
-      case ",":
-      case "\n":
-      case "\r":
-      case "\t":
-        break
-      case ";":
-        next = text.indexOf("\n", at)
-        if (next < 0) next = text.length
-        break
-      case "\"":
-        add(quoted(at))
-        break
-      case "(":
-      case "[":
-      case "{":
-        open.push({ sign: first, at, parts: [] })
-        break
-      case ")":
-      case "]":
-      case "}":
-        add(close(first, at))
-        break
-      default: {
-        WORD.lastIndex = at
-        if (!WORD.test(text)) break
-        next = WORD.lastIndex
-        const word = text.slice(at, next)
-        if (word === "#" && text[next] === "{") {
-          open.push({ sign: "#{", at, parts: [] })
-          next++
-        } else if (first === "#" && word[1] !== "#" && word[1] !== "<") open.push({ sign: word, at, parts: [] })
-        else add(valueOf(word))
-      }
-    }
+    if (first === " " || first === "," || first === ";") continue
+    const token = text.slice(at, end)
+    if (first === "\"") add(unescaped(token.slice(1, -1), at, fail), open, found)
+    else if (first === ")" || first === "]" || first === "}") {
+      const within = open.pop()
+      if (within === undefined || ENDS[within.sign] !== first) fail(at, `unmatched ${first}`)
+      add(collectionOf(within, fail), open, found)
+    } else if (isOpening(token)) open.push({ sign: token, at, parts: [] })
+    else if (first.trim() !== "") add(atomOf(token), open, found)
   }
   const left = open.at(-1)
   if (left !== undefined && found.length < limit) fail(left.at, `this ${left.sign} is not closed`)

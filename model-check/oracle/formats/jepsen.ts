@@ -6,9 +6,10 @@
  */
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { type RecordableName, type RecordableObject, recordableObjects } from "../histories/recordable-object.ts"
-import type { HistoryEvent, RecordedOperation } from "../histories/recorded-operation.ts"
+import type { HistoryEvent, Operations, RecordedOperation } from "../histories/recorded-operation.ts"
 import { EdnWord, ednWord, parseEdn } from "./edn.ts"
 import { byTag, JsonText } from "./json-text.ts"
 import { positionsIn, type WrittenValue } from "./text-values.ts"
@@ -42,6 +43,8 @@ const nameOf = (value: unknown): string => {
   return word.startsWith(":") ? word.slice(1) : word
 }
 
+const keywords = (names: ReadonlyArray<string>): string => names.map((name) => `:${name}`).join(", ")
+
 /** Picks the named fields of a map whose keys are keywords or strings. */
 const fieldsOf = <Name extends string>(
   value: unknown,
@@ -63,17 +66,14 @@ const fieldsOf = <Name extends string>(
 export const naming = () => {
   const names = new Map<string, string>()
   const taken = new Set<string>()
-  return (value: unknown): string => {
-    const encoded = encode(value)
-    let name = names.get(encoded)
-    if (name === undefined) {
-      name = value instanceof EdnWord ? nameOf(value) : typeof value === "object" ? show(value) : String(value)
+  return (value: unknown): string =>
+    getOrInsert(names, encode(value), () => {
+      let name = typeof value === "object" ? show(value) : String(value)
+      if (value instanceof EdnWord) name = nameOf(value)
       while (taken.has(name)) name += "'"
       taken.add(name)
-      names.set(encoded, name)
-    }
-    return name
-  }
+      return name
+    })
 }
 
 /** Translates a Jepsen function `:f` for one specification. `operation` returns undefined for an invalid value. */
@@ -123,7 +123,7 @@ const translations: { readonly [name in RecordableName]?: { readonly [f: string]
     delete: { operation: (_, name, key) => ({ _tag: "Delete", key: name(key) }), result: () => ({ _tag: "DeleteOk" }) },
   },
   counter: {
-    read: { operation: () => ({ _tag: "Read" }), result: (value) => ({ _tag: "ReadOk", value }) },
+    read: register["read"],
     add: { operation: (amount) => ({ _tag: "Add", amount }), result: () => ({ _tag: "AddOk" }) },
   },
   queue: {
@@ -196,10 +196,7 @@ const jepsenOperation = (
   if (isAnonymous && !mayBeAnonymous) return reject("process", NO_PROCESS)
   if (!isAnonymous && !/^\d+$/.test(String(process))) return undefined
   if (!TYPES.includes(nameOf(type))) {
-    reject(
-      "type",
-      `:type must be one of ${TYPES.map((type) => `:${type}`).join(", ")}`,
-    )
+    reject("type", `:type must be one of ${keywords(TYPES)}`)
   }
   return { process: String(process ?? ""), type: nameOf(type), f: nameOf(f ?? ""), key, value, reject }
 }
@@ -218,10 +215,8 @@ export const jepsenMap = (written: WrittenValue, mayBeAnonymous = false): Jepsen
   const place = positionsIn(written)
   const fields = fieldsOf(values[0], "process", "type", "f", "key", "value")
   if (fields === undefined) {
-    throw new UnreadableHistory({
-      ...place(0),
-      reason: "an operation must be a map, like {:process 0, :type :invoke, …}",
-    })
+    const reason = "an operation must be a map, like {:process 0, :type :invoke, …}"
+    throw new UnreadableHistory({ ...place(0), reason })
   }
   return jepsenOperation(fields, (field, reason) => {
     const found = written.text.search(new RegExp(`[:"]${field}(?![\\w-])`))
@@ -260,8 +255,6 @@ export const jepsenLogLine = ({ column, line, text }: WrittenValue): JepsenOpera
 /** Translates a drain, which dequeues until the queue is empty and returns all the values together. */
 const drainEvent = ({ process, reject, type, value }: JepsenOperation): HistoryEvent => {
   if (type === "invoke") return { process, _tag: "Invoked", operation: { _tag: "Drain" } }
-  if (type === "fail") return { process, _tag: "Failed" }
-  if (type === "info") return { process, _tag: "Unknown" }
   return Array.isArray(value ?? [])
     ? { process, _tag: "Ok", result: value ?? [] }
     : reject("value", `the value of :drain must be a list, not ${show(value)}`)
@@ -272,20 +265,34 @@ const drainEvent = ({ process, reject, type, value }: JepsenOperation): HistoryE
  *
  * @returns undefined if its outcome is unknown.
  */
-export const dequeues = (
-  { invoked, outcome, process }: RecordedOperation<unknown, any>,
-): ReadonlyArray<RecordedOperation> | undefined =>
-  outcome._tag === "Unknown"
-    ? undefined
-    : outcome._tag === "Failed"
-    ? []
-    : outcome.result.map((value: unknown, index: number) => ({
-      process,
-      ...(index > 0 && { isContinued: true }),
-      operation: { _tag: "Dequeue" },
-      invoked,
-      outcome: { _tag: "Ok", result: { _tag: "DequeueOk", value }, at: outcome.at },
-    }))
+export const dequeues = ({ invoked, outcome, process }: RecordedOperation<unknown, any>): Operations | undefined => {
+  if (outcome._tag !== "Ok") return outcome._tag === "Failed" ? [] : undefined
+  return outcome.result.map((value: unknown, index: number) => ({
+    process,
+    ...(index > 0 && { isContinued: true }),
+    operation: { _tag: "Dequeue" },
+    invoked,
+    outcome: { _tag: "Ok", result: { _tag: "DequeueOk", value }, at: outcome.at },
+  }))
+}
+
+/** The translation of an operation's function. */
+const translationOf = (name: RecordableName, { f, reject }: JepsenOperation): Translation => {
+  const own = translations[name] ??
+    reject("f", `Jepsen histories of a ${name} are not supported; use JSON Lines, or check it as another object`)
+  return Object.hasOwn(own, f)
+    ? own[f]
+    : reject("f", `a ${name} has no :${f}; expected one of: ${keywords(Object.keys(own))}`)
+}
+
+/** Splits a `:value` into the independent object, the key of a store, and the value itself. */
+const unpacked = (name: RecordableName, isIndependent: boolean, { key, reject, value: given }: JepsenOperation) => {
+  if (isIndependent && !isPair(given)) reject("value", "each :value must be a [key value] pair, like [3 nil]")
+  const [object, value] = isIndependent ? given as readonly [unknown, unknown] : [undefined, given]
+  if (name !== "key-value-store" || key !== undefined) return { object, key, value }
+  if (!isPair(value)) return reject("value", "expected a :key, or a :value that is a [key value] pair")
+  return { object, key: value[0], value: value[1] }
+}
 
 /**
  * Translates Jepsen operations into the events of a built-in specification.
@@ -295,41 +302,14 @@ export const dequeues = (
 export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => {
   const { failedCas = "nothing", independent = false, readNil = "absent" } = settings
   validateFlags(settings, ["independent"], "warn")
-  const own = translations[name]
   const { operations, results }: RecordableObject = recordableObjects[name]
   const [isOperation, isResult] = [byTag("an operation", operations), byTag("a result", results)]
-  const keyName = naming()
-  const objectName = naming()
-  return ({ f, key, process, reject, type, value: given }: JepsenOperation): HistoryEvent => {
-    if (own === undefined) {
-      return reject(
-        "f",
-        `Jepsen histories of a ${name} are not supported; use JSON Lines, or check it as another object`,
-      )
-    }
-    const translation = Object.hasOwn(own, f) ? own[f] : undefined
-    if (name === "queue" && f === "drain") {
-      if (independent) return reject("f", ":drain is not supported with independent keys; record each :dequeue instead")
-      return drainEvent({ f, process, reject, type, value: given })
-    }
-    if (translation === undefined) {
-      return reject("f", `a ${name} has no :${f}; expected one of: ${Object.keys(own).map((f) => `:${f}`).join(", ")}`)
-    }
-    if (type === "info") return { process, _tag: "Unknown" }
-    if (type === "fail") {
-      return f === "cas" && failedCas === "different"
-        ? { process, _tag: "Ok", result: { _tag: "CompareAndSetOk", written: false } }
-        : { process, _tag: "Failed" }
-    }
-    if (independent && !isPair(given)) {
-      return reject("value", "each :value must be a [key value] pair, like [3 nil]")
-    }
-    const [object, value] = independent ? given as readonly [unknown, unknown] : [undefined, given]
-    const pair = name === "key-value-store" && key === undefined
-    if (pair && !isPair(value)) return reject("value", "expected a :key, or a :value that is a [key value] pair")
-    const [ofKey, ofValue] = pair ? value as readonly [unknown, unknown] : [key, value]
+  const [keyName, objectName] = [naming(), naming()]
+  const translated = (translation: Translation, given: JepsenOperation): HistoryEvent => {
+    const { f, process, reject, type } = given
+    const { key, object, value } = unpacked(name, independent, given)
     if (type === "invoke") {
-      const operation = translation.operation(ofValue, keyName, ofKey)
+      const operation = translation.operation(value, keyName, key)
       const issue = operation === undefined ? { message: "" } : isOperation(operation)
       if (issue !== undefined) reject("value", `invalid value for :${f}. ${issue.message}`.trimEnd())
       return {
@@ -338,10 +318,24 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
         operation: independent ? { ...operation, object: objectName(object) } : operation,
       }
     }
-    if (READS.has(f) && ofValue === null && readNil === "unknown") return { process, _tag: "Unknown" }
-    const result = translation.result(ofValue, keyName)
+    if (READS.has(f) && value === null && readNil === "unknown") return { process, _tag: "Unknown" }
+    const result = translation.result(value, keyName)
     const issue = isResult(result)
-    if (issue !== undefined) reject("value", `:${f} of a ${name} cannot return ${show(ofValue)}. ${issue.message}`)
+    if (issue !== undefined) reject("value", `:${f} of a ${name} cannot return ${show(value)}. ${issue.message}`)
     return { process, _tag: "Ok", result }
+  }
+  return (operation: JepsenOperation): HistoryEvent => {
+    const { f, process, reject, type } = operation
+    const isDrain = name === "queue" && f === "drain"
+    if (isDrain && independent) {
+      reject("f", ":drain is not supported with independent keys; record each :dequeue instead")
+    }
+    const translation = isDrain ? undefined : translationOf(name, operation)
+    // The value of a failed or indeterminate operation may be anything, so it is not read.
+    if (type === "info") return { process, _tag: "Unknown" }
+    if (type !== "fail") return translation === undefined ? drainEvent(operation) : translated(translation, operation)
+    return f === "cas" && failedCas === "different"
+      ? { process, _tag: "Ok", result: { _tag: "CompareAndSetOk", written: false } }
+      : { process, _tag: "Failed" }
   }
 }

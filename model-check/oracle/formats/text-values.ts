@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { partitionPoint } from "../../../src/model/values/lookup.ts"
 import { UnreadableHistory } from "./unreadable-history.ts"
 
 /** The source text of a value, and its 1-based position. */
@@ -25,12 +26,7 @@ export const positionsIn = ({ column, line, text }: WrittenValue) => {
   let starts: ReadonlyArray<number> | undefined
   return (offset: number): { readonly line: number; readonly column: number } => {
     starts ??= [1 - column, ...Array.from(text.matchAll(/\n/g), ({ index }) => index + 1)]
-    let [before, after] = [0, starts.length]
-    while (after - before > 1) {
-      const middle = (before + after) >> 1
-      if (starts[middle] <= offset) before = middle
-      else after = middle
-    }
+    const before = partitionPoint(starts.length - 1, (at) => starts![at + 1] <= offset)
     return { line: line + before, column: offset - starts[before] + 1 }
   }
 }

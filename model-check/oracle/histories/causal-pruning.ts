@@ -6,6 +6,7 @@
  */
 import { NONE, type Recorded, type Transitions } from "../../../src/history/transitions.ts"
 import type { Entry } from "../../../src/history/witness.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 
 /** The position of a replica: its process's progress, the updates of others that it may still apply, and its state. */
 export interface ReplicaPosition {
@@ -72,7 +73,7 @@ export class IsolatedReplica {
 
   *#next({ from, own, state }: ReplicaPosition): Generator<ReplicaPosition> {
     const entry = this.#threads[this.#process]?.[own]
-    const answered = this.#after(state, entry)
+    const answered = this.#transitions.successors(state, entry)
     for (const state of answered) yield { from, own: own + 1, state }
     // A matching query is taken greedily, because nothing depends on it.
     if (answered.length > 0 && this.#isQuery(entry)) return
@@ -83,7 +84,7 @@ export class IsolatedReplica {
         const change = thread[at]
         if (this.#isQuery(change)) continue
         const later = from.with(process, at + 1)
-        for (const after of this.#after(state, { operation: change.operation, answer: undefined })) {
+        for (const after of this.#transitions.successors(state, { operation: change.operation, answer: undefined })) {
           yield { from: later, own, state: after }
         }
         // Only an indeterminate update may be skipped.
@@ -107,24 +108,22 @@ export class IsolatedReplica {
   #overwriting(entry: Entry): ReadonlyArray<{ readonly process: number; readonly index: number }> {
     const transitions = this.#transitions
     const kind = transitions.kindOf(entry)
-    const overwriting = this.#overwritingFor.get(kind) ??
-      this.#threads.flatMap((thread, process) =>
-        thread.flatMap((change, index) => {
-          const other = transitions.kindOf(change)
-          if (!transitions.overwrites(other)) return []
-          const overwritten = transitions.after(transitions.initial, other, 0)
-          return overwritten === NONE || transitions.isTooLate(overwritten, kind) ? [] : [{ process, index }]
-        })
-      )
-    this.#overwritingFor.set(kind, overwriting)
-    return overwriting
+    return getOrInsert(
+      this.#overwritingFor,
+      kind,
+      () =>
+        this.#threads.flatMap((thread, process) =>
+          thread.flatMap((change, index) => {
+            const other = transitions.kindOf(change)
+            if (!transitions.overwrites(other)) return []
+            const overwritten = transitions.after(transitions.initial, other, 0)
+            return overwritten === NONE || transitions.isTooLate(overwritten, kind) ? [] : [{ process, index }]
+          })
+        ),
+    )
   }
 
   #isQuery(recorded: Recorded): boolean {
     return this.#transitions.isQuery(this.#transitions.kindOf(recorded))
-  }
-
-  #after(state: number, recorded: Recorded): ReadonlyArray<number> {
-    return this.#transitions.statesAfter(state, this.#transitions.kindOf(recorded))
   }
 }

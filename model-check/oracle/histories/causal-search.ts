@@ -37,6 +37,7 @@ interface Node {
   readonly turn: number | undefined
   /** The processes that advanced in the last step. */
   readonly changed: ReadonlyArray<number>
+  /** The number of completed operations that remain. */
   readonly left: number
   /** The operation executed by the step from `before`, if any. */
   readonly entry: number | undefined
@@ -129,6 +130,7 @@ export class CausalSearch {
     this.#pruning = undefined
     const next = this.#stack.at(-1)?.next()
     if (next === undefined) {
+      // The search is exhausted only once no deferred node is left.
       if (this.#deferred.length === 0) this.ending = "none"
       this.#pruningBudget *= 8
       this.#retrying = new Set(this.#deferred)
@@ -141,13 +143,9 @@ export class CausalSearch {
       return
     }
     const node = next.value
-    const key = [
-      node.turn,
-      node.finished,
-      node.made,
-      ...node.replicas.flatMap(({ applied, state }) => [state, applied]),
-    ]
-      .join()
+    const replicas = node.replicas.flatMap(({ applied, state }) => [state, applied])
+    const key = [node.turn, node.finished, node.made, ...replicas].join()
+    // A deferred node was marked as visited the first time.
     if (!this.#retrying.delete(node) && this.#visited.has(key)) return
     this.#visited.add(key)
     this.#bytes += 2 * key.length + 64
@@ -164,11 +162,7 @@ export class CausalSearch {
     for (const process of changed) {
       const { applied, state } = replicas[process]
       const from = applied.map((count, of) => of === process ? 0 : changes[of]?.[count]?.index ?? finished[of])
-      const answer = this.#pruners[process].canFinish({
-        own: finished[process],
-        from,
-        state,
-      })
+      const answer = this.#pruners[process].canFinish({ own: finished[process], from, state })
       let can = answer.next()
       for (let left = this.#pruningBudget; can.done !== true && left > 0; left--) {
         yield can.value
@@ -188,7 +182,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (
         entry?.answer !== undefined && this.#isQuery(entry) &&
-        this.#after(node.replicas[process]?.state, entry).length > 0
+        this.#transitions.successors(node.replicas[process].state, entry).length > 0
       ) {
         yield this.#execute(node, process, undefined)
         return
@@ -198,17 +192,19 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
       if (!this.#isQuery(entry)) {
-        for (const state of this.#after(node.replicas[process]?.state, entry)) {
+        for (const state of this.#transitions.successors(node.replicas[process].state, entry)) {
           yield this.#execute(node, process, state)
         }
       }
+      // An indeterminate operation may also have had no effect.
       if (entry.answer === undefined) yield this.#execute(node, process, undefined)
     }
     for (const process of turns) {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
       const reached = this.#deliveries(node, process)
-      const isEnabled = (next: Node): boolean => this.#after(next.replicas[process]?.state, entry).length > 0
+      const isEnabled = (next: Node): boolean =>
+        this.#transitions.successors(next.replicas[process].state, entry).length > 0
       // Try first the updates that enable the process's next operation.
       yield* reached.filter(isEnabled)
       yield* reached.filter((next) => !isEnabled(next))
@@ -243,9 +239,7 @@ export class CausalSearch {
           after: applied,
         }])
         : changes,
-      made: isChange
-        ? made.with(process, this.#updateIds.of([made[process], index, applied]))
-        : made,
+      made: isChange ? made.with(process, this.#updateIds.of([made[process], index, applied])) : made,
       turn: undefined,
       changed: [process],
       left: entry.answer === undefined ? left : left - 1,
@@ -261,7 +255,7 @@ export class CausalSearch {
       const change = made[applied[other]]
       if (change === undefined || change.after.some((count, of) => count > applied[of])) return []
       const reached = applied.with(other, applied[other] + 1)
-      return this.#after(state, change.recorded).map((state): Node => ({
+      return this.#transitions.successors(state, change.recorded).map((state): Node => ({
         ...node,
         replicas: node.replicas.with(process, { state, applied: reached }),
         turn: process,
@@ -270,9 +264,5 @@ export class CausalSearch {
         before: node,
       }))
     })
-  }
-
-  #after(state: number, recorded: Recorded): ReadonlyArray<number> {
-    return this.#transitions.statesAfter(state, this.#transitions.kindOf(recorded))
   }
 }

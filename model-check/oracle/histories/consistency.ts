@@ -7,11 +7,12 @@
  */
 import type { GuardedObject } from "../../../src/history/guarded-object.ts"
 import type { During, NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
-import { ANY_RESULT, type Transitions } from "../../../src/history/transitions.ts"
+import { ANY_RESULT, nextStates, type Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
-import { encode } from "../../../src/model/values/encoding.ts"
+import { maximum } from "../../../src/model/values/extremes.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { CausalSearch } from "./causal-search.ts"
-import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The names of the consistency models. */
 export const CONSISTENCIES = [
@@ -72,20 +73,9 @@ export const isJudgedObject = (given: unknown): given is JudgedObject => {
 /** Recorded operations as search threads, and the same operations as a flat list. */
 export interface Threads {
   /** The operations from which the threads were made, in invocation order. */
-  readonly operations: ReadonlyArray<RecordedOperation>
+  readonly operations: Operations
   readonly threads: ReadonlyArray<ReadonlyArray<Entry>>
-  readonly recorded: ReadonlyArray<RecordedOperation>
-}
-
-const after = (
-  object: JudgedObject,
-  state: unknown,
-  operation: unknown,
-  answer: Entry["answer"],
-): ReadonlyArray<unknown> => {
-  if ("step" in object) return object.step(state, operation, answer)
-  const [next, result] = object.apply(state, operation)
-  return answer === undefined || encode(result) === encode(answer.result) ? [next] : []
+  readonly recorded: Operations
 }
 
 /**
@@ -100,8 +90,8 @@ export const withStaleReads = (object: GuardedObject, versions: number): Guarded
   initial: [object.initial],
   step: (states: ReadonlyArray<unknown>, operation: unknown, answer: Entry["answer"]) =>
     object.isQuery?.(operation) === true
-      ? states.some((state) => after(object, state, operation, answer).length > 0) ? [states] : []
-      : after(object, states[0], operation, answer).map((next) => [next, ...states].slice(0, versions)),
+      ? states.some((state) => nextStates(object, state, operation, answer).length > 0) ? [states] : []
+      : nextStates(object, states[0], operation, answer).map((next) => [next, ...states].slice(0, versions)),
 })
 
 /** A consistency model applied to a history: the object, and the ordering constraints for the search. */
@@ -126,21 +116,74 @@ export interface Criterion {
    * the order of its queries.
    */
   readonly suspectsOf: (
-    operations: ReadonlyArray<RecordedOperation>,
+    operations: Operations,
     process: string | undefined,
-  ) => ReadonlyArray<RecordedOperation>
+  ) => Operations
   /** Converts operations, in invocation order, to search threads. Only the results in `answers` are taken as known. */
   readonly threadsOf: (
-    operations: ReadonlyArray<RecordedOperation>,
+    operations: Operations,
     answers: ReadonlySet<RecordedOperation>,
     process: string | undefined,
   ) => Threads
 }
 
+/** An entry, and the key of its thread. An operation that has a thread of its own is its own key. */
 type Threaded = readonly [thread: unknown, entry: Entry]
 
 type Interval = readonly [from: number, to: number]
 const ANY_TIME: Interval = [-Infinity, Infinity]
+
+/** How a consistency model orders an operation, and which result it must have; undefined if it constrains nothing. */
+type Placement = readonly [thread: unknown, answer: Entry["answer"], interval: Interval] | undefined
+
+type Place = (recorded: RecordedOperation, answer: Entry["answer"], isQuery: boolean) => Placement
+
+const inRealTime = (staleFor: number): Place => (recorded, answer, isQuery) => {
+  // An indeterminate operation may take effect at any later time, so it gets its own thread.
+  if (answer === undefined) return [recorded, answer, [recorded.invoked, Infinity]]
+  // So does a stale query, which may precede the earlier operations of its process.
+  if (isQuery && staleFor > 0) return [recorded, answer, [recorded.invoked - staleFor, completedAt(recorded)]]
+  return [recorded.process, answer, [recorded.invoked, completedAt(recorded)]]
+}
+
+/** Equal times leave only the order within each thread. */
+const byProcess: Place = ({ process }, answer) => [process, answer, [0, 0]]
+
+/** All updates in any order, with any results, and then the queries that follow the last of them. */
+const converging = (lastUpdateAt: number): Place => (recorded, answer, isQuery) => {
+  if (!isQuery) return [recorded, answer && ANY_RESULT, [0, 0]]
+  return recorded.invoked > lastUpdateAt ? [recorded, answer, [1, 1]] : undefined
+}
+
+/** The view of one process, whose own operations have these intervals. Only its own results count. */
+const inSession =
+  (own: ReadonlyMap<RecordedOperation, Interval>, ordersWrites: boolean): Place => (recorded, answer, isQuery) => {
+    const thread = ordersWrites && !isQuery ? recorded.process : recorded
+    const interval = own.get(recorded)
+    if (interval !== undefined) return [thread, answer, interval]
+    // Another's update need never be seen. Under monotonic writes a completed one cannot be skipped, but it can come last.
+    return isQuery ? undefined : [thread, ordersWrites ? answer && ANY_RESULT : undefined, ANY_TIME]
+  }
+
+/**
+ * Orders an entry after the completed ones of its process, where neither times nor threads do.
+ *
+ * @param latest - by process, the completed entries that may have returned just as its next operation was invoked.
+ */
+const afterTies = (recorded: RecordedOperation, found: Threaded, latest: Map<string, Array<Threaded>>): Threaded => {
+  const [thread, entry] = found
+  const earlier = getOrInsert(latest, recorded.process, () => [])
+  // A stale query may take effect before them.
+  if (entry.invoked < recorded.invoked) {
+    earlier.push(found)
+    return found
+  }
+  const tied = earlier.filter(([other, { returned }]) => other !== thread && returned >= entry.invoked)
+  const ordered: Threaded = tied.length === 0 ? found : [thread, { ...entry, after: tied.map(([, one]) => one) }]
+  // An entry without a result may never take effect, so it cannot stand for its predecessors.
+  if (entry.answer !== undefined) latest.set(recorded.process, [ordered])
+  return ordered
+}
 
 /**
  * Encodes a session guarantee as logical intervals: an operation must precede another if its interval does.
@@ -149,7 +192,7 @@ const ANY_TIME: Interval = [-Infinity, Infinity]
  * @param answers - the operations whose results are known.
  */
 const ownIntervals = (
-  own: ReadonlyArray<RecordedOperation>,
+  own: Operations,
   answers: ReadonlySet<RecordedOperation>,
   isQuery: (recorded: RecordedOperation) => boolean,
   consistency: Consistency,
@@ -160,6 +203,7 @@ const ownIntervals = (
     const isReadOnly = isQuery(recorded)
     if (consistency !== "read-your-writes") {
       now++
+      // An update follows the earlier queries of its process, but no later query has to see it.
       if (!isReadOnly) return [recorded, [now, Infinity]]
       return [recorded, [consistency === "monotonic-reads" ? now : -Infinity, now]]
     }
@@ -181,7 +225,7 @@ const ownIntervals = (
  */
 export const criterionOf = (
   object: JudgedObject,
-  operations: ReadonlyArray<RecordedOperation>,
+  operations: Operations,
   consistency: Consistency,
   staleFor: number,
   times?: ReadonlyMap<RecordedOperation, During>,
@@ -189,78 +233,17 @@ export const criterionOf = (
   const isQuery = ({ operation }: RecordedOperation): boolean => object.isQuery?.(operation) === true
   const isSession = ["monotonic-reads", "read-your-writes", "monotonic-writes"].includes(consistency)
   const processes = isSession ? Map.groupBy(operations, ({ process }) => process) : new Map<string, never>()
-  const known = new WeakMap<ReadonlySet<RecordedOperation>, Map<string, ReturnType<typeof ownIntervals>>>()
-  const intervalsOf = (process: string, answers: ReadonlySet<RecordedOperation>): ReturnType<typeof ownIntervals> => {
-    const found = known.get(answers) ?? new Map<string, ReturnType<typeof ownIntervals>>()
-    known.set(answers, found)
-    const intervals = found.get(process) ??
-      ownIntervals(processes.get(process) ?? [], answers, isQuery, consistency)
-    found.set(process, intervals)
-    return intervals
-  }
-  /** The completion time of the last update. */
-  const lastUpdateAt = (consistency === "convergent" ? operations : []).reduce((last, recorded) => {
-    return isQuery(recorded) || recorded.outcome._tag !== "Ok" ? last : Math.max(last, recorded.outcome.at)
-  }, -Infinity)
-
-  /**
-   * An operation's thread key and search entry, or undefined to omit it. An operation on its own thread is its own key.
-   */
-  const entryOf = (
-    recorded: RecordedOperation,
-    answers: ReadonlySet<RecordedOperation>,
-    process: string | undefined,
-  ): Threaded | undefined => {
-    const { invoked, operation, outcome } = recorded
-    const answer = answers.has(recorded) && outcome._tag === "Ok" ? { result: outcome.result } : undefined
-    const own = (): Interval => intervalsOf(recorded.process, answers).get(recorded) ?? ANY_TIME
-    const isReadOnly = isQuery(recorded)
-    // A query without a result constrains nothing.
-    if (isReadOnly && answer === undefined) return undefined
-    const entry = (answer: Entry["answer"], [from, to]: Interval): Entry => ({
-      operation,
-      answer,
-      invoked: from,
-      returned: to,
-      during: times?.get(recorded),
+  const updates = consistency === "convergent" ? operations.filter((one) => !isQuery(one) && isCompleted(one)) : []
+  const lastUpdateAt = maximum(updates.map(completedAt))
+  /** All partitions ask for the same sessions, by the known results and the process. */
+  const sessions = new WeakMap<ReadonlySet<RecordedOperation>, Map<string, Place>>()
+  const placeOf = (answers: ReadonlySet<RecordedOperation>, process = ""): Place => {
+    if (consistency === "linearizable") return inRealTime(staleFor)
+    if (!isSession) return consistency === "convergent" ? converging(lastUpdateAt) : byProcess
+    return getOrInsert(getOrInsert(sessions, answers, () => new Map()), process, () => {
+      const own = ownIntervals(processes.get(process) ?? [], answers, isQuery, consistency)
+      return inSession(own, consistency === "monotonic-writes")
     })
-    switch (consistency) {
-      case "linearizable":
-        // An indeterminate operation may take effect at any later time, so it gets its own thread.
-        if (answer === undefined) return [recorded, entry(answer, [invoked, Infinity])]
-        return isReadOnly && staleFor > 0
-          ? [recorded, entry(answer, [invoked - staleFor, completedAt(recorded)])]
-          : [recorded.process, entry(answer, [invoked, completedAt(recorded)])]
-      case "sequential":
-      case "causal":
-        return [recorded.process, entry(answer, [0, 0])]
-      case "convergent":
-        if (!isReadOnly) return [recorded, entry(answer && ANY_RESULT, [0, 0])]
-        return invoked > lastUpdateAt ? [recorded, entry(answer, [1, 1])] : undefined
-      case "monotonic-writes":
-        if (recorded.process === process) {
-          return [isReadOnly ? recorded : process, entry(answer, own())]
-        }
-        return isReadOnly ? undefined : [recorded.process, entry(answer && ANY_RESULT, ANY_TIME)]
-      default:
-        if (recorded.process === process) return [recorded, entry(answer, own())]
-        return isReadOnly ? undefined : [recorded, entry(undefined, ANY_TIME)]
-    }
-  }
-  /** Orders an entry after the completed ones of its process, where neither times nor threads do, and updates `latest`. */
-  const inProgramOrder = (recorded: RecordedOperation, found: Threaded, latest: Map<string, Array<Threaded>>) => {
-    const [thread, entry] = found
-    const earlier = latest.get(recorded.process) ?? []
-    // A stale query may take effect before them.
-    if (entry.invoked < recorded.invoked) {
-      earlier.push(found)
-      latest.set(recorded.process, earlier)
-      return found
-    }
-    const tied = earlier.filter(([other, { returned }]) => other !== thread && returned >= entry.invoked)
-    const ordered: Threaded = tied.length === 0 ? found : [thread, { ...entry, after: tied.map(([, one]) => one) }]
-    if (entry.answer !== undefined) latest.set(recorded.process, [ordered])
-    return ordered
   }
   return {
     object,
@@ -268,7 +251,8 @@ export const criterionOf = (
     isProgramOrder: consistency === "sequential" || consistency === "causal",
     isCausal: consistency === "causal",
     isEmpty: consistency === "convergent" &&
-      !operations.some((one) => isQuery(one) && one.outcome._tag === "Ok" && one.invoked > lastUpdateAt),
+      !operations.some((one) => isQuery(one) && isCompleted(one) && one.invoked > lastUpdateAt),
+    // Program order is not local: these models relate the operations of a process on different partitions.
     byPart: !["sequential", "causal", "monotonic-writes"].includes(consistency),
     search: (transitions, { threads }, bytes) =>
       consistency === "causal"
@@ -282,15 +266,18 @@ export const criterionOf = (
     },
     threadsOf: (operations, answers, process) => {
       const threads = new Map<unknown, Array<readonly [RecordedOperation, Entry]>>()
-      /** By process, the completed entries that may have returned just as its next operation was invoked. */
-      const latest = new Map<string, Array<Threaded>>()
+      const [place, latest] = [placeOf(answers, process), new Map<string, Array<Threaded>>()]
       for (const recorded of operations) {
-        const found = entryOf(recorded, answers, process)
-        if (found === undefined) continue
-        const [thread, entry] = consistency === "linearizable" ? inProgramOrder(recorded, found, latest) : found
-        const list = threads.get(thread)
-        if (list === undefined) threads.set(thread, [[recorded, entry]])
-        else list.push([recorded, entry])
+        const { operation, outcome } = recorded
+        const given = answers.has(recorded) && outcome._tag === "Ok" ? { result: outcome.result } : undefined
+        const isReadOnly = isQuery(recorded)
+        // A query without a result constrains nothing.
+        const placement = isReadOnly && given === undefined ? undefined : place(recorded, given, isReadOnly)
+        if (placement === undefined) continue
+        const [key, answer, [invoked, returned]] = placement
+        const found: Threaded = [key, { operation, answer, invoked, returned, during: times?.get(recorded) }]
+        const [thread, entry] = consistency === "linearizable" ? afterTies(recorded, found, latest) : found
+        getOrInsert(threads, thread, () => []).push([recorded, entry])
       }
       const lists = [...threads.values()]
       return {

@@ -7,18 +7,18 @@ import type { Transitions } from "../../../src/history/transitions.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
-import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type Operations } from "./recorded-operation.ts"
 
 /** One subproblem of a check: some operations, and the process whose results are checked. */
-export interface Subproblem<Operation, Result> {
-  readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
+export interface Subproblem {
+  readonly operations: Operations
   readonly process: string | undefined
   readonly transitions: Transitions
 }
 
 /** Operations whose results conflict, whatever the other results were. */
-export interface Core<Operation, Result> {
-  readonly operations: ReadonlyArray<RecordedOperation<Operation, Result>>
+export interface Core {
+  readonly operations: Operations
   /** Whether no operation can be removed. */
   readonly isMinimal: boolean
 }
@@ -33,20 +33,19 @@ const MAX_SHRINK_STEPS = 1_000_000
  *
  * @param suspects - the operations to try first.
  */
-export const coreOf = <Operation, Result>(
+export const coreOf = (
   criterion: Criterion,
-  { operations, process, transitions }: Subproblem<Operation, Result>,
-  suspects: ReadonlyArray<RecordedOperation<Operation, Result>>,
-): Core<Operation, Result> => {
-  type Operations = ReadonlyArray<RecordedOperation<Operation, Result>>
+  { operations, process, transitions }: Subproblem,
+  suspects: Operations,
+): Core => {
   let left = MAX_SHRINK_STEPS
-  const blamable = criterion.suspectsOf(operations, process) as Operations
+  const blamable = criterion.suspectsOf(operations, process)
   const all = criterion.threadsOf(operations, new Set(blamable), process)
   // If a fast path has blamed one or two results, a single impossible result is not worth a long search.
   const steps = Math.min(suspects.length <= 2 ? MAX_TRIAL_STEPS : MAX_SHRINK_STEPS, 4 * operations.length ** 2)
   const impossible = transitions.impossible(all.threads.flat(), steps)
   if (impossible !== undefined) {
-    return { operations: [all.recorded[impossible] as RecordedOperation<Operation, Result>], isMinimal: true }
+    return { operations: [all.recorded[impossible]], isMinimal: true }
   }
   /** Whether these results alone are inconsistent; `undefined` if the step limit is reached. */
   const isInconsistent = (answers: Operations, among: Operations): boolean | undefined => {
@@ -60,6 +59,7 @@ export const coreOf = <Operation, Result>(
     left -= search.steps
     return search.ending === undefined ? undefined : search.ending === "none"
   }
+  // The suspects may conflict only together with other results, or their check may hit the step limit.
   const known = suspects.filter(isCompleted)
   const answered = (isInconsistent(known, operations) === true ? known : blamable).toSorted((one, other) =>
     completedAt(one) - completedAt(other)
@@ -71,6 +71,7 @@ export const coreOf = <Operation, Result>(
     const last = criterion.isRealTime ? completedAt(answered[count - 1]) : Infinity
     return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
   }
+  // Bisect. A prefix whose check hits the step limit counts as right, so that `wrong` stays certain.
   let [right, wrong] = [0, answered.length]
   while (wrong - right > 1) {
     const middle = (right + wrong) >> 1
@@ -91,6 +92,7 @@ export const coreOf = <Operation, Result>(
   const core = trial.value
   return {
     operations: core,
+    // The core is minimal only if the removal of each operation was refuted.
     isMinimal: !undecided.some((candidate) =>
       candidate.length === core.length - 1 && candidate.every((one) => core.includes(one))
     ),

@@ -29,11 +29,8 @@ export interface Evidence {
  *
  * @param recorded - the number of recorded operations.
  */
-export const emptiness = ({ answered }: Evidence, recorded: number): string | undefined =>
-  answered > 0
-    ? undefined
-    : recorded === 0
-    ? "no operations were recorded, so the check is vacuous"
-    : recorded === 1
-    ? "the only recorded operation did not complete, so the check is vacuous"
-    : `none of the ${recorded} operations completed, so the check is vacuous`
+export const emptiness = ({ answered }: Evidence, recorded: number): string | undefined => {
+  const reason = ["no operations were recorded", "the only recorded operation did not complete"][recorded] ??
+    `none of the ${recorded} operations completed`
+  return answered > 0 ? undefined : `${reason}, so the check is vacuous`
+}

@@ -6,7 +6,7 @@
 import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
 import type { Evidence } from "./evidence.ts"
-import type { HistoryVerdict } from "./history-verdict.ts"
+import type { HistoryVerdict, InconsistentHistory, UndecidedHistory } from "./history-verdict.ts"
 import { recordedText, resultText } from "./operation-text.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
@@ -56,29 +56,30 @@ export const explain = <Operation, Result>(
   where: (recorded: RecordedOperation<Operation, Result>) => string = () => "",
 ): string => {
   const { mergedOrders, uncopied } = verdict as Partial<Evidence>
-  const caveats = [
+  if (verdict.verdict === "unknown") return undecidedText(verdict)
+  return [
+    ...verdict.verdict === "consistent"
+      ? ["Some order of the operations explains all results."]
+      : violationLines(verdict, where),
     ...mergedOrders
       ? ["This assumes that the object ignores the insertion order of its state, which was tested only on a sample."]
       : [],
     ...uncopied === undefined ? [] : [uncopiedCaveat(uncopied)],
-  ]
-  if (verdict.verdict === "consistent") {
-    return ["Some order of the operations explains all results.", ...caveats].join("\n")
-  }
-  if (verdict.verdict === "unknown") {
-    if (verdict.reached === "end") {
-      return "No verdict: no operation was invoked after the last update completed."
-    }
-    const { explained = 0, reached } = verdict
-    return `No verdict: the ${reached} limit was reached before the search finished.${
-      explained === 0
-        ? ""
-        : `\nThe first ${explained.toLocaleString("en-US")} completed operations are linearizable.`
-    }`
-  }
+  ].join("\n")
+}
+
+const undecidedText = ({ explained = 0, reached }: UndecidedHistory): string => {
+  if (reached === "end") return "No verdict: no operation was invoked after the last update completed."
+  const progress = `\nThe first ${explained.toLocaleString("en-US")} completed operations are linearizable.`
+  return `No verdict: the ${reached} limit was reached before the search finished.${explained === 0 ? "" : progress}`
+}
+
+const violationLines = (
+  verdict: InconsistentHistory<any, any>,
+  where: (recorded: any) => string,
+): ReadonlyArray<string> => {
   const { core, held, isCoreMinimal = true, longest, part, process, slip, stuck } = verdict
-  const format = (recorded: RecordedOperation): string =>
-    recordedText(recorded) + where(recorded as RecordedOperation<Operation, Result>)
+  const format = (recorded: RecordedOperation): string => recordedText(recorded) + where(recorded)
   const formatOffender = (recorded: RecordedOperation): string => {
     if (held === undefined || recorded !== held.recorded) return format(recorded)
     const { by, milliseconds } = held
@@ -119,6 +120,5 @@ export const explain = <Operation, Result>(
           (expected === undefined ? "" : `, but expected ${resultText(expected, recorded.operation)}`)
       }, MAX_LISTED),
     ]),
-    ...caveats,
-  ].join("\n")
+  ]
 }

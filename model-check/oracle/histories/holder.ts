@@ -5,7 +5,7 @@
  */
 import { Transitions } from "../../../src/history/transitions.ts"
 import type { Criterion } from "./consistency.ts"
-import type { RecordedOperation } from "./recorded-operation.ts"
+import type { Operations, RecordedOperation } from "./recorded-operation.ts"
 
 /**
  * A violation of mutual exclusion: the operation `recorded` is impossible because another process held the lock, which
@@ -28,10 +28,10 @@ const MAX_STEPS = 20_000
  *
  * @param core - the operations whose results conflict.
  */
-export const findHolder = <Operation, Result>(
+export const findHolder = (
   { byPart, isRealTime, object, search: searchFor, threadsOf }: Criterion,
-  core: ReadonlyArray<RecordedOperation<Operation, Result>>,
-): Held<Operation, Result> | undefined => {
+  core: Operations,
+): Held<any, any> | undefined => {
   if (!isRealTime || !byPart || !("step" in object) || object.owned === undefined) return undefined
   const { initial, owned, step } = object
   const threads = threadsOf(core, new Set(core), undefined)
@@ -39,23 +39,24 @@ export const findHolder = <Operation, Result>(
   search.run(MAX_STEPS)
   if (search.ending !== "none") return undefined
   const entries = threads.threads.flat()
-  const recorded = (entry: number) => threads.recorded[entry] as RecordedOperation<Operation, Result>
+  const { recorded } = threads
+  /** A possible state after the longest order, and the entry by which its owner acquired the lock. */
   type Candidate = { readonly state: unknown; readonly by: number | undefined }
   const candidates = search.longest.reduce<ReadonlyArray<Candidate>>((candidates, entry) => {
     const { answer, during, operation } = entries[entry]
     return candidates.flatMap(({ by, state }) =>
-      step(state, operation, answer, during).map((next): Candidate => ({
-        state: next,
-        by: owned.by(next) === null ? undefined : owned.by(next) === owned.by(state) ? by : entry,
-      }))
+      step(state, operation, answer, during).map((next): Candidate => {
+        if (owned.by(next) === null) return { state: next, by: undefined }
+        return { state: next, by: owned.by(next) === owned.by(state) ? by : entry }
+      })
     )
   }, [{ state: initial, by: undefined }])
   const [found] = candidates.flatMap(({ by }) =>
-    by === undefined ? [] : search.stuck.filter((stuck) => recorded(stuck).process !== recorded(by).process)
+    by === undefined ? [] : search.stuck.filter((stuck) => recorded[stuck].process !== recorded[by].process)
       .map((stuck) => ({ by, stuck }))
   )
   if (found === undefined) return undefined
   const { by, stuck } = found
   const milliseconds = (entries[stuck]?.during?.until ?? Infinity) - (entries[by]?.during?.from ?? 0)
-  return { recorded: recorded(stuck), by: recorded(by), ...(milliseconds < Infinity && { milliseconds }) }
+  return { recorded: recorded[stuck], by: recorded[by], ...(milliseconds < Infinity && { milliseconds }) }
 }

@@ -21,6 +21,7 @@ import {
   inInvocationOrder,
   InvalidHistory,
   isCompleted,
+  type Operations,
   type RecordedOperation,
   uncopiedOf,
   validateHistory,
@@ -99,11 +100,11 @@ export const judge = <Operation, Result>(
   options: JudgeOptions = {},
 ): HistoryVerdict<Operation, Result> & Evidence => withoutMutations(() => judgeHistory(object, operations, options))
 
-const judgeHistory = <Operation, Result>(
-  object: JudgedObject<Operation, Result>,
-  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+const judgeHistory = (
+  object: JudgedObject,
+  operations: Operations,
   options: JudgeOptions,
-): HistoryVerdict<Operation, Result> & Evidence => {
+): HistoryVerdict<any, any> & Evidence => {
   withKnownKeys("the options of judge", options, ["consistency", "staleness", "milliseconds", "bytes"])
   const { bytes = 2 ** 30, consistency = "linearizable", milliseconds = Infinity, staleness = {} } = options
   oneOf("consistency", consistency, CONSISTENCIES)
@@ -152,12 +153,12 @@ interface Settings {
 }
 
 /** @param happened - the operations that have not failed, in invocation order. */
-const verdictOf = <Operation, Result>(
-  object: JudgedObject<Operation, Result>,
-  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
-  happened: ReadonlyArray<RecordedOperation<Operation, Result>>,
+const verdictOf = (
+  object: JudgedObject,
+  operations: Operations,
+  happened: Operations,
   { bytes, consistency, hasTime, time, times, versions }: Settings,
-): HistoryVerdict<Operation, Result> => {
+): HistoryVerdict<any, any> => {
   const judged = versions > 1 ? withStaleReads(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
   if (criterion.isEmpty) return { verdict: "unknown", reached: "end" }
@@ -165,15 +166,15 @@ const verdictOf = <Operation, Result>(
     ? registerWitnesses(judged, happened, hasTime)
     : new Map<string | undefined, never>()
   const orders = [...confirmed.values()].flatMap((witness) => witness === undefined ? [] : [witness.order])
-  if (orders.length > 0 && orders.length === confirmed.size) {
-    return { verdict: "consistent", witnesses: orders }
-  }
+  // The fast path puts the events of all partitions in one order, so its witnesses need no merging.
+  if (orders.length > 0 && orders.length === confirmed.size) return { verdict: "consistent", witnesses: orders }
   const parts = object.part === undefined || !criterion.byPart
     ? new Map([[undefined, happened]])
     : Map.groupBy(happened, ({ operation }) => object.part?.(operation))
   const tiedFrom = criterion.isRealTime && parts.size > 1 ? firstTieAcrossPartitions(object, happened) : Infinity
   const atLimit = (reached: "time" | "memory", searched: number): UndecidedHistory => {
     if (!criterion.isRealTime || versions > 1 || time > 0) return { verdict: "unknown", reached }
+    // After a tie across partitions, their witnesses no longer prove that the whole prefix is linearizable.
     const until = Math.min(searched, tiedFrom)
     const explained = happened.filter((operation) => isCompleted(operation) && completedAt(operation) < until).length
     return { verdict: "unknown", reached, explained }
@@ -182,15 +183,13 @@ const verdictOf = <Operation, Result>(
   // The searches of all partitions share the time and the memory, which determines the violation that is found first. So
   // only confirmed partitions that would need no search are left out.
   const isSettled = (part: string | undefined): boolean => confirmed.get(part)?.isDistinct === true
-  let verdict = searchPartitions(check, criterion, [...parts].flatMap(([part, own]) => isSettled(part) ? [] : [own]))
-  if (verdict.verdict === "consistent" && criterion.isRealTime) {
-    const searched = verdict.witnesses.values()
-    const witnesses = [...parts.keys()].map((part) =>
-      isSettled(part) ? confirmed.get(part)!.order : searched.next().value!
-    )
-    verdict = tiedFrom === Infinity
-      ? { verdict: "consistent", witnesses }
-      : acrossPartitions(check, criterion, happened, [...parts.values()], witnesses)
-  }
-  return verdict
+  const verdict = searchPartitions(check, criterion, [...parts].flatMap(([part, own]) => isSettled(part) ? [] : [own]))
+  if (verdict.verdict !== "consistent" || !criterion.isRealTime) return verdict
+  const searched = verdict.witnesses.values()
+  const witnesses = [...parts.keys()].map((part) =>
+    isSettled(part) ? confirmed.get(part)!.order : searched.next().value!
+  )
+  return tiedFrom === Infinity
+    ? { verdict: "consistent", witnesses }
+    : acrossPartitions(check, criterion, happened, [...parts.values()], witnesses)
 }

@@ -17,9 +17,7 @@ import { components, digraph } from "./cycle.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { type HistoryCheck, searchPartitions } from "./partition-search.ts"
 import { type Listing, listingsOf, tiesIn, withoutTies } from "./program-order.ts"
-import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
-
-type Operations = ReadonlyArray<RecordedOperation<any, any>>
+import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The first time at which a process completes an operation and invokes one on another partition, or `Infinity`. */
 export const firstTieAcrossPartitions = (object: JudgedObject, operations: Operations): number => {
@@ -104,13 +102,13 @@ const registerWitness = (
  * @param operations - the operations that did not fail, in invocation order.
  * @param local - a witness of each of the `partitions`.
  */
-export const acrossPartitions = <Operation, Result>(
-  check: HistoryCheck<Operation, Result>,
+export const acrossPartitions = (
+  check: HistoryCheck,
   criterion: Criterion,
   operations: Operations,
   partitions: ReadonlyArray<Operations>,
   local: ReadonlyArray<Operations>,
-): HistoryVerdict<Operation, Result> => {
+): HistoryVerdict<any, any> => {
   const whole = criterion.threadsOf(operations, new Set(operations.filter(isCompleted)), undefined)
   let [lists, witnesses] = [partitions, local]
   let groups = conflictGroups(whole, lists, witnesses)
@@ -122,6 +120,7 @@ export const acrossPartitions = <Operation, Result>(
       if (verdict?.verdict === "consistent") return verdict
     }
   }
+  // A joint witness may conflict with those of further partitions, so the groups grow until none does.
   while (groups.length < lists.length) {
     const alone = groups.filter(({ length }) => length === 1).flat()
     const groupOf = indexed(groups.filter(({ length }) => length > 1).map((group) => group.flatMap((at) => lists[at])))

@@ -10,6 +10,7 @@ import { linearizeRegister, NEVER, type RegisterHistory } from "../../../src/his
 import { type Registers, registersOf } from "../../../src/history/registers.ts"
 import { UnencodableValue } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { hasOnlyEnumerableStrings, isObject } from "../../../src/model/values/plain.ts"
 import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
 
 /** Shorter histories are left to the general search, which is fast enough for them. */
@@ -19,10 +20,8 @@ type Fields = { readonly [field: string]: unknown }
 
 /** Whether a value is a plain object with exactly this many fields, so that it is equal to any other with equal fields. */
 const hasFields = (value: unknown, count: number): value is Fields =>
-  typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype &&
-  // Together, these three take half as long as `Reflect.ownKeys`.
-  Object.keys(value).length === count && Object.getOwnPropertyNames(value).length === count &&
-  Object.getOwnPropertySymbols(value).length === 0
+  isObject(value) && Object.getPrototypeOf(value) === Object.prototype && Object.keys(value).length === count &&
+  hasOnlyEnumerableStrings(value, count)
 
 /** Maps values to 32-bit codes, by structural equality. A natural number of 31 bits is its own code, which takes no memory. */
 class Codes {

@@ -18,10 +18,12 @@ import { OrderForgotten } from "../../../src/history/object-errors.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import { onCopies } from "../../../src/history/pure-call.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
+import { nextStates } from "../../../src/history/transitions.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { orderOf } from "../../../src/model/values/insertion-order.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { Snapshots, withoutMutations } from "../../../src/model/values/snapshots.ts"
 import type { JudgedObject } from "./consistency.ts"
@@ -217,9 +219,8 @@ class Frontier {
     const value = snapshot === undefined ? () => state : () => recordedValue(snapshot, operation)
     if (onOrder === undefined) return { value, encoding, key: encoding }
     const order = orderOf(state)
-    const orders = (this.#orders.get(encoding) ?? new Set<string>()).add(order)
-    this.#orders.set(encoding, orders)
-    onOrder(orders.size)
+    const orders = getOrInsert(this.#orders, encoding, () => new Set())
+    onOrder(orders.add(order).size)
     return { value, encoding, key: encoding + order }
   }
 
@@ -328,6 +329,7 @@ class Frontier {
         if (this.#matchesResult(early, operation, answer)) found.set(key, configuration)
         continue
       }
+      // A query may have taken effect in any state since its invocation.
       const wasRead = configuration.seen.get(id)?.values().some((state) =>
         this.#after(state, operation, answer).some((after) => this.#isRead(state, after))
       )
@@ -362,8 +364,9 @@ class Frontier {
   #trimJournal(): void {
     if (this.#journal.length === 0) return
     const { open } = this.#candidates
+    // Only an update that may still get a result can cause a replay.
     const first = this.#journal.findIndex(({ event: { _tag, operation, operation: { id } } }) =>
-      _tag === "Invoked" && this.#mayWrite(operation) && open.get(id)?.isLost === undefined && open.has(id)
+      _tag === "Invoked" && this.#mayWrite(operation) && open.has(id) && open.get(id)!.isLost === undefined
     )
     const gone = this.#journal.splice(0, first < 0 || this.#journalSize > this.#maxConfigurations ? Infinity : first)
     for (const { configurations } of gone) this.#journalSize -= configurations.size
@@ -414,10 +417,7 @@ class Frontier {
   }
 
   #after(state: State, operation: unknown, answer: Answer<unknown>): ReadonlyArray<State> {
-    const states = (value: unknown): State => this.#stateOf(value, operation)
-    if ("step" in this.#object) return this.#object.step(state.value(), operation, answer).map(states)
-    const [after, result] = this.#object.apply(state.value(), operation)
-    return answer === undefined || encode(result) === encode(answer.result) ? [states(after)] : []
+    return nextStates(this.#object, state.value(), operation, answer).map((next) => this.#stateOf(next, operation))
   }
 
   #mark(before: State, operation: unknown, after: State): Mark {
@@ -430,6 +430,7 @@ class Frontier {
     if (step === undefined) return key === encode(answer?.result)
     const [before, after] = step
     const possible = this.#after(before, operation, answer)
+    // The result is possible, but leads to another state than the one that was assumed.
     if (possible.length > 0 && !possible.some((state) => this.#isSame(state, after))) {
       throw new AnswerTooLate({ operation })
     }

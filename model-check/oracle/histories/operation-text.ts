@@ -23,15 +23,11 @@ export const resultText = (result: unknown, operation: unknown): string => {
   const fields = fieldsOf(result)
   const isExpected = !isTagged(operation) || result._tag === `${operation._tag}Ok`
   if (!isExpected) return `${result._tag} ${fields}`.trimEnd()
-  return fields !== "" ? fields : result._tag.endsWith("Ok") ? "ok" : result._tag
+  return fields || (result._tag.endsWith("Ok") ? "ok" : result._tag)
 }
 
 /** Formats an operation with its outcome. */
 export const recordedText = ({ operation, outcome }: RecordedOperation): string => {
-  const outcomeText = outcome._tag === "Ok"
-    ? resultText(outcome.result, operation)
-    : outcome._tag === "Failed"
-    ? "failed"
-    : "unknown"
+  const outcomeText = outcome._tag === "Ok" ? resultText(outcome.result, operation) : outcome._tag.toLowerCase()
   return `${operationText(operation)} → ${outcomeText}`
 }

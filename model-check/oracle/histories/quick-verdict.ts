@@ -31,19 +31,13 @@ const realTimeOrder = (transitions: Transitions, { recorded, threads }: Threads)
   return search.ending === "found" ? { order: search.order } : undefined
 }
 
-/** The entries that have the same interval as their predecessor in program order: batches, such as a queue drain. */
-const followingIn = (threads: Threads["threads"]): ReadonlySet<number> => {
-  const following = new Set<number>()
-  let entry = 0
-  for (const thread of threads) {
-    for (const [index, { invoked, returned }] of thread.entries()) {
-      const before = thread[index - 1]
-      if (before?.invoked === invoked && before.returned === returned) following.add(entry)
-      entry++
-    }
-  }
-  return following
-}
+/** Whether each entry has the same interval as its predecessor in program order, as in a batch such as a queue drain. */
+const followingIn = (threads: Threads["threads"]): ReadonlyArray<boolean> =>
+  threads.flatMap((thread) =>
+    thread.map(({ invoked, returned }, at) =>
+      at > 0 && thread[at - 1].invoked === invoked && thread[at - 1].returned === returned
+    )
+  )
 
 /** A valid order or the conflicting operations, as indices; `undefined` if no fast path applies. */
 export const quickVerdict = (
@@ -54,8 +48,8 @@ export const quickVerdict = (
   listings = (): ReadonlyArray<Listing> => listingsOf(threads.operations),
 ): ZoneVerdict | undefined => {
   const { byPart, isCausal, isProgramOrder, isRealTime, object } = criterion
-  const nowhere = "apply" in object ? unmatchedDequeues(object, threads.threads, !isCausal) : undefined
-  if (nowhere !== undefined) return { wrong: nowhere }
+  const unmatched = "apply" in object ? unmatchedDequeues(object, threads.threads, !isCausal) : undefined
+  if (unmatched !== undefined) return { wrong: unmatched }
   if (isCausal && "apply" in object) {
     const found = checkCausalRegisters(object, threads.threads, hasTime)
     if (found !== undefined) return found
@@ -65,8 +59,8 @@ export const quickVerdict = (
   if (!byPart) return undefined
   const entries = threads.threads.flat()
   const following = followingIn(threads.threads)
-  const takeTime = (entry: number): boolean => (entries[entry]?.returned) > (entries[entry]?.invoked)
-  const hasBatches = [...following].some(takeTime)
+  // Equal intervals without a duration are mere ties. Only the queue's fast path keeps a batch in order.
+  const hasBatches = entries.some(({ invoked, returned }, entry) => following[entry] && returned > invoked)
   if (hasBatches && !("queued" in object)) return undefined
   const byTimes = (entries: Threads["threads"][number], follows: (entry: number) => boolean) => {
     const found = "apply" in object ? checkByZones(object, entries) : checkGrowOnlySetHistory(object, entries)
@@ -75,8 +69,9 @@ export const quickVerdict = (
   }
   const isWitness = (found: ZoneVerdict | undefined): boolean =>
     found !== undefined && "order" in found && keepsProgramOrder(threads.threads, found.order)
-  const found = byTimes(entries, (entry) => following.has(entry))
+  const found = byTimes(entries, (entry) => following[entry])
   if (found === undefined || "wrong" in found || isWitness(found)) return found
+  // The order breaks a tie against program order. Stricter times can only confirm the history, never refute it.
   for (const listing of hasBatches ? [] : listings()) {
     const untied = withoutTies(threads, listing)
     const stricter = untied && byTimes(untied, () => false)

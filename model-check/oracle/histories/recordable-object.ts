@@ -4,43 +4,28 @@
  * @module
  */
 import { Data, Schema } from "effect"
-import { atomicCommit, AtomicCommitOperation, AtomicCommitResult } from "../../../src/history/objects/atomic-commit.ts"
-import { backendPool, BackendPoolOperation, BackendPoolResult } from "../../../src/history/objects/backend-pool.ts"
-import { bank, BankOperation, BankResult } from "../../../src/history/objects/bank.ts"
-import {
-  CompareAndSetOperation,
-  compareAndSetRegister,
-  CompareAndSetResult,
-} from "../../../src/history/objects/compare-and-set-register.ts"
-import { consensus, ConsensusOperation, ConsensusResult } from "../../../src/history/objects/consensus.ts"
-import {
-  countingSemaphore,
-  SemaphoreOperation,
-  SemaphoreResult,
-} from "../../../src/history/objects/counting-semaphore.ts"
-import { fencedLock, FencedLockOperation, FencedLockResult } from "../../../src/history/objects/fenced-lock.ts"
-import {
-  fencedResource,
-  FencedResourceOperation,
-  FencedResourceResult,
-} from "../../../src/history/objects/fenced-resource.ts"
-import { growOnlySet, GrowOnlySetOperation, GrowOnlySetResult } from "../../../src/history/objects/grow-only-set.ts"
-import { KeyValueOperation, KeyValueResult, keyValueStore } from "../../../src/history/objects/key-value-store.ts"
-import { leased, LeaseOperation, LeaseResult } from "../../../src/history/objects/leased.ts"
-import { appendLog, LogOperation, LogResult } from "../../../src/history/objects/log.ts"
-import { mutex, MutexOperation, MutexResult } from "../../../src/history/objects/mutex.ts"
-import { queue, QueueOperation, QueueResult } from "../../../src/history/objects/queue.ts"
-import { setOfValues, SetOperation, SetResult } from "../../../src/history/objects/set-of-values.ts"
-import { CounterOperation, CounterResult, sharedCounter } from "../../../src/history/objects/shared-counter.ts"
+import { atomicCommit } from "../../../src/history/objects/atomic-commit.ts"
+import { backendPool } from "../../../src/history/objects/backend-pool.ts"
+import { bank } from "../../../src/history/objects/bank.ts"
+import { compareAndSetRegister } from "../../../src/history/objects/compare-and-set-register.ts"
+import { consensus } from "../../../src/history/objects/consensus.ts"
+import { countingSemaphore } from "../../../src/history/objects/counting-semaphore.ts"
+import { fencedLock } from "../../../src/history/objects/fenced-lock.ts"
+import { fencedResource } from "../../../src/history/objects/fenced-resource.ts"
+import { growOnlySet } from "../../../src/history/objects/grow-only-set.ts"
+import { keyValueStore } from "../../../src/history/objects/key-value-store.ts"
+import { leased } from "../../../src/history/objects/leased.ts"
+import { appendLog } from "../../../src/history/objects/log.ts"
+import { mutex } from "../../../src/history/objects/mutex.ts"
+import { queue } from "../../../src/history/objects/queue.ts"
+import { setOfValues } from "../../../src/history/objects/set-of-values.ts"
+import { sharedCounter } from "../../../src/history/objects/shared-counter.ts"
+import { operationSchemasOf } from "../../../src/history/operation-schemas.ts"
 import {
   type NondeterministicObject,
-  Read,
-  ReadOk,
   register,
   type SequentialObject,
   TIME_UNITS,
-  Write,
-  WriteOk,
 } from "../../../src/history/sequential-object.ts"
 
 /** Schemas by `_tag`. */
@@ -75,12 +60,13 @@ export interface RecordableObject {
   ) => SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
 }
 
+/** @param example - valid settings. The operations and results that an object declares do not depend on them. */
 const recordable = <Settings>(
-  operations: Cases,
-  results: Cases,
   settings: Schema.Codec<Settings, unknown> & { readonly fields: object },
   make: (settings: Settings) => ReturnType<RecordableObject["make"]>,
+  example = {} as NoInfer<Settings>,
 ): RecordableObject => {
+  const { operations, results } = operationSchemasOf(make(example)) as unknown as RecordableObject
   const known = Object.keys(settings.fields)
   const decode = Schema.decodeUnknownSync(settings)
   return {
@@ -115,21 +101,9 @@ const lease = { milliseconds: Schema.Number, unit: Schema.optionalKey(Schema.Lit
  * @category Reading files
  */
 export const recordableObjects = {
-  register: recordable(
-    { Read, Write },
-    { ReadOk, WriteOk },
-    initialValue,
-    ({ initial = null }) => register(initial),
-  ),
-  "compare-and-set-register": recordable(
-    CompareAndSetOperation.cases,
-    CompareAndSetResult.cases,
-    initialValue,
-    ({ initial = null }) => compareAndSetRegister(initial),
-  ),
+  register: recordable(initialValue, ({ initial = null }) => register(initial)),
+  "compare-and-set-register": recordable(initialValue, ({ initial = null }) => compareAndSetRegister(initial)),
   "key-value-store": recordable(
-    KeyValueOperation.cases,
-    KeyValueResult.cases,
     Schema.Struct({
       initial: Schema.optionalKey(Schema.Record(Schema.String, Schema.Unknown)),
       absent: Schema.optionalKey(Schema.Unknown),
@@ -137,67 +111,41 @@ export const recordableObjects = {
     ({ absent, initial }) => keyValueStore(initial, absent),
   ),
   counter: recordable(
-    CounterOperation.cases,
-    CounterResult.cases,
     Schema.Struct({ initial: Schema.optionalKey(Schema.Number) }),
     ({ initial }) => sharedCounter(initial),
   ),
-  queue: recordable(QueueOperation.cases, QueueResult.cases, none, () => queue()),
-  set: recordable(SetOperation.cases, SetResult.cases, none, () => setOfValues()),
-  "grow-only-set": recordable(GrowOnlySetOperation.cases, GrowOnlySetResult.cases, none, () => growOnlySet()),
-  log: recordable(LogOperation.cases, LogResult.cases, none, () => appendLog()),
+  queue: recordable(none, queue),
+  set: recordable(none, setOfValues),
+  "grow-only-set": recordable(none, growOnlySet),
+  log: recordable(none, appendLog),
   bank: recordable(
-    BankOperation.cases,
-    BankResult.cases,
     Schema.Struct({ initial: Schema.Record(Schema.String, Schema.Number) }),
     ({ initial }) => bank(initial),
+    { initial: {} },
   ),
-  mutex: recordable(
-    MutexOperation.cases,
-    MutexResult.cases,
-    Schema.Struct(reentrance),
-    (settings) => mutex(settings),
-  ),
+  mutex: recordable(Schema.Struct(reentrance), mutex),
   "leased-mutex": recordable(
-    { ...MutexOperation.cases, ...LeaseOperation.cases },
-    { ...MutexResult.cases, ...LeaseResult.cases },
     Schema.Struct({ ...reentrance, ...lease }),
     ({ reentrant = false, ...lease }) => leased(mutex({ reentrant }), lease),
+    { milliseconds: 1 },
   ),
-  semaphore: recordable(
-    SemaphoreOperation.cases,
-    SemaphoreResult.cases,
-    Schema.Struct({ permits: Schema.Int }),
-    ({ permits }) => countingSemaphore(permits),
-  ),
-  "fenced-lock": recordable(
-    FencedLockOperation.cases,
-    FencedLockResult.cases,
-    Schema.Struct(firstToken),
-    ({ token }) => fencedLock(token),
-  ),
+  semaphore: recordable(Schema.Struct({ permits: Schema.Int }), ({ permits }) => countingSemaphore(permits), {
+    permits: 1,
+  }),
+  "fenced-lock": recordable(Schema.Struct(firstToken), ({ token }) => fencedLock(token)),
   "leased-fenced-lock": recordable(
-    { ...FencedLockOperation.cases, ...LeaseOperation.cases },
-    { ...FencedLockResult.cases, ...LeaseResult.cases },
     Schema.Struct({ ...firstToken, ...lease }),
     ({ token, ...lease }) => leased(fencedLock(token), lease),
+    { milliseconds: 1 },
   ),
-  "fenced-resource": recordable(
-    FencedResourceOperation.cases,
-    FencedResourceResult.cases,
-    none,
-    () => fencedResource(),
-  ),
+  "fenced-resource": recordable(none, fencedResource),
   "atomic-commit": recordable(
-    AtomicCommitOperation.cases,
-    AtomicCommitResult.cases,
     Schema.Struct({ participants: Schema.Array(Schema.String) }),
     ({ participants }) => atomicCommit(participants),
+    { participants: ["example"] },
   ),
-  consensus: recordable(ConsensusOperation.cases, ConsensusResult.cases, none, () => consensus()),
+  consensus: recordable(none, consensus),
   "backend-pool": recordable(
-    BackendPoolOperation.cases,
-    BackendPoolResult.cases,
     Schema.Struct({ healthy: Schema.optionalKey(Schema.Array(Schema.String)) }),
     ({ healthy }) => backendPool(healthy),
   ),

@@ -5,6 +5,7 @@
  */
 import { Data, Effect } from "effect"
 import { recordedValue, uncopiedIn } from "../../../src/history/mutated-value.ts"
+import type { Answer } from "../../../src/history/sequential-object.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { INSPECT } from "../../../src/model/values/plain.ts"
 import { show } from "../../../src/model/values/show.ts"
@@ -47,6 +48,9 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
    */
   readonly milliseconds?: { readonly invoked: number; readonly at?: number }
 }
+
+/** Operations on any object. */
+export type Operations = ReadonlyArray<RecordedOperation<any, any>>
 
 /**
  * An event of a history: the invocation of an operation, or the outcome of the process's pending one. `milliseconds` is
@@ -409,17 +413,19 @@ export const operationsOf = <const Operation, const Result>(
 export const completedAt = ({ outcome }: RecordedOperation): number =>
   outcome._tag === "Unknown" ? Infinity : outcome.at
 
+/** The result of an operation, if it completed successfully. */
+export const answerOf = ({ outcome }: RecordedOperation): Answer<unknown> => outcome._tag === "Ok" ? outcome : undefined
+
 /** Whether an operation completed successfully. */
 export const isCompleted = ({ outcome }: RecordedOperation): boolean => outcome._tag === "Ok"
-
-const isInInvocationOrder = (operations: ReadonlyArray<RecordedOperation>): boolean =>
-  operations.every(({ invoked }, index) => index === 0 || operations[index - 1].invoked <= invoked)
 
 /** The operations, stably sorted by invocation; the same array if it is already sorted. */
 export const inInvocationOrder = <Recorded extends RecordedOperation>(
   operations: ReadonlyArray<Recorded>,
 ): ReadonlyArray<Recorded> =>
-  isInInvocationOrder(operations) ? operations : operations.toSorted((one, other) => one.invoked - other.invoked)
+  operations.every(({ invoked }, index) => index === 0 || operations[index - 1].invoked <= invoked)
+    ? operations
+    : operations.toSorted((one, other) => one.invoked - other.invoked)
 
 const OUTCOMES: ReadonlyArray<string> = ["Ok", "Failed", "Unknown"]
 
@@ -450,14 +456,7 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
     }
   })
   const last = new Map<string, RecordedOperation>()
-  const sorted = isInInvocationOrder(operations)
-    ? undefined
-    : [...operations.keys()].toSorted((one, other) =>
-      operations[one].invoked - operations[other].invoked || one - other
-    )
-  for (let at = 0; at < operations.length; at++) {
-    const index = sorted?.[at] ?? at
-    const operation = operations[index]
+  for (const operation of inInvocationOrder(operations)) {
     const before = last.get(operation.process)
     const isContinued = operation.isContinued === true && before?.invoked === operation.invoked &&
       completedAt(before) === completedAt(operation)
@@ -467,7 +466,8 @@ export const validateHistory = (operations: ReadonlyArray<RecordedOperation>): v
       !isContinued
     ) {
       fail(
-        index,
+        // If one record is listed twice, the later is the offender.
+        operations.lastIndexOf(operation),
         `${operation.process} invoked it at ${operation.invoked}, while its previous operation was pending ` +
           `(until ${completedAt(before)}); use a separate process for each`,
       )

@@ -9,7 +9,7 @@ import { escaped } from "../../report/text/markup.ts"
 import { explain } from "./explanation.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"
-import { completedAt, type RecordedOperation } from "./recorded-operation.ts"
+import { completedAt, inInvocationOrder, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
 /** The maximum number of operations to draw, besides the core. */
 const MAX_OPERATIONS = 250
@@ -30,24 +30,19 @@ interface Marks {
 }
 
 const marksOf = (verdict: HistoryVerdict<any, any>): Marks => {
-  const order = verdict.verdict === "inconsistent"
-    ? [verdict.longest]
-    : verdict.verdict === "consistent"
-    ? verdict.witnesses
-    : []
+  const { core = [], longest = [], stuck = [] } = verdict.verdict === "inconsistent" ? verdict : {}
+  const orders = verdict.verdict === "consistent" ? verdict.witnesses : [longest]
   return {
-    core: new Set(verdict.verdict === "inconsistent" ? verdict.core : []),
-    stuck: new Set(verdict.verdict === "inconsistent" ? verdict.stuck.map(({ recorded }) => recorded) : []),
-    order: new Map(order.flatMap((witness) => witness.map((recorded, index) => [recorded, index + 1] as const))),
+    core: new Set(core),
+    stuck: new Set(stuck.map(({ recorded }) => recorded)),
+    order: new Map(orders.flatMap((order) => order.map((recorded, index) => [recorded, index + 1] as const))),
   }
 }
 
 /** Selects the operations to draw: the core, and a window around its last operation. */
-const shownOf = (
-  operations: ReadonlyArray<RecordedOperation>,
-  { core }: Marks,
-): ReadonlyArray<RecordedOperation> => {
-  const inOrder = operations.toSorted((one, other) => one.invoked - other.invoked)
+const drawnOperations = (operations: Operations, verdict: HistoryVerdict<any, any>): Operations => {
+  const { core } = marksOf(verdict)
+  const inOrder = inInvocationOrder(verdict.verdict === "inconsistent" ? verdict.operations ?? operations : operations)
   const last = inOrder.findLastIndex((one) => core.has(one))
   const from = Math.max(0, Math.min(last + MAX_OPERATIONS / 5 - MAX_OPERATIONS, inOrder.length - MAX_OPERATIONS))
   return inOrder.filter((one, index) => (index >= from && index < from + MAX_OPERATIONS) || core.has(one))
@@ -69,11 +64,46 @@ const STYLE = withColours(`
   text.place { fill: var(--quiet); font-size: 9px; font-weight: 400 }
   .cross { stroke: var(--bad); stroke-width: 2.5; stroke-linecap: round }`)
 
-/** The operations that the time line of a verdict shows. */
-const drawnOperations = <Operation, Result>(
-  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
-  verdict: HistoryVerdict<Operation, Result>,
-) => shownOf(verdict.verdict === "inconsistent" ? verdict.operations ?? operations : operations, marksOf(verdict))
+const labelOf = (one: RecordedOperation): string => truncate(recordedText(one), MAX_LABEL_LENGTH)
+const widthOf = (one: RecordedOperation): number => labelOf(one).length * CHARACTER + 14
+
+/** The position of each time, and the right edge. The axis is stretched to fit the labels. */
+const timeAxis = (shown: Operations, left: number) => {
+  const times = new Set(shown.flatMap((one) => [one.invoked, completedAt(one)]).filter((time) => time !== Infinity))
+  const byEnd = Map.groupBy(shown, completedAt)
+  const x = new Map<number, number>()
+  const endOf = (one: RecordedOperation): number => x.get(one.invoked)! + widthOf(one)
+  let at = left
+  for (const time of [...times].toSorted((one, other) => one - other)) {
+    const ending = byEnd.get(time) ?? []
+    x.set(time, at = maximum([at, ...ending.filter(({ invoked }) => invoked < time).map(endOf)]))
+    // Instantaneous operations get a width too, so that later ones lie to their right.
+    at += GAP + maximum([0, ...ending.filter(({ invoked }) => invoked === time).map(widthOf)])
+  }
+  return { x, right: maximum([at, ...shown.map(endOf)]) }
+}
+
+/** Draws one operation. */
+const bar = (one: RecordedOperation, marks: Marks, begin: number, end: number, y: number): string => {
+  const { invoked, outcome, process } = one
+  const [isCore, isStuck, place] = [marks.core.has(one), marks.stuck.has(one), marks.order.get(one)]
+  const tooltip = [
+    `${process}: ${recordedText(one)}`,
+    `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "no response" : `completed at ${completedAt(one)}`}`,
+    ...(place === undefined ? [] : [`position ${place} in the order that was found`]),
+    ...(isCore ? ["conflicts with the other red operations"] : []),
+    ...(isStuck ? ["should come next, but cannot"] : []),
+  ].join("\n")
+  return [
+    `<g class="op ${outcome._tag.toLowerCase()}${isCore ? " core" : ""}${isStuck ? " stuck" : ""}">`,
+    `<title>${escaped(tooltip)}</title>`,
+    `<rect class="bar" x="${begin}" y="${y}" width="${end - begin}" height="${BAR}" rx="4"/>`,
+    `<text x="${begin + 7}" y="${y + 17}">${escaped(labelOf(one))}</text>`,
+    ...(place === undefined ? [] : [`<text class="place" x="${begin + 2}" y="${y - 3}">${place}</text>`]),
+    ...(isStuck ? [`<path class="cross" d="M${end - 5} ${y - 5}l10 10m0 -10l-10 10"/>`] : []),
+    "</g>",
+  ].join("")
+}
 
 /**
  * Draws a history as an SVG timeline, with one lane per process and one bar per operation, from invocation to response.
@@ -109,53 +139,11 @@ export const timeLine = <Operation, Result>(
   const names = processes.map((process) => truncate(process, 24))
   const left = Math.ceil(maximum([0, ...names.map((name) => name.length)]) * CHARACTER) + 20
 
-  const labels = new Map(shown.map((one) => [one, truncate(recordedText(one), MAX_LABEL_LENGTH)]))
-  const width = (one: RecordedOperation): number => (labels.get(one) ?? "").length * CHARACTER + 14
-  const times = [...new Set(shown.flatMap((one) => [one.invoked, completedAt(one)]))]
-    .filter((time) => time !== Infinity).toSorted((one, other) => one - other)
-  const ending = Map.groupBy(shown, completedAt)
-  const x = new Map<number, number>()
-  let at = left + 4
-  for (const time of times) {
-    // Stretch the axis to fit the labels. Instantaneous operations get a width too, so that later ones lie to their
-    // right.
-    for (const one of ending.get(time) ?? []) {
-      if (one.invoked < time) at = Math.max(at, (x.get(one.invoked) ?? 0) + width(one))
-    }
-    x.set(time, at)
-    at += maximum([
-      GAP,
-      ...(ending.get(time) ?? []).filter(({ invoked }) => invoked === time).map((one) => width(one) + GAP),
-    ])
-  }
-  const start = (one: RecordedOperation): number => x.get(one.invoked) as number
-  const right = maximum([at, ...shown.map((one) => start(one) + width(one))])
-
+  const { right, x } = timeAxis(shown, left + 4)
   const bars = shown.map((one) => {
-    const { invoked, outcome, process } = one
-    const begin = start(one)
-    const end = outcome._tag === "Unknown" ? right : Math.max(begin + width(one), x.get(completedAt(one)) as number)
-    const y = TOP + processes.indexOf(process) * LANE
-    const [isCore, isStuck] = [marks.core.has(one), marks.stuck.has(one)]
-    const kind = ["op", outcome._tag.toLowerCase(), ...(isCore ? ["core"] : []), ...(isStuck ? ["stuck"] : [])].join(
-      " ",
-    )
-    const place = marks.order.get(one)
-    const tooltip = [
-      `${process}: ${recordedText(one)}`,
-      `invoked at ${invoked}, ${outcome._tag === "Unknown" ? "no response" : `completed at ${completedAt(one)}`}`,
-      ...(place === undefined ? [] : [`position ${place} in the order that was found`]),
-      ...(isCore ? ["conflicts with the other red operations"] : []),
-      ...(isStuck ? ["should come next, but cannot"] : []),
-    ].join("\n")
-    return [
-      `<g class="${kind}"><title>${escaped(tooltip)}</title>`,
-      `<rect class="bar" x="${begin}" y="${y}" width="${end - begin}" height="${BAR}" rx="4"/>`,
-      `<text x="${begin + 7}" y="${y + 17}">${escaped(labels.get(one) as string)}</text>`,
-      ...(place === undefined ? [] : [`<text class="place" x="${begin + 2}" y="${y - 3}">${place}</text>`]),
-      ...(isStuck ? [`<path class="cross" d="M${end - 5} ${y - 5}l10 10m0 -10l-10 10"/>`] : []),
-      "</g>",
-    ].join("")
+    const begin = x.get(one.invoked)!
+    const end = one.outcome._tag === "Unknown" ? right : Math.max(begin + widthOf(one), x.get(completedAt(one))!)
+    return bar(one, marks, begin, end, TOP + processes.indexOf(one.process) * LANE)
   })
   const height = TOP + processes.length * LANE
   return [

@@ -7,12 +7,13 @@
  * @module
  */
 import { Transitions } from "../../../src/history/transitions.ts"
+import { partitionPoint } from "../../../src/model/values/lookup.ts"
 import type { Criterion } from "./consistency.ts"
-import { completedAt, isCompleted, type RecordedOperation } from "./recorded-operation.ts"
+import { answerOf, completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
 /** A successful acquisition, and the state of the lock after it. */
 interface Acquisition {
-  readonly recorded: RecordedOperation<any, any>
+  readonly recorded: RecordedOperation
   readonly held: unknown
 }
 
@@ -20,6 +21,22 @@ interface Acquisition {
 const NEIGHBOURS = 6
 /** The step limit for ordering those acquisitions. */
 const MAX_STEPS = 500
+
+/** Indexes operations, which are in invocation order, to find those that overlap an interval. */
+const overlapping = (operations: Operations): (from: number, until: number) => Operations => {
+  const [completed, pending] = [operations.filter(isCompleted), operations.filter((one) => !isCompleted(one))]
+  let latest = -Infinity
+  /** The prefix maxima of the completion times, which end a backward scan. */
+  const latestCompletion = completed.map((one) => latest = Math.max(latest, completedAt(one)))
+  return (from, until) => {
+    const found = pending.filter(({ invoked }) => invoked <= until)
+    const end = partitionPoint(completed.length, (at) => completed[at].invoked <= until)
+    for (let at = end - 1; at >= 0 && latestCompletion[at] >= from; at--) {
+      if (completedAt(completed[at]) >= from) found.push(completed[at])
+    }
+    return found
+  }
+}
 
 /**
  * The operations that show two overlapping holders. The last is the second holder's acquisition.
@@ -30,61 +47,40 @@ const MAX_STEPS = 500
  */
 export const twoHolders = (
   { byPart, isRealTime, object, search, threadsOf }: Criterion,
-  operations: ReadonlyArray<RecordedOperation<any, any>>,
+  operations: Operations,
   hasTime: () => boolean = () => true,
-): ReadonlyArray<RecordedOperation<any, any>> | undefined => {
+): Operations | undefined => {
   if (!isRealTime || !byPart || !("step" in object) || object.owned === undefined) return undefined
   const { initial, owned, step, timed } = object
   const { recorded, threads } = threadsOf(operations, new Set(operations.filter(isCompleted)), undefined)
   const during = new Map(threads.flat().map((entry, index) => [recorded[index], entry.during]))
-  const after = (state: unknown, one: RecordedOperation<any, any>): ReadonlyArray<unknown> =>
-    step(state, one.operation, one.outcome._tag === "Ok" ? one.outcome : undefined, during.get(one))
+  const after = (state: unknown, one: RecordedOperation): ReadonlyArray<unknown> =>
+    step(state, one.operation, answerOf(one), during.get(one))
+  // An acquisition is whatever leaves a free lock with an owner.
   const acquisitions = operations.filter(isCompleted).flatMap((recorded): ReadonlyArray<Acquisition> => {
     const states = after(initial, recorded)
     return states.length > 0 && states.every((state) => owned.by(state) !== null) ? [{ recorded, held: states[0] }] : []
   }).toSorted((one, other) => completedAt(one.recorded) - completedAt(other.recorded))
 
-  const byTaking = new Set(acquisitions.map(({ recorded }) => recorded))
-  const others = operations.filter((one) => !byTaking.has(one)).toSorted((one, other) => one.invoked - other.invoked)
-  /** The prefix maxima of the completion times in `others`. */
-  const latestCompletion: Array<number> = []
-  for (const one of others) {
-    latestCompletion.push(
-      Math.max(latestCompletion.at(-1) ?? -Infinity, isCompleted(one) ? completedAt(one) : -Infinity),
-    )
-  }
-  const open = others.filter((one) => !isCompleted(one))
-  /** The operations that overlap an interval, except acquisitions: one acquisition never enables another. */
-  const between = (from: number, until: number): ReadonlyArray<RecordedOperation<any, any>> => {
-    let [low, high] = [0, others.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((others[middle] as RecordedOperation).invoked <= until) low = middle + 1
-      else high = middle
-    }
-    const found = open.filter(({ invoked }) => invoked <= until)
-    for (let at = low - 1; at >= 0 && latestCompletion[at] >= from; at--) {
-      const one = others[at]
-      if (isCompleted(one) && completedAt(one) >= from) found.push(one)
-    }
-    return found
-  }
+  const acquiring = new Set(acquisitions.map(({ recorded }) => recorded))
+  // One acquisition never enables another.
+  const between = overlapping(operations.filter((one) => !acquiring.has(one)))
   /** Whether an operation may have released the lock between two acquisitions. */
   const isReleased = ({ held, recorded: first }: Acquisition, { recorded: second }: Acquisition): boolean => {
     // Evaluate at the instant of acquisition, so that lease expiry is not mistaken for a release.
     const from = during.get(first)?.from
     const then = from === undefined ? undefined : { from, until: from }
-    return between(first.invoked, completedAt(second)).some(({ operation, outcome }) =>
-      step(held, operation, outcome._tag === "Ok" ? outcome : undefined, then)
-        .some((state) => owned.by(state) === null)
+    return between(first.invoked, completedAt(second)).some((one) =>
+      step(held, one.operation, answerOf(one), then).some((state) => owned.by(state) === null)
     )
   }
+  /** Whether `other` can be the next acquisition: the lock is reentrant, has expired, or was released. */
   const mayFollow = (one: Acquisition, other: Acquisition): boolean =>
     completedAt(other.recorded) >= one.recorded.invoked &&
     (after(one.held, other.recorded).length > 0 || isReleased(one, other))
   const places = new Map(operations.map((one, place) => [one, place]))
   /** Whether no order explains these results, whatever the concurrent operations returned. */
-  const isInconsistent = (answers: ReadonlyArray<RecordedOperation<any, any>>): boolean => {
+  const isInconsistent = (answers: Operations): boolean => {
     const concurrent = between(
       Math.min(...answers.map(({ invoked }) => invoked)),
       Math.max(...answers.map(completedAt)),

@@ -39,18 +39,16 @@ const isVariant = (whole: unknown, logged: Variant): boolean => {
 }
 
 /** Whether a value matches the logged one. Objects may have fields that the log omits. */
-export const agrees = (value: unknown, logged: unknown): boolean =>
-  logged instanceof Variant
-    ? isVariant(value, logged)
-    : isWildcard(logged)
-    ? matchesWildcard(value, logged)
-    : logged instanceof Set || value instanceof Set
-    ? areMembers(value, logged, "set")
-    : isPlain(value) && isPlain(logged)
-    ? Object.entries(logged).every(([key, part]) => Object.hasOwn(value, key) && agrees(value[key], part))
-    : Array.isArray(value) && Array.isArray(logged)
-    ? value.length === logged.length && logged.every((part, index) => agrees(value[index], part))
-    : isSame(value, logged)
+export const agrees = (value: unknown, logged: unknown): boolean => {
+  if (logged instanceof Variant) return isVariant(value, logged)
+  if (isWildcard(logged)) return matchesWildcard(value, logged)
+  if (logged instanceof Set || value instanceof Set) return areMembers(value, logged, "set")
+  if (isPlain(value) && isPlain(logged)) {
+    return Object.entries(logged).every(([key, part]) => Object.hasOwn(value, key) && agrees(value[key], part))
+  }
+  if (!Array.isArray(value) || !Array.isArray(logged)) return isSame(value, logged)
+  return value.length === logged.length && logged.every((part, index) => agrees(value[index], part))
+}
 
 /** Whether a value is an iterable other than a string. */
 export const hasMembers = (value: unknown): value is Iterable<unknown> =>

@@ -22,17 +22,16 @@ const EPSILON = 2 ** -20
 /** A system of difference constraints over numbered points in time. */
 class DifferenceConstraints {
   /** The least solution: the earliest time of each point. */
-  readonly #least: Array<number> = []
+  readonly #earliest: Array<number> = []
   readonly #later: Array<Array<readonly [point: number, by: number]>> = []
 
   add(): number {
     this.#later.push([])
-    return this.#least.push(0) - 1
+    return this.#earliest.push(0) - 1
   }
 
-  /** The least time that a point can have. */
-  least(point: number): number {
-    return this.#least[point]
+  earliest(point: number): number {
+    return this.#earliest[point]
   }
 
   /**
@@ -43,11 +42,12 @@ class DifferenceConstraints {
     this.#later[than]?.push([point, by])
     const raised = [than]
     for (const from of raised) {
-      for (const [to, by] of this.#later[from] as ReadonlyArray<readonly [number, number]>) {
-        const least = this.#least[from] + by
-        if (least <= this.#least[to]) continue
+      for (const [to, by] of this.#later[from]) {
+        const earliest = this.#earliest[from] + by
+        if (earliest <= this.#earliest[to]) continue
+        // The new constraint has raised its own source, so it closes a positive cycle.
         if (to === than) return false
-        this.#least[to] = least
+        this.#earliest[to] = earliest
         raised.push(to)
       }
     }
@@ -178,7 +178,7 @@ export class ClockReadings {
     if (mayHoldUp && (sender.process === undefined || isTimely?.(sender.process, process) !== true)) return true
     const start = this.#started.get(process) as EventContext
     const wasRunning = sender.starts[process] === start.starts[process] ||
-      (this.#isDriftFree && skew === 0 && this.#times.least(start.time) <= this.#times.least(sender.time))
+      (this.#isDriftFree && skew === 0 && this.#times.earliest(start.time) <= this.#times.earliest(sender.time))
     return !wasRunning || this.#times.constrain(receiver.time, sender.time, -this.#ticks(delay.max, 1))
   }
 
@@ -210,11 +210,10 @@ export class ClockReadings {
 
   get #rules(): string {
     const { delay, rate, skew } = this.#clocks
-    const clocks = !this.#isDriftFree
-      ? `a clock advances by ${rate.min} to ${rate.max} ticks per tick of real time`
-      : skew === 0
-      ? "all clocks are equal"
-      : `the clock skew is at most ${skew}`
+    const skewed = skew === 0 ? "all clocks are equal" : `the clock skew is at most ${skew}`
+    const clocks = this.#isDriftFree
+      ? skewed
+      : `a clock advances by ${rate.min} to ${rate.max} ticks per tick of real time`
     return delay === undefined ? clocks : `${clocks}, and a message takes ${delay.min} to ${delay.max} ticks`
   }
 }

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Instance } from "../../engine/step/transitions.ts"
 import type { Expected } from "./expected-event.ts"
@@ -67,7 +68,8 @@ export class LogInterleaving {
   readonly #exhausted = new Map<string, ReadonlyArray<Footprint>>()
   /** Per set member, the action instances that take it as an argument. */
   readonly #instancesByMember = new Map<number, Array<Instance>>()
-  #bound = 0
+  /** The number of instances that are in that index. The model discovers more as the search goes on. */
+  #indexed = 0
   readonly #starts: Array<Explanation>
   readonly #remember: (explanation: Explanation) => void
 
@@ -103,6 +105,7 @@ export class LogInterleaving {
     }
     const next = node.steps[log]?.[node.step++]
     if (next !== undefined) {
+      // An alternative fails like an explored one, unless that subtree looked at their difference.
       return node.tried.some(([state, later]) => !this.#isDistinguished(state, next.state, next.done, later))
         ? undefined
         : this.#enter(next)
@@ -144,9 +147,7 @@ export class LogInterleaving {
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
     }
     const [first] = [...steps.keys()].filter((log) => steps[log]?.length !== 0)
-      .toSorted((one, other) =>
-        (steps[one]?.length ?? 0) - (steps[other]?.length ?? 0) || clockOf(one) - clockOf(other)
-      )
+      .toSorted((one, other) => steps[one].length - steps[other].length || clockOf(one) - clockOf(other))
     this.#path.push({
       explanation,
       key,
@@ -254,18 +255,12 @@ export class LogInterleaving {
 
   #isAbout(field: number, event: Expected): boolean {
     const { instances } = this.#compiled.transitions
-    for (; this.#bound < instances.length; this.#bound++) {
-      const instance = instances[this.#bound]
-      for (const member of instance.elementFields) {
-        const about = this.#instancesByMember.get(member) ?? []
-        this.#instancesByMember.set(member, about)
-        about.push(instance)
-      }
+    for (; this.#indexed < instances.length; this.#indexed++) {
+      const instance = instances[this.#indexed]
+      for (const member of instance.elementFields) getOrInsert(this.#instancesByMember, member, () => []).push(instance)
     }
-    return this.#instancesByMember.get(field)?.some(({ call: { callee } }) =>
-      event.isAction(callee.name, callee.parameters)
-    ) ===
-      true
+    const takers = this.#instancesByMember.get(field) ?? []
+    return takers.some(({ call: { callee } }) => event.isAction(callee.name, callee.parameters))
   }
 
   /** Per log, the footprint of its next event in a state. */
@@ -283,14 +278,8 @@ export class LogInterleaving {
         })
       }
     }
-    for (
-      const [read, concerned] of Map.groupBy(
-        events,
-        ({ expected }) => withReading(this.#compiled, expected.reading, state),
-      )
-    ) {
-      this.#addFootprints(read, concerned, own)
-    }
+    const byState = Map.groupBy(events, ({ expected }) => withReading(this.#compiled, expected.reading, state))
+    for (const [read, concerned] of byState) this.#addFootprints(read, concerned, own)
     // A reading writes its process's clock, so it conflicts only with other logs that have events of that process.
     for (const { expected: { reading }, log } of events) {
       if (reading !== undefined) own[log]?.writes.add(readField(this.#compiled, reading))

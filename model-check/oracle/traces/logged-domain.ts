@@ -5,7 +5,8 @@
  */
 import { Result, Schema, SchemaAST } from "effect"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { values } from "../../../src/model/variables/domain.ts"
 import { showValue } from "../../report/text/value.ts"
 import { agrees, hasMembers, Variant } from "./agreement.ts"
@@ -27,16 +28,13 @@ interface DomainCache {
 
 const domains = new WeakMap<Domain, DomainCache>()
 
-const cacheOf = (domain: Domain): DomainCache => {
-  const known = domains.get(domain)
-  if (known !== undefined) return known
-  const all = Array.isArray(domain)
-    ? domain
-    : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { maxSize: MAX_ENUMERATED }))
-  const found = { values: all, possible: new Set() }
-  domains.set(domain, found)
-  return found
-}
+const cacheOf = (domain: Domain): DomainCache =>
+  getOrInsert(domains, domain, () => ({
+    values: Array.isArray(domain)
+      ? domain
+      : Result.getOrUndefined(values(domain as Schema.Schema<unknown>, { maxSize: MAX_ENUMERATED })),
+    possible: new Set(),
+  }))
 
 /** Whether a logged value is structurally compatible with a Schema. */
 const fitsSchema = (ast: SchemaAST.AST, logged: unknown): boolean => {
@@ -74,22 +72,19 @@ const fitsSchema = (ast: SchemaAST.AST, logged: unknown): boolean => {
 }
 
 /** The field names, tags and other literals of a Schema. */
-const textsOf = (ast: SchemaAST.AST): ReadonlyArray<string> =>
-  ast._tag === "Literal"
-    ? [String(ast.literal)]
-    : ast._tag === "Union"
-    ? ast.types.flatMap(textsOf)
-    : ast._tag === "Objects"
+const textsOf = (ast: SchemaAST.AST): ReadonlyArray<string> => {
+  if (ast._tag === "Literal") return [String(ast.literal)]
+  if (ast._tag === "Union") return ast.types.flatMap(textsOf)
+  return ast._tag === "Objects"
     ? ast.propertySignatures.flatMap(({ name, type }) => [String(name), ...textsOf(type)])
     : []
+}
 
 /** The strings and field names in a logged value. */
-const textsIn = (logged: unknown): ReadonlyArray<string> =>
-  typeof logged === "string"
-    ? [logged]
-    : typeof logged === "object" && logged !== null
-    ? Object.entries(logged).flatMap(([name, part]) => [...(Array.isArray(logged) ? [] : [name]), ...textsIn(part)])
-    : []
+const textsIn = (logged: unknown): ReadonlyArray<string> => {
+  if (!isObject(logged)) return typeof logged === "string" ? [logged] : []
+  return Object.entries(logged).flatMap(([name, part]) => [...(Array.isArray(logged) ? [] : [name]), ...textsIn(part)])
+}
 
 /**
  * Suggests what to log instead of a value that is outside a domain.

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Layout } from "../../engine/state/layout.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
 import type { Expected, Reading } from "./expected-event.ts"
@@ -17,16 +18,13 @@ const tests = new WeakMap<Expected, { readonly of: CompiledModel; readonly test:
 /** Per path, the slot of a value, a set or a bag. A list has several slots. */
 const slotsOf = new WeakMap<Layout, ReadonlyMap<string, number>>()
 
-const slotsByPath = (layout: Layout): ReadonlyMap<string, number> => {
-  const known = slotsOf.get(layout) ??
+const slotsByPath = (layout: Layout): ReadonlyMap<string, number> =>
+  getOrInsert(slotsOf, layout, () =>
     new Map(
-      layout.slots.flatMap(({ path, place }, slot): ReadonlyArray<readonly [string, number]> =>
-        place === undefined ? [[JSON.stringify(path.map(String)), slot]] : []
+      layout.slots.flatMap(({ path, place }, slot) =>
+        place === undefined ? [[JSON.stringify(path.map(String)), slot] as const] : []
       ),
-    )
-  slotsOf.set(layout, known)
-  return known
-}
+    ))
 
 /** The field that holds a clock's reading. */
 export const readField = ({ layout }: CompiledModel, { path }: Reading): number =>
@@ -46,19 +44,12 @@ export const withReading = (
 /** A memoised predicate on one part of a state. */
 const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unknown) => boolean): Test => {
   const cache = new Map<number | string, boolean>()
-  const memoised = (what: number | string, value: () => unknown): boolean => {
-    const known = cache.get(what) ?? matches(value())
-    cache.set(what, known)
-    return known
-  }
   const field = layout.valueField[slot]
-  if (field >= 0) {
-    return (state) => memoised(state[field], () => layout.value(field, state[field]))
-  }
+  if (field >= 0) return (state) => getOrInsert(cache, state[field], () => matches(layout.value(field, state[field])))
   return (state) => {
-    const members = (layout.elementFields[slot] as ReadonlyArray<number>)
-      .flatMap((field) => Array<number>(state[field] ?? 0).fill(field))
-    return memoised(members.join(), () => members.map((field) => layout.elementOf(field)))
+    // A field of a bag counts the copies of its member.
+    const members = layout.elementFields[slot].flatMap((field) => Array<number>(state[field] ?? 0).fill(field))
+    return getOrInsert(cache, members.join(), () => matches(members.map((field) => layout.elementOf(field))))
   }
 }
 
@@ -71,6 +62,7 @@ export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: C
     const slot = slots.get(JSON.stringify(path))
     return slot === undefined ? undefined : partTest(compiled, slot, matches)
   })
+  // A part without a slot of its own, such as a list, is compared with the whole decoded state.
   const isWhole = parts.every((part) => part !== undefined)
   const test: Test = (state) => {
     const wrong = parts.findIndex((part) => part?.(state) === false)

@@ -12,6 +12,7 @@
  * @module
  */
 import { maximum } from "../../../src/model/values/extremes.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { DISABLED } from "../../engine/abi.ts"
 import type { SymmetricModel } from "../../engine/reduce/symmetric-model.ts"
 import type { CompiledModel, CompiledState } from "../../engine/step/compiled-model.ts"
@@ -91,15 +92,14 @@ export class ParikhBounds {
     const common = new Map<number, number>()
     const own = new Map<number, Map<number, number>>()
     // A new kind of step may extend the participants' runs, so it invalidates the cache.
-    if (needed.filter((expected) => this.#kinds.add(expected)).length > 0) this.#invalidate()
+    if (needed.filter((expected) => this.#kinds.add(expected)).length > 0) this.#runs.clear()
     for (const expected of needed) {
       const { kind, owner } = this.#kinds.ofEvent(expected)
       if (!this.#needed.has(kind)) {
         this.#needed.add(kind)
-        this.#invalidate()
+        this.#runs.clear()
       }
-      const counts = owner === undefined ? common : own.get(owner) ?? new Map<number, number>()
-      if (owner !== undefined) own.set(owner, counts)
+      const counts = owner === undefined ? common : getOrInsert(own, owner, () => new Map())
       counts.set(kind, (counts.get(kind) ?? 0) + 1)
     }
     const isNeeded = (action: number) =>
@@ -115,10 +115,6 @@ export class ParikhBounds {
         })),
         common,
       )
-  }
-
-  #invalidate(): void {
-    this.#runs.clear()
   }
 
   /** A 64-bit hash per participant of the facts that mention only it, then one of the facts that mention none. */
@@ -151,7 +147,7 @@ export class ParikhBounds {
       const instance = transitions.instances[number]
       const found = this.#kinds.ofInstance(number)
       if (found === "changed") {
-        this.#invalidate()
+        this.#runs.clear()
         return [{ action: ALL, isOpen: true, writes: [] }]
       }
       if (found === undefined || !isWanted(found.kind)) continue
@@ -243,16 +239,15 @@ const isSum = (groups: ReadonlyArray<ParticipantGroup>, common: Counts): boolean
     if (digits.size > MAX_SUMS) return true
     const isNeeded = (action: number) => common.has(action) || own.has(action)
     for (const runs of counts) {
-      const numbers = new Set(
-        runs.flatMap((run) => run.keys().every(isNeeded) ? digits.of(run) ?? [] : []),
-      )
+      const numbers = new Set(runs.flatMap((run) => run.keys().every(isNeeded) ? digits.of(run) ?? [] : []))
       let next = 0n
       for (const number of numbers) next |= sums << BigInt(number)
       sums = next
     }
-    const least = digits.of(own)
-    if (least === undefined) return false
-    sums = BigInt.asUintN(size, sums >> BigInt(least))
+    const required = digits.of(own)
+    if (required === undefined) return false
+    // Keep the sums that meet the group's own counts exactly, and drop those digits.
+    sums = BigInt.asUintN(size, sums >> BigInt(required))
   }
   return (sums >> BigInt(wanted) & 1n) === 1n
 }

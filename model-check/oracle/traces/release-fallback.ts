@@ -20,7 +20,9 @@ const MAX_PENDING = 10_000
 
 /** Orders verdicts by how much of the trace they may explain. */
 const rank = (verdict: TraceVerdict): number =>
-  verdict.verdict === "inconsistent" ? verdict.explained : verdict.verdict === "unknown" ? Number.MAX_VALUE : Infinity
+  verdict.verdict === "inconsistent"
+    ? verdict.explained
+    : { unknown: Number.MAX_VALUE, consistent: Infinity }[verdict.verdict]
 
 const hasRestart = (log: Log): boolean => log.some(({ action }) => action === "restart")
 

@@ -7,6 +7,7 @@
  * @module
  */
 import { encode } from "../../../src/model/values/encoding.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { SymmetricNames } from "../../engine/state/symmetric-names.ts"
 import type { CompiledModel } from "../../engine/step/compiled-model.ts"
 import { json } from "./agreement.ts"
@@ -49,17 +50,14 @@ export class StepKinds {
   /** Adds an event. Returns whether the known kinds have changed. */
   add(expected: Expected): boolean {
     const { action, parameters = {} } = expected.event
-    const patterns = this.#patterns.get(String(action)) ?? new Map<string, Pattern>()
-    this.#patterns.set(String(action), patterns)
+    const patterns = getOrInsert(this.#patterns, String(action), () => new Map())
     const text = encode(json(parameters))
     if (patterns.has(text)) return false
     patterns.set(text, { expected, kind: this.#kindOf([action, parameters]) })
     const whole = this.#kindOf(action)
     const isNamedByAction = whole.owner !== undefined || Object.keys(parameters).length === 0
     // Actions named after a participant share one kind, and each counts towards its own participant.
-    if (isNamedByAction || this.#names.occurringIn([action, parameters]).length > 1) {
-      this.#coarse.add(whole.kind)
-    }
+    if (isNamedByAction || this.#names.occurringIn([action, parameters]).length > 1) this.#coarse.add(whole.kind)
     this.#known = []
     return true
   }
@@ -96,8 +94,7 @@ export class StepKinds {
 
   #kindOf(pattern: unknown): StepKind {
     const text = this.#names.signature(NO_NAME, pattern, "")
-    const kind = this.#numbers.get(text) ?? this.#numbers.size
-    this.#numbers.set(text, kind)
+    const kind = getOrInsert(this.#numbers, text, () => this.#numbers.size)
     // A pattern with a wildcard has no owner.
     const [owner] = hasWildcard(pattern) ? [] : this.#names.occurringIn(pattern)
     return { kind, owner }

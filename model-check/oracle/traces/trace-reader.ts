@@ -84,12 +84,10 @@ type Values = { readonly [name: string]: unknown }
 const isClockLong = (event: unknown): event is Values => typeof (event as Values | null)?.["clock"] === "bigint"
 
 /** Parses a clock given as digits. Nanosecond values exceed the safe integers, and become bigints. */
-const exactClock = (clock: unknown): unknown =>
-  typeof clock === "string" && !Number.isSafeInteger(Number(clock))
-    ? BigInt(clock)
-    : typeof clock === "string"
-    ? Number(clock)
-    : clock
+const exactClock = (clock: unknown): unknown => {
+  if (typeof clock !== "string") return clock
+  return Number.isSafeInteger(Number(clock)) ? Number(clock) : BigInt(clock)
+}
 
 /** The length limit for ITF, where the whole file is one value. */
 const MAX_ITF_LENGTH = 2 ** 28
@@ -182,9 +180,8 @@ export class TraceReader {
     const value = json.value as Values
     this.#validateExtraFields(json, value)
     const event = Object.fromEntries(
-      this.#fields.filter((name) => Object.hasOwn(value, name)).map((
-        name,
-      ) => [name, name === "clock" ? exactClock(value[name]) : value[name]]),
+      this.#fields.filter((name) => Object.hasOwn(value, name))
+        .map((name) => [name, name === "clock" ? exactClock(value[name]) : value[name]]),
     )
     const { ticks } = value
     return [this.#validateEvent(json, typeof ticks === "number" ? { ...event, ticks } : event, [])]

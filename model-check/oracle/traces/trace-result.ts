@@ -10,6 +10,7 @@ import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
 import { asJson } from "../../report/reporters/json.ts"
 import { auditFields, CaughtErrorJson, TraceJson } from "../../report/reporters/result-schema.ts"
 import { appliedRulesFields } from "../../report/reporters/rules-schema.ts"
+import { json } from "./agreement.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
@@ -77,8 +78,6 @@ export type TraceResult = typeof TraceResult.Type
 
 /** The JSON Schema (draft 2020-12) of {@link TraceResult}, which is published with the documentation. */
 export const traceResultJsonSchema = (): object => jsonSchemaOf(TraceResult)
-
-const json = (value: unknown): unknown => asJson.values({ value })["value"]
 
 /**
  * The verdict on a trace as JSON.

@@ -250,6 +250,7 @@ export class TraceSearch {
   #explain(startedAt: number): TraceVerdict {
     for (;;) {
       const current = this.#current
+      // Refuting the weakened events bounds how many of the real ones can be explained; explaining them proves nothing.
       if (current === undefined && this.#symmetry !== undefined && !this.#isProof) this.#disableSymmetry()
       else if (current === undefined) {
         if (this.#logged === undefined) return this.#verdict = this.#inconsistent()
@@ -301,6 +302,7 @@ export class TraceSearch {
     const next = isLate ? this.#nextNew() : this.#stack.pop()
     this.#current = next
     // Only a single log is streamed. Multiple logs are held in memory anyway, so settling them gains nothing.
+    // An explanation that symmetry has pruned is an alternative too, once a later event names its processes.
     const isOnly = this.#stack.length === 0 && !this.#hasPruned && this.#events.isSingle &&
       this.#logged === undefined
     if (isOnly && next !== undefined && sum(next.done) > this.#explained) this.#settle(next)
@@ -384,6 +386,7 @@ export class TraceSearch {
     this.#hasEscalated = false
     let last: Explanation | undefined = explanation
     for (let steps = 0; steps < STEPS; steps++) last = last?.before
+    // Keep only the steps that a report shows, so that memory does not grow with the trace.
     if (last !== undefined) last.before = undefined
   }
 

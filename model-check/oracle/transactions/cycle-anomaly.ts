@@ -53,12 +53,10 @@ const dependencyText = ({ after, before, from, kind, succession, to }: Dependenc
     case "write-read":
       return `T${from} ${did} ${value} to ${name}, which T${to} read`
     case "read-write": {
-      const missed = isList
-        ? `T${from} read ${name} without ${next}, which T${to} appended`
-        : before?.value === null
-        ? `T${from} read null from ${name}, to which T${to} wrote ${next}`
-        : `T${from} read ${value} from ${name}, which T${to} replaced by ${next}`
-      return `${missed}, so T${from} precedes T${to}${because}`
+      const conclusion = `so T${from} precedes T${to}${because}`
+      if (isList) return `T${from} read ${name} without ${next}, which T${to} appended, ${conclusion}`
+      const overwrite = before?.value === null ? `to which T${to} wrote` : `which T${to} replaced by`
+      return `T${from} read ${value} from ${name}, ${overwrite} ${next}, ${conclusion}`
     }
     default:
       return `T${from} completed before T${to} started`

@@ -103,6 +103,7 @@ const verdictOn = (
   const cycle = cycleInAnyOrder(level, graph, unordered, latestFirst(transactions), () => performance.now() > end)
   if (cycle === undefined) return { verdict: "unknown", reached: "time" }
   if (cycle.length === 0) return { verdict: "consistent" }
+  // The cycles that a weaker level forbids are the graver anomalies.
   const worstFirst = levelsUpTo(level).flatMap((level) => excludedCycles(level, graph))
   return { verdict: "inconsistent", anomalies: distinctAnomalies(transactions, [...worstFirst, cycle]) }
 }

@@ -113,6 +113,7 @@ export const cycleInAnyOrder = (
     const refutations = attempts.flatMap((cycle) => refutation(level, cycle))
     for (const succession of refutations) known.set(succession, restingOn(succession.otherwise ?? []))
     if (refutations.length > 0) continue
+    // Every cycle rests on several hypotheses. Assume one of each: it rests on itself, so that it can be retracted.
     for (const attempt of attempts) {
       const succession = attempt.find(isHypothesis)?.succession
       if (succession === undefined) continue

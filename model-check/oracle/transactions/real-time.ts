@@ -6,40 +6,33 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Dependency, DependencyGraph } from "./dependency-graph.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
-/** A subset of the transactions by index, and the commit flags of all. */
-interface TransactionSubset {
-  readonly transactions: ReadonlyArray<RecordedTransaction>
-  readonly committed: Uint8Array
-  readonly numbers: ReadonlyArray<number>
-}
-
-/** Adds the real-time dependencies among the committed transactions of a subset. Returns the new number of nodes. */
+/** Adds the real-time dependencies among some committed transactions. Returns the new number of nodes. */
 const addRealTime = (
   dependencies: Array<Dependency>,
   first: number,
-  { committed, numbers, transactions }: TransactionSubset,
+  transactions: ReadonlyArray<RecordedTransaction>,
+  numbers: ReadonlyArray<number>,
 ): number => {
   let nodes = first
   const depend = (kind: Dependency["kind"], from: number, to: number): void => {
     dependencies.push({ kind, from, to, before: undefined, after: undefined })
   }
-  const of = (index: number): RecordedTransaction => transactions[index]
   const ends = numbers.flatMap((index) => {
-    const { outcome } = of(index)
+    const { outcome } = transactions[index]
     return outcome._tag === "Ok" ? [{ at: outcome.at, index }] : []
   }).toSorted((one, other) => one.at - other.at)
-  const starts = numbers.filter((index) => committed[index] === 1)
-    .toSorted((one, other) => of(one).invoked - of(other).invoked)
+  const starts = numbers.toSorted((one, other) => transactions[one].invoked - transactions[other].invoked)
   let next = 0
   /** The junction of the latest end. */
   let latest: number | undefined
   let latestAt = -Infinity
   const completed = new Map<string, { readonly at: number; readonly index: number }>()
   for (const index of starts) {
-    const { invoked, outcome, process } = of(index)
+    const { invoked, outcome, process } = transactions[index]
     // Equal times leave transactions concurrent, unless they are of one process.
     const previous = completed.get(process)
     if (previous?.at === invoked) {
@@ -75,12 +68,12 @@ export const withRealTime = (
   const users = new Map<string | undefined, Array<number>>()
   transactions.forEach(({ steps }, index) => {
     for (const key of perKey ? new Set(steps.map(({ key }) => key)) : [undefined]) {
-      const known = users.get(key)
-      if (known === undefined) users.set(key, [index])
-      else known.push(index)
+      // The key is added in any case, since the order of the keys decides which cycle is reported.
+      const numbers = getOrInsert(users, key, () => [])
+      if (committed[index] === 1) numbers.push(index)
     }
   })
   let { nodes } = graph
-  for (const numbers of users.values()) nodes = addRealTime(dependencies, nodes, { transactions, committed, numbers })
+  for (const numbers of users.values()) nodes = addRealTime(dependencies, nodes, transactions, numbers)
   return { ...graph, nodes, dependencies }
 }

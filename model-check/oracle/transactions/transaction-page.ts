@@ -3,7 +3,6 @@
  *
  * @module
  */
-import type { HistoryVerdict } from "../histories/history-verdict.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import { timeLinePage } from "../histories/time-line.ts"
 import type { IsolationVerdict } from "./judge-transactions.ts"
@@ -74,14 +73,10 @@ export const transactionPage = (
       outcome: outcome._tag === "Ok" ? { ...outcome, result: { _tag: "committed" } } : outcome,
     }]
   }))
-  const involved = verdict.verdict === "inconsistent"
-    ? new Set(verdict.anomalies.flatMap(({ transactions }) => transactions))
-    : []
-  const core = Array.from(involved, (transaction) => drawn.get(transaction) as RecordedOperation)
-  const shown: HistoryVerdict<unknown, unknown> = verdict.verdict === "consistent"
-    ? { verdict: "consistent", witnesses: [] }
-    : verdict.verdict === "unknown"
-    ? verdict
-    : { verdict: "inconsistent", part: undefined, process: undefined, longest: [], stuck: [], core }
+  const { anomalies = [] } = verdict.verdict === "inconsistent" ? verdict : {}
+  const involved = new Set(anomalies.flatMap(({ transactions }) => transactions))
+  const core = Array.from(involved, (transaction) => drawn.get(transaction)!)
+  // Transactions have no order to show, whatever the verdict.
+  const shown = { ...verdict, witnesses: [], part: undefined, process: undefined, longest: [], stuck: [], core }
   return timeLinePage(title, [...drawn.values()], shown, reason)
 }

@@ -97,28 +97,24 @@ class ElleSteps {
     const invoked = (this.#latest.get(process) ?? 0) + 1
     this.#latest.set(process, at)
     const steps = this.#steps(operation)
-    const outcome = type === "ok"
-      ? { _tag: "Ok", result: steps, at } as const
-      : type === "fail"
-      ? { _tag: "Failed", at } as const
-      : { _tag: "Unknown" } as const
-    return { process, operation: steps, invoked, outcome }
+    if (type === "ok") return { process, operation: steps, invoked, outcome: { _tag: "Ok", result: steps, at } }
+    return {
+      process,
+      operation: steps,
+      invoked,
+      outcome: type === "fail" ? { _tag: "Failed", at } : { _tag: "Unknown" },
+    }
   }
 
   #steps({ reject, value }: JepsenOperation): ReadonlyArray<ElleStep> {
     if (!Array.isArray(value)) reject("value", "a transaction must be a list of steps, like [[:append x 1] [:r y nil]]")
     return (value as ReadonlyArray<unknown>).map((step): ElleStep => {
       const [name, key, value] = Array.isArray(step) && step.length === 3 ? step : []
-      const what = STEP_KINDS[String(name).replace(/^:/, "")]
-      if (what === undefined) {
-        return reject(
-          "value",
-          `${show(step)} is not a transaction step; expected [:append x 1], [:r x nil] or [:w x 1]`,
-        )
-      }
-      const known = { kind: what, key: this.#nameOf(key), value }
-      if (what === "Append" || Array.isArray(value)) this.#lists.add(known.key)
-      return known
+      const kind = STEP_KINDS[String(name).replace(/^:/, "")] ??
+        reject("value", `${show(step)} is not a transaction step; expected [:append x 1], [:r x nil] or [:w x 1]`)
+      const parsed = { kind, key: this.#nameOf(key), value }
+      if (kind === "Append" || Array.isArray(value)) this.#lists.add(parsed.key)
+      return parsed
     })
   }
 

@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { InvalidHistory } from "../histories/recorded-operation.ts"
-import type { RecordedTransaction, TransactionValue } from "./recorded-transaction.ts"
+import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 
 /** The writer of each key's initial version. */
 export const NO_WRITER = -1
@@ -52,22 +53,35 @@ export interface VersionedKey {
   readonly reads: ReadonlyArray<VersionRead>
 }
 
+const versionOf = (
+  key: VersionedKey,
+  writer: number,
+  value: Version["value"],
+  revision?: number,
+  ownBefore?: Version,
+): Version => ({
+  key,
+  writer,
+  value,
+  revision,
+  ownBefore,
+  ownAfter: undefined,
+  reads: key.reads.length,
+  readers: [],
+  place: -1,
+  before: undefined,
+  after: undefined,
+})
+
 const versionedKey = (name: string, isList: boolean) => {
   const key = { name, isList, versions: new Map<TransactionValue, Version>(), reads: new Array<VersionRead>() }
-  const initial: Version = {
-    key: key as unknown as VersionedKey,
-    writer: NO_WRITER,
-    value: null,
-    revision: undefined,
-    ownBefore: undefined,
-    ownAfter: undefined,
-    reads: 0,
-    readers: [],
-    place: -1,
-    before: undefined,
-    after: undefined,
-  }
+  const initial = versionOf(key as unknown as VersionedKey, NO_WRITER, null)
   return Object.assign(key, { initial, latest: initial })
+}
+
+const valuesOf = (read: Extract<TransactionStep, { _tag: "Read" | "ReadList" }>): VersionRead["values"] => {
+  if (read._tag === "ReadList") return read.values
+  return read.value === null ? [] : [read.value]
 }
 
 /**
@@ -79,11 +93,11 @@ export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>):
   const keys = new Map<string, ReturnType<typeof versionedKey>>()
   transactions.forEach(({ outcome, steps }, index) => {
     for (const step of steps) {
-      let key = keys.get(step.key)
-      if (key === undefined) {
-        key = versionedKey(step.key, step._tag === "Append" || step._tag === "ReadList")
-        keys.set(step.key, key)
-      }
+      const key = getOrInsert(
+        keys,
+        step.key,
+        () => versionedKey(step.key, step._tag === "Append" || step._tag === "ReadList"),
+      )
       const own = key.latest.writer === index ? key.latest : undefined
       if (step._tag === "Append" || step._tag === "Write") {
         const { value } = step
@@ -94,24 +108,12 @@ export const versionedKeys = (transactions: ReadonlyArray<RecordedTransaction>):
             "write each value only once, so that a read identifies its writer"
           throw new InvalidHistory({ what: "operation", index, reason })
         }
-        const version: Version = {
-          key,
-          writer: index,
-          value,
-          revision: step._tag === "Write" ? step.revision : undefined,
-          ownBefore: own,
-          ownAfter: undefined,
-          reads: key.reads.length,
-          readers: [],
-          place: -1,
-          before: undefined,
-          after: undefined,
-        }
+        const version = versionOf(key, index, value, step._tag === "Write" ? step.revision : undefined, own)
         if (own !== undefined) own.ownAfter = version
         key.latest = version
         key.versions.set(value, version)
       } else if (outcome._tag === "Ok") {
-        const values = step._tag === "ReadList" ? step.values : step.value === null ? [] : [step.value]
+        const values = valuesOf(step)
         const revision = step._tag === "Read" ? step.revision : undefined
         key.reads.push({ reader: index, own, values, revision, version: key.initial })
       }

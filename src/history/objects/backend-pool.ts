@@ -72,12 +72,10 @@ export const backendPool = (
     results: BackendPoolResult.cases,
     known: healthy,
     // `SetHealth` introduces a backend; `Choose` only refers to one.
-    named: (operation: BackendPoolOperation, result: BackendPoolResult | undefined) =>
-      operation._tag === "SetHealth"
-        ? { name: operation.backend, isNew: true }
-        : result?._tag !== "ChooseOk" || result.backend === null
-        ? undefined
-        : { name: result.backend, isNew: false },
+    named: (operation: BackendPoolOperation, result: BackendPoolResult | undefined) => {
+      if (operation._tag === "SetHealth") return { name: operation.backend, isNew: true }
+      return result?._tag === "ChooseOk" && result.backend !== null ? { name: result.backend, isNew: false } : undefined
+    },
   }, {
     initial: healthy.toSorted(),
     isQuery: ({ _tag }) => _tag === "Choose",

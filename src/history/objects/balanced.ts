@@ -107,7 +107,7 @@ const subsetsOf = (names: ReadonlyArray<string>): ReadonlyArray<ReadonlyArray<st
   )
 
 const including = (names: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
-  [...names.filter((other) => other !== name), name].toSorted()
+  [...without(names, name), name].toSorted()
 const without = (names: ReadonlyArray<string>, name: string): ReadonlyArray<string> =>
   names.filter((other) => other !== name)
 

@@ -4,13 +4,11 @@
  * @module
  */
 import { InvalidDefinition } from "../../model/errors.ts"
-import { encode } from "../../model/values/encoding.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
+import type { AnyObject } from "../guarded-object.ts"
 import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
-
-/** A deterministic or nondeterministic specification. */
-type AnyObject = SequentialObject<any, any, any> | NondeterministicObject<any, any, any>
+import { nextStates } from "../transitions.ts"
 
 /** The operation type of a specification. */
 type OperationOf<O> = O extends NondeterministicObject<any, infer Operation, any> ? Operation
@@ -95,12 +93,7 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
     step: (one, operation, answer, during) => {
       const object = objectOf(operation)
       const state: unknown = one === null ? object.initial : one.state
-      const after = (): ReadonlyArray<unknown> => {
-        if ("step" in object) return object.step(state, operation, answer, during)
-        const [next, result] = object.apply(state, operation)
-        return answer === undefined || encode(result) === encode(answer.result) ? [next] : []
-      }
-      const states = after()
+      const states = nextStates(object, state, operation, answer, during)
       if (object.isQuery?.(operation) === true) return states.length > 0 ? [one] : []
       return states.map((state) => ({ object: nameOf(operation), state }))
     },

@@ -159,7 +159,7 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
     lock: S,
     operation: Operation | LeaseOperation,
     answer: Answer<Result | LeaseResult>,
-  ): ReadonlyArray<readonly [next: S, isAnew: boolean]> => {
+  ): ReadonlyArray<readonly [next: S, isRenewed: boolean]> => {
     const owner = owned.by(lock)
     if (!isExtension(operation)) {
       return call<Operation>((...inputs) => object.step(...inputs, answer as Answer<Result>), lock, operation)
@@ -183,16 +183,13 @@ export const leased = <S, Operation extends { readonly _tag: string }, Result ex
         time > Math.ceil(1_000 * until) ? [] : lockSuccessors(lock, operation, answer).map(([next, isRenewed]) => {
           // A pending operation without effect must not advance the clock: it may never have happened.
           if (answer === undefined && next === lock && !isRenewed) return state
-          const isOwned = owned.by(next) !== null
-          return {
-            lock: next,
-            now: time,
-            until: isRenewed && isOwned ? time + durationMicros : isOwned ? state.until : -Infinity,
-          }
+          if (owned.by(next) === null) return { lock: next, now: time, until: -Infinity }
+          return { lock: next, now: time, until: isRenewed ? time + durationMicros : state.until }
         })
       const now = Math.max(state.now, Math.floor(1_000 * from))
       return [
         ...at(now, state.lock),
+        // Alternatively, the lease expires first.
         ...(owned.by(state.lock) === null ? [] : at(Math.max(now, state.until), lost(state.lock))),
       ]
     },

@@ -96,9 +96,8 @@ export const mutex = (
         const { result } = answer
         // The fast path does not handle a result with the wrong tag.
         if (result?._tag !== `${_tag}Ok`) return undefined
-        if (result._tag === "UnlockOk") {
-          return { _tag: result.unlocked === undefined ? "Left" : result.unlocked ? "Unlocked" : "NotHeld", owner }
-        }
+        if (result._tag === "UnlockOk" && result.unlocked === undefined) return { _tag: "Left", owner }
+        if (result._tag === "UnlockOk") return { _tag: result.unlocked ? "Unlocked" : "NotHeld", owner }
         return { _tag: result._tag === "LockOk" || result.locked ? "Locked" : "Taken", owner }
       },
     }),

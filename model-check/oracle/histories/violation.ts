@@ -1,0 +1,100 @@
+/**
+ * Gathers the evidence for a violation that the search of one partition has found.
+ *
+ * @module
+ */
+import { findMalformed, operationSchemasOf } from "../../../src/history/operation-schemas.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
+import type { Criterion, JudgedObject } from "./consistency.ts"
+import { type Core, coreOf, type Subproblem } from "./core.ts"
+import type { InconsistentHistory } from "./history-verdict.ts"
+import { findHolder } from "./holder.ts"
+import { answerOf, type Operations } from "./recorded-operation.ts"
+import { twoHolders } from "./two-holders.ts"
+
+/** The most operations that an explanation can list and stay readable. */
+const MAX_LISTED = 12
+
+/** What a search knows when it refutes a subproblem. */
+export interface Refutation extends Pick<InconsistentHistory<any, any>, "longest"> {
+  readonly problem: Subproblem
+  readonly stuck: Operations
+  /** The operations whose results are known to conflict. */
+  readonly suspects: Operations
+  /** The result of {@link twoHolders}, if it is known. */
+  readonly holders: Operations | undefined
+}
+
+/** Removes structurally equal duplicates. */
+const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> =>
+  values.length < 2 ? values : [...new Map(values.map((value) => [encode(value), value])).values()]
+
+/** The result that the specification expects for an operation after `before`, if it is unique. */
+const expectedAfter = (object: JudgedObject, before: Operations, operation: unknown): unknown => {
+  if ("step" in object && object.answers === undefined) return undefined
+  const part = object.part?.(operation)
+  const own = before.filter(({ operation }) => object.part?.(operation) === part)
+  if ("apply" in object) {
+    const state: unknown = own.reduce((state, { operation }) => object.apply(state, operation)[0], object.initial)
+    return object.apply(state, operation)[1]
+  }
+  const states = own.reduce<ReadonlyArray<unknown>>(
+    (states, one) => distinct(states.flatMap((state) => object.step(state, one.operation, answerOf(one)))),
+    [object.initial],
+  )
+  const possible = distinct(states.flatMap((state) => object.answers?.(state, operation) ?? []))
+  return possible.length === 1 ? possible[0] : undefined
+}
+
+/**
+ * The verdict for a refuted subproblem. Its costly fields are lazy, since callers that check many histories rarely need
+ * them.
+ *
+ * @param object - the specification, without staleness.
+ * @param operations - the whole history, including the operations that failed.
+ */
+export const violationOf = (
+  object: JudgedObject,
+  operations: Operations,
+  criterion: Criterion,
+  { holders, longest, problem, stuck, suspects }: Refutation,
+): InconsistentHistory<any, any> => {
+  const shrink = (): Core => {
+    // In a long history of a lock, two overlapping holders say more than a core that shrinking would find.
+    const two = problem.operations.length > MAX_LISTED
+      ? holders ?? twoHolders(criterion, problem.operations)
+      : undefined
+    return two === undefined ? coreOf(criterion, problem, suspects) : { operations: two, isMinimal: true }
+  }
+  let core: Core | undefined
+  const parts = new Set(problem.operations.map(({ operation }) => object.part?.(operation)))
+  // Without locality, the operations that failed on other partitions belong to the subproblem too.
+  const isWhole = !criterion.byPart && !criterion.isRealTime
+  return {
+    verdict: "inconsistent",
+    part: criterion.byPart ? [...parts][0] : undefined,
+    process: problem.process,
+    operations: operations.filter(({ operation }) => isWhole || parts.has(object.part?.(operation))),
+    longest,
+    stuck: stuck.map((recorded) => ({
+      recorded,
+      // With stale versions, several results are right.
+      expected: criterion.object === object ? expectedAfter(object, longest, recorded.operation) : undefined,
+    })),
+    get core() {
+      return (core ??= shrink()).operations
+    },
+    get slip() {
+      const schemas = operationSchemasOf(object)
+      const found = schemas &&
+        findMalformed(schemas, operations.map((one) => ({ operation: one.operation, answer: answerOf(one) })))
+      return found && { recorded: operations[found.index], reason: found.reason }
+    },
+    get held() {
+      return findHolder(criterion, (core ??= shrink()).operations)
+    },
+    get isCoreMinimal() {
+      return (core ??= shrink()).isMinimal
+    },
+  }
+}
