@@ -4,7 +4,9 @@
  * @module
  */
 import { Data } from "effect"
+import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
+import { warn } from "../../../src/model/validation/warning.ts"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
@@ -76,6 +78,8 @@ export const judgeEvidence = <Operation, Result>(
       }\nApart from that, the history is consistent. To accept it, check its \`operations\` instead`,
     )
   }
+  // A test that passes prints no explanation.
+  if (verdict.verdict === "consistent" && verdict.uncopied !== undefined) warn(uncopiedCaveat(verdict.uncopied))
   return verdict
 }
 

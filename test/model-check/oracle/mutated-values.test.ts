@@ -3,6 +3,7 @@ import { Equal, Option, Schema } from "effect"
 import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
 import {
+  assertConsistent,
   explain,
   HistoryRecorder,
   judge,
@@ -15,6 +16,7 @@ import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
 import { explainTrace } from "../../../model-check/oracle/traces/trace-explanation.ts"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
 import { encode, register, variables } from "../../../src/index.ts"
+import { capturedWarnings } from "../../support/warnings.ts"
 
 const carts = register([])
 
@@ -324,6 +326,13 @@ it("explains that an instance may have changed invisibly", () => {
   expect(explain(checkers.judge(register(0), (call) => call(new Write(), { _tag: "WriteOk" })))).toContain(
     "This assumes that an instance of Write has not changed since it was recorded.",
   )
+})
+
+it("warns of such an instance if an assertion passes", async () => {
+  const [history, warnings] = [new HistoryRecorder<any, any>(), capturedWarnings()]
+  await history.run("a", new Write(), () => ({ _tag: "WriteOk" }))
+  assertConsistent(register(0), history)
+  expect(warnings).toEqual([expect.stringContaining("This assumes that an instance of Write has not changed")])
 })
 
 it("OnlineJudge names a function, and rejects a circular value that has changed", () => {
