@@ -11,11 +11,10 @@
  * @module
  */
 import { Cause, Data, Effect, Exit, Predicate, Result, type Scope } from "effect"
-import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
-import { withKnownKeys } from "../../src/model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
 import type { Plain, Variables } from "../../src/model/variables/variable.ts"
 import { attempt, emptyReport } from "../check/check.ts"
@@ -165,11 +164,11 @@ const validate = ({ actions, name }: AnyModel, options: AnyOptions): void => {
   withKnownKeys(`the unreachable actions of ${name}`, options.unreachable ?? {}, Object.keys(actions))
   const missing = Object.keys(actions).find((action) => typeof options.actions[action] !== "function")
   if (missing !== undefined) {
-    throw new InvalidDefinition({ reason: `the system has no function for the action ${missing} of ${name}` })
+    throw invalid(`the system has no function for the action ${missing} of ${name}`)
   }
   const { milliseconds = 1 } = options
   if (milliseconds > 0) return
-  throw new InvalidDefinition({ reason: `milliseconds is ${showValue(milliseconds)}; expected a positive number` })
+  throw invalid(`milliseconds is ${showValue(milliseconds)}; expected a positive number`)
 }
 
 /** Runs engine code, and converts errors in the model or the options into test failures. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { InvalidDefinition } from "../../src/model/errors.ts"
+import { invalid } from "../../src/model/validation/definition.ts"
 import { encode, encoder } from "../../src/model/values/encoding.ts"
 import { instancesOf } from "../../src/model/values/instance.ts"
 import { isPlain } from "../../src/model/values/plain.ts"
@@ -73,18 +73,14 @@ export function* mismatches(variables: Variables, state: Values, seen: unknown, 
   // A Map or a promise has no own entries, and would match any state.
   if (!isPlain(seen)) {
     const reason = `observe returns ${show(seen)}${path && ` for ${path}`}`
-    throw new InvalidDefinition({
-      reason: `${reason}; expected a plain object with some of: ${Object.keys(variables).join(", ")}`,
-    })
+    throw invalid(`${reason}; expected a plain object with some of: ${Object.keys(variables).join(", ")}`)
   }
   for (const [key, value] of Object.entries(seen)) {
     const name = path === "" ? key : `${path}.${key}`
     const variable = Object.hasOwn(variables, key) ? variables[key] : undefined
     if (variable === undefined) {
       const known = Object.keys(variables).join(", ")
-      throw new InvalidDefinition({
-        reason: `observe returns ${name}, which the model does not declare; expected one of: ${known}`,
-      })
+      throw invalid(`observe returns ${name}, which the model does not declare; expected one of: ${known}`)
     }
     const parts = partsOf(variable)
     if (parts !== undefined) {

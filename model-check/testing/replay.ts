@@ -4,12 +4,12 @@
  * @module
  */
 import { Effect, Result, Schema, SchemaIssue, SchemaTransformation } from "effect"
-import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { AppliedRules } from "../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/system-parts.ts"
 import type { Trace } from "../../src/model/trace.ts"
+import { invalid } from "../../src/model/validation/definition.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
 import { validateLasso } from "../engine/walk/lasso-validation.ts"
@@ -140,10 +140,10 @@ const replayExactly = (model: AnyModel, trace: Trace | TraceJson | string): Repl
   if (typeof trace === "string") return replayPath(model, trace)
   const given = decode(trace)
   if (Result.isFailure(given)) {
-    throw new InvalidDefinition({ reason: `cannot replay a malformed trace: ${given.failure.message}` })
+    throw invalid(`cannot replay a malformed trace: ${given.failure.message}`)
   }
   const [first, ...steps] = migratedSteps(model, given.success.steps)
-  if (first === undefined) throw new InvalidDefinition({ reason: "cannot replay a trace without an initial state" })
+  if (first === undefined) throw invalid("cannot replay a trace without an initial state")
   const walker = new Walker(model, { passesDeadlocks: true, stutters: true })
   /** The candidate at whose end the walker stands. */
   let at: Candidate | undefined

@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { show } from "../../../src/model/values/show.ts"
 import {
   type AnyProcess,
@@ -69,8 +68,6 @@ const keyOf = (name: string): string => `process:${name}`
 
 /** More inputs than this without another event in between are an endless loop. */
 const MAX_INPUTS = 100
-
-const invalid = (reason: string): InvalidDefinition => new InvalidDefinition({ reason })
 
 class Host {
   state: any

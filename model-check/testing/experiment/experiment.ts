@@ -9,9 +9,8 @@ import { existsSync, mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { dirname, join, resolve } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
-import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { userLocationOf } from "../../../src/model/user-code.ts"
-import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { show } from "../../../src/model/values/show.ts"
 import { isJudgedObject, type JudgedObject } from "../../oracle/histories/consistency.ts"
@@ -74,9 +73,9 @@ export interface ExperimentOptions<Operation = any, Result = any> {
 const OPTIONS = ["object", "clients", "servers", "seed", "faults", "operationTimeout", "maxSeconds", "signal"] as const
 
 /** @throws InvalidDefinition */
-const validateInteger = (what: string, number: number, min: number): number => {
-  if (Number.isSafeInteger(number) && number >= min) return number
-  throw new InvalidDefinition({ reason: `${what} is ${show(number)}; expected an integer of at least ${min}` })
+const validateInteger = (what: string, number: number, min: number): void => {
+  if (Number.isSafeInteger(number) && number >= min) return
+  throw invalid(`${what} is ${show(number)}; expected an integer of at least ${min}`)
 }
 
 /**
@@ -86,9 +85,9 @@ const validateInteger = (what: string, number: number, min: number): number => {
  */
 const validatePlatform = ({ faults = [], servers = {} }: ExperimentOptions): void => {
   if (process.platform !== "win32" || (faults.length === 0 && Object.keys(servers).length === 0)) return
-  const reason =
-    "an experiment with servers or faults needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL"
-  throw new InvalidDefinition({ reason })
+  throw invalid(
+    "an experiment with servers or faults needs ps and SIGSTOP, which Windows lacks; run it on Linux, macOS or WSL",
+  )
 }
 
 /**
@@ -219,7 +218,7 @@ export const experiment = async <Operation, Result>(
   )
   const { count = 1, turns = 1 } = withKnownKeys("the clients of an experiment", clients, ["file", "count", "turns"])
   if (!isJudgedObject(object)) {
-    throw new InvalidDefinition({ reason: "an experiment needs a specification as its object, such as mutex()" })
+    throw invalid("an experiment needs a specification as its object, such as mutex()")
   }
   validateInteger("the number of clients", count, 1)
   validateInteger("the number of turns", turns, 1)

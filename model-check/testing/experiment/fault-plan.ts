@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { InvalidDefinition } from "../../../src/model/errors.ts"
-import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { draw } from "../../engine/walk/random.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
@@ -67,7 +66,7 @@ export const needsProxy = ({ _tag, restart }: InjectedFault): boolean =>
 const validate = (fault: InjectedFault, { clients, servers, tags, turns }: FaultTargets): void => {
   const text = faultText(fault)
   const reject = (reason: string): never => {
-    throw new InvalidDefinition({ reason: `${text}: ${reason}` })
+    throw invalid(`${text}: ${reason}`)
   }
   const { after, before, by, client, during, milliseconds, turn } = withKnownKeys(text, fault, KNOWN)
   if ([after, before, during].filter((step) => step !== undefined).length > 1) {

@@ -5,10 +5,9 @@
  * @module
  */
 import * as fc from "fast-check"
-import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { type AnyModel, isModel, type PlainStateOf } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
@@ -176,7 +175,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
 /** Rejects arguments that the compiler would, for callers without one. */
 export const validateArguments = (caller: string, model: unknown, options: BehaviourOptions): void => {
   if (!isModel(model)) {
-    throw new InvalidDefinition({ reason: `${caller}(…) takes a model; for a system, pass system.model(properties)` })
+    throw invalid(`${caller}(…) takes a model; for a system, pass system.model(properties)`)
   }
   withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided"])
   validateFlags({ guided: options.guided ?? false }, ["guided"])

@@ -4,10 +4,9 @@
  * @module
  */
 import * as fc from "fast-check"
-import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { Model } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
-import { withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import type { Plain, Variables } from "../../../src/model/variables/variable.ts"
 import { showAction } from "../../report/text/value.ts"
 import { type ObservingActions, performStep } from "../perform-step.ts"
@@ -70,7 +69,7 @@ export const commands = <V extends Variables, A, S>(
   withKnownKeys(`the actions of commands(…) for ${model.name}`, given, names)
   const missing = names.find((name) => typeof given[name] !== "function")
   if (missing !== undefined) {
-    throw new InvalidDefinition({ reason: `commands(…) needs a function for the action ${missing} of ${model.name}` })
+    throw invalid(`commands(…) needs a function for the action ${missing} of ${model.name}`)
   }
   const { depth = 20 } = options
   return new BehaviourArbitrary({ ...withoutView(model), properties: {} }, { ...options, depth }, true).map(

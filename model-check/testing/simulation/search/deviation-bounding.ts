@@ -97,7 +97,8 @@ class ScheduleTree {
   }
 }
 
-function* levels(progress: Progress, delaysAnyEvent: boolean): Enumeration<SearchEnd> {
+/** Every schedule up to `maxDeviations`, those with fewer deviations first. It keeps `progress.bound` up to date. */
+export function* byDeviations(progress: Progress, delaysAnyEvent = false): Enumeration<SearchEnd> {
   const { settings } = progress.session
   const cooperative = new ScheduleTree(settings, { ...progress.granularity("cooperative"), delaysAnyEvent })
   const preemptive = new ScheduleTree(settings, { ...progress.granularity("preemptive"), delaysAnyEvent })
@@ -111,8 +112,5 @@ function* levels(progress: Progress, delaysAnyEvent: boolean): Enumeration<Searc
     if (bound === settings.maxDeviations) return { limit: `schedules with more deviations remain (maxDeviations)` }
   }
   const isComplete = delaysAnyEvent || !(cooperative.hasHiddenDelay || preemptive.hasHiddenDelay)
-  return isComplete ? {} : yield* levels(progress, true)
+  return isComplete ? {} : yield* byDeviations(progress, true)
 }
-
-/** Every schedule up to `maxDeviations`, those with fewer deviations first. It keeps `progress.bound` up to date. */
-export const byDeviations = (progress: Progress): Enumeration<SearchEnd> => levels(progress, false)
