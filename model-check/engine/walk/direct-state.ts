@@ -28,7 +28,7 @@ type StateNode = number | ReadonlyMap<string, StateNode>
  * all keys of the pattern. Any other pattern must equal the element.
  */
 export const matches = (pattern: any, element: any): boolean => {
-  if (pattern?.constructor !== Object && !Array.isArray(pattern)) return isSameValue(pattern, element)
+  if (!isPlain(pattern) && !Array.isArray(pattern)) return isSameValue(pattern, element)
   for (const key in pattern) if (!isSameValue(pattern[key], element?.[key])) return false
   return true
 }

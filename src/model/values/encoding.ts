@@ -146,7 +146,7 @@ export const encode: (value: unknown) => string = encoder(knownInstances)
 /** Whether an array or a plain object has nothing that `encode` would reject, apart from its parts. */
 const hasOnlyContents = (value: object): boolean => {
   if (isImmutable(value)) return true
-  if (!Array.isArray(value)) return isPlain(value) && hasOnlyEnumerableStrings(value)
+  if (!Array.isArray(value)) return hasOnlyEnumerableStrings(value)
   return Object.getPrototypeOf(value) === Array.prototype && !isView(value) && !hasExtraProperties(value)
 }
 
@@ -156,7 +156,7 @@ const areEqual = (one: unknown, other: unknown): boolean => {
   if (Array.isArray(one)) {
     return Array.isArray(other) && haveEqualItems(one, other) && hasOnlyContents(one) && hasOnlyContents(other)
   }
-  if (one.constructor !== Object || other.constructor !== Object) return encode(one) === encode(other)
+  if (!isPlain(one) || !isPlain(other)) return encode(one) === encode(other)
   return haveEqualEntries(one, other) && hasOnlyContents(one) && hasOnlyContents(other)
 }
 

@@ -1,4 +1,4 @@
-import { Effect, Schema } from "effect"
+import { Effect, Option, Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
@@ -45,6 +45,20 @@ it("a direct walk of a random system has the states and verdicts of the compiled
     }),
     reaching(200, { steps: 1_000, violations: 40, passes: 40 }, () => seen),
   )
+})
+
+it("a direct walk skips a step that replaces an Option with an equal one", () => {
+  const { input, next, process } = machine({
+    volatile: { n: Schema.Option(Schema.Int) },
+    messages: Schema.TaggedStruct("None", {}),
+  })
+  const set = (n: number) => input(() => next({ n: Option.some(n) }))
+  const { always, model } = system({
+    name: "optional",
+    processes: [named("p", process({ initial: { n: Option.none() }, receive: {}, inputs: { a: set(0), b: set(1) } }))],
+    network: unordered(),
+  })
+  expect(Effect.runSync(fuzz(model({ fine: always(() => true) }))).generated).toBe(20 * 60)
 })
 
 describe("the scheduler profiles", () => {

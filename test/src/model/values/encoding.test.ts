@@ -1,4 +1,4 @@
-import { Option, Schema } from "effect"
+import { Chunk, DateTime, Duration, HashSet, Option, Result, Schema } from "effect"
 import * as fc from "fast-check"
 import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
@@ -190,6 +190,20 @@ describe("the structural equalities", () => {
 
   it("isSameValue treats NaN as equal to itself, and 0 as equal to -0", () => {
     expect([isSameValue(Number.NaN, Number.NaN), isSameValue(0, -0)]).toEqual([true, true])
+  })
+
+  it("isSameValue compares Effect's data types by their contents", () => {
+    const makers: ReadonlyArray<(n: number) => unknown> = [
+      Option.some,
+      Result.succeed,
+      Chunk.of,
+      HashSet.make,
+      Duration.millis,
+      DateTime.makeUnsafe,
+    ]
+    for (const make of makers) {
+      expect([isSameValue([make(1)], [make(1)]), isSameValue([make(1)], [make(2)])]).toEqual([true, false])
+    }
   })
 
   it("isSameValue is false for copies of a value that cannot be encoded", () => {
