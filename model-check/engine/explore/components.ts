@@ -76,139 +76,107 @@ export interface Components {
   readonly isWalk: boolean
 }
 
-/** The traits of a search that determine which shortcuts it may take. */
-interface Traits {
-  readonly isWalk: boolean
-  readonly isDepthFirst: boolean
-  /** Whether the visited set stores whole states instead of fingerprints. */
-  readonly exact: boolean
-  /** Whether a state is expanded again when a shorter path to it is found. */
-  readonly reopens: boolean
-  /** Whether the search checks liveness properties. */
-  readonly isLive: boolean
-  /** Whether a graph property or the caller's observer must be notified of every state. */
-  readonly isObserved: boolean
-  readonly observesSteps: boolean
-}
-
-/** Symmetry reduction stores one state per orbit, so it rules out every feature that must identify concrete states. */
-const needsConcreteStates = ({ exact, isLive, isObserved, reopens }: Traits): boolean =>
-  exact || reopens || isLive || isObserved
-
-/** Whether the visited set must return the number of a state that is reached again. */
-const needsStateNumbers = ({ isLive, observesSteps, reopens }: Traits): boolean => reopens || observesSteps || isLive
-
-/** Whether every successor must reach the visited set, even if its fingerprint was seen recently. */
-const needsEverySuccessor = ({ exact, isDepthFirst, isLive, isWalk, observesSteps, reopens }: Traits): boolean =>
-  exact || reopens || observesSteps || isWalk || (isLive && isDepthFirst)
-
-/** The kernel lists all steps of a state, and notifies no observer except the liveness checker. */
-const allowsKernel = ({ isObserved, isWalk, reopens }: Traits): boolean => !isObserved && !reopens && !isWalk
-
-/** The components that do not depend on the traits of a search: the compiled model, and the paths to its states. */
-type Core = Pick<Components, "counts" | "covered" | "initial" | "memory" | "names" | "paths" | "store" | "transitions">
-
-const coreOf = (model: AnyModel, { onCall, seed = 0, symmetry, varying }: SearchOptions, parts: Parts): Core => {
-  const { choice, memory = new Memory(), stores = inMemory } = parts
-  const names = choice === undefined ? symmetricNamesOf(model, symmetry) : undefined
-  const store = stores.traces(memory)
-  const transitions: Transitions = compile(model, {
-    prover: names && equivarianceProver(names),
-    interner: stores.interner,
-    memory,
-    onCall,
-    varying,
-    seed,
-    trace: (state, instance) => paths.to(state, instance),
-  })
-  const initial = new InitialStates(model, transitions)
-  const paths: Paths = new Paths(transitions, initial, store)
-  return { counts: new Counts(), covered: new Coverage(transitions), initial, memory, names, paths, store, transitions }
-}
-
-/** Builds the checkers of the properties that need the whole state graph, and derives the traits of the search. */
-const observersOf = (
-  model: AnyModel,
-  options: SearchOptions,
-  { choice, observe }: Parts,
-  { counts, transitions }: Core,
-) => {
-  const { exact = false, maxDepth, search = "bfs" } = options
-  const isWalk = choice !== undefined
-  const graphProperties = new GraphProperties(model, transitions)
-  // A walk takes only one step per state, and does not know which other steps are enabled. The liveness checker would
-  // conclude that a fair behaviour may end in any state, so it gets the model without its liveness properties.
-  const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
-  const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)
-  const observers = new Observers(observe === undefined ? labellers : [...labellers, observe(transitions)], transitions)
-  const traits: Traits = {
-    isWalk,
-    isDepthFirst: search === "dfs",
-    exact,
-    reopens: search === "dfs" && maxDepth !== undefined,
-    isLive: !liveness.isEmpty,
-    isObserved: !graphProperties.isEmpty || observe !== undefined,
-    observesSteps: observers.observesSteps,
-  }
-  return { graphProperties, labellers, liveness, observers, traits }
-}
-
 /**
  * Compiles a model and builds the components to explore it.
  *
  * @throws a ModelError.
  */
 export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts): Components => {
-  const { batch = BATCH, choice, kernel = KERNEL_AFTER, stores = inMemory } = parts
-  const core = coreOf(model, options, parts)
-  const { counts, memory, names, paths, transitions, transitions: { layout } } = core
-  const { graphProperties, labellers, liveness, observers, traits } = observersOf(model, options, parts, core)
-  if (names !== undefined && (needsConcreteStates(traits) || transitions.hasView)) {
+  const { exact = false, maxDepth, search = "bfs", seed = 0 } = options
+  const { batch = BATCH, choice, memory = new Memory(), observe, stores = inMemory } = parts
+  const isWalk = choice !== undefined
+  const reopens = search === "dfs" && maxDepth !== undefined
+  const names = isWalk ? undefined : symmetricNamesOf(model, options.symmetry)
+  const counts = new Counts()
+  const store = stores.traces(memory)
+  const transitions: Transitions = compile(model, {
+    prover: names && equivarianceProver(names),
+    interner: stores.interner,
+    memory,
+    onCall: options.onCall,
+    varying: options.varying,
+    seed,
+    trace: (state, instance) => paths.to(state, instance),
+  })
+  const { layout } = transitions
+  const initial = new InitialStates(model, transitions)
+  const paths: Paths = new Paths(transitions, initial, store)
+  const depths = reopens ? new Depths(memory) : undefined
+  const covered = new Coverage(transitions)
+
+  const graphProperties = new GraphProperties(model, transitions)
+  // A walk takes only one step per state, and does not know which other steps are enabled. The liveness checker would
+  // conclude that a fair behaviour may end in any state, so it gets the model without its liveness properties.
+  const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
+  const isLive = !liveness.isEmpty
+  const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)
+  const observers = new Observers(observe === undefined ? labellers : [...labellers, observe(transitions)], transitions)
+  const { observesSteps } = observers
+  // Symmetry reduction stores one state per orbit, so it rules out every feature that must identify concrete states.
+  if (names !== undefined && (exact || reopens || labellers.length > 0 || observe || transitions.hasView)) {
     throw new Error("this search needs concrete states, so its caller must turn symmetry reduction off")
   }
-  const labeller = traits.isLive ? liveness : undefined
-  const states = stores.visited(layout, traits.exact, needsStateNumbers(traits), options.expectedStates)
-  const frontier = stores.frontier(layout, options.search ?? "bfs")
+
+  const states = stores.visited(layout, exact, reopens || observesSteps || isLive, options.expectedStates)
+  const frontier = stores.frontier(layout, search)
   const levels = new DepthSamples(layout)
   const facts = names && FactPermutation.of(layout, names)
   const visited = facts === undefined ? states : byOrbit(states, facts)
+
   const successors = new Successors(transitions, frontier, {
     batch,
     choice: choice?.(transitions),
-    stutters: traits.observesSteps || liveness.countsStutters,
+    stutters: observesSteps || liveness.countsStutters,
   })
-  const recent = needsEverySuccessor(traits) || parts.inspect !== undefined
+  const needsAll = exact || reopens || observesSteps || isWalk || (isLive && search === "dfs") ||
+    parts.inspect !== undefined
+  const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
+  const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: isWalk })
+  // The kernel lists all steps of a state, and notifies no observer except the liveness checker.
+  const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || isWalk
+  const labeller = isLive ? liveness : undefined
+  const accelerator = isObserved
     ? undefined
-    : new Recent(memory, labeller && ((state) => labeller.classOf(state)))
-  const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: traits.isWalk })
-  const reducible = { transitions, frontier, successors, checks, counts }
-  const accelerator = allowsKernel(traits) ? new Accelerator({ ...reducible, labeller }, kernel) : undefined
+    : new Accelerator({ transitions, frontier, successors, checks, labeller }, parts.kernel ?? KERNEL_AFTER)
   const findings = new Findings(model, checks, graphProperties, liveness, {
-    trace: parts.trace ?? ((found) => traceOf(model, core, found)),
+    trace: (found) => parts.trace?.(found) ?? traceOf(model, components, found),
     prepare: (state) => void paths.vector(state),
   }, names)
+
+  const reducible = { transitions, frontier, successors, checks, counts }
   const reduction = parts.reduction?.(reducible)
   parts.inspect?.(reducible)
-  return {
-    ...core,
-    ...reducible,
+
+  const components: Components = {
+    counts,
+    memory,
+    transitions,
+    initial,
     visited: reduction?.visited(visited) ?? visited,
     reduction,
+    frontier,
+    store,
+    paths,
+    successors,
     batch,
+    checks,
     findings,
+    covered,
     levels,
     observers,
+    names,
     facts,
     recent,
     accelerator,
     liveness: labeller,
-    depths: traits.reopens ? new Depths(memory) : undefined,
-    isWalk: traits.isWalk,
+    depths,
+    isWalk,
   }
+  return components
 }
 
 /** The behaviour that decides a property. */
-const traceOf = (model: AnyModel, { names, paths, store }: Core, found: Found): Trace => {
+const traceOf = (model: AnyModel, { names, paths, store }: Components, found: Found): Trace => {
   const { instance, lasso, renaming, state } = found
   if (lasso !== undefined) return paths.lasso(lasso)
   const trace = paths.to(state, instance)
