@@ -24,6 +24,7 @@ type Impurity = Pick<ImpureObject, "first" | "operation" | "second">
 
 const twins = new WeakMap<object, { readonly state: unknown; readonly cause: Impurity }>()
 
+/** Unlike `isSameValue`, it throws for a value that cannot be encoded, which would otherwise look like an impurity. */
 const isSame = (one: unknown, other: unknown): boolean => isSameInOrder(one, other) || encode(one) === encode(other)
 
 /** The next states in an outcome. */

@@ -259,7 +259,6 @@ export class PlainSearch {
     received: ReadonlySet<object>,
   ): { readonly next: Node; readonly isFault: boolean } | undefined {
     const compiled = this.#compiled
-
     // Compare the resulting states, not the actions' writes. A guard such as `draft !== saved` may differ between plain
     // objects and interned copies, but it often only avoids a step that would change nothing.
     const effectOf = (outcome: number) =>

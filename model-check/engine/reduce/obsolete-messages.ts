@@ -130,7 +130,6 @@ export class ObsoleteMessages {
     this.#fields = memory.grown(this.#fields, 32 * stride)
     this.#tableOf.forEach((table, field) => {
       if (table === undefined || mask[field] === 0) return
-
       this.#masks[word[field]] |= mask[field] << shift[field]
       this.#layout.indexBits(field, this.#fields)
     })

@@ -241,9 +241,7 @@ export const bind = (
   const dependent = names.filter(isDependent)
   const independent = names.filter((name) => !isDependent(name))
   const order = [...independent, ...dependent]
-
   const declared = names.map((name) => ({ name, position: order.indexOf(name) }))
-
   let areCopies = true
   let bindings = 0
   let isFirst = true
@@ -254,7 +252,6 @@ export const bind = (
     }
     onBinding(argumentsOf(declared, row), elementFieldsOf(declared, row))
   }
-
   /** The dependent parameters whose domain has been empty for every combination so far. */
   const empty = new Set(dependent)
   let wasEvaluated = false

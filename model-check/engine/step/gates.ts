@@ -122,8 +122,8 @@ export class Gates {
   }
 
   /**
-   * Copies the index from set elements to action instances to the kernel's heap, and returns its address. The copy is
-   * valid until an element is added or a field moves.
+   * Copies the gates to the kernel's heap, and returns the address of their struct. The copy is valid until a gate is
+   * added or a field moves.
    */
   marshal(heap: Heap): Address {
     if (this.#isStale) this.#index()

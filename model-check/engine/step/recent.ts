@@ -14,7 +14,7 @@ import type { Successors } from "./successors.ts"
 
 /** A direct-mapped cache of recently listed fingerprints. */
 export class Recent {
-  /** The cached fingerprints. The two 32-bit halves  of a fingerprint start at index `2 · (lo mod RECENT)`. */
+  /** The cached fingerprints. The two 32-bit halves of a fingerprint start at index `2 · (lo mod RECENT)`. */
   #halves: Int32Array<ArrayBuffer>
   readonly #classOf: ((state: number) => number) | undefined
 

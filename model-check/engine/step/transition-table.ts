@@ -137,7 +137,6 @@ export class TransitionTable {
     assertInvariant(layout.isSettled, "every field has its position when the tables are revalidated")
     this.#epoch = this.#transitions.epoch
     this.version++
-
     this.#kernelCounts = layout.memory.grown(this.#kernelCounts, instances.length)
     while (this.#instances < instances.length) {
       this.enabled[this.#instances] = 0

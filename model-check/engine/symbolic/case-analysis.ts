@@ -249,7 +249,6 @@ export class CaseAnalysis {
    */
   #plan(check: Check): Planned {
     const { fieldAt, levelOf } = this.#sets
-
     check.refresh()
     const levels = [...check.fields].filter((field) => field < levelOf.length).map((field) => levelOf[field])
       .toSorted((one, other) => other - one)

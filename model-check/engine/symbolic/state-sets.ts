@@ -86,7 +86,7 @@ export class StateSets {
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
      * Prunes the search. For each level, this is the nearest level below it at which the pattern is not 0. A diagram
-     * skips only levels whose value is 0, so no edge that skips this level can match.
+     * skips only levels whose value is 0, so an edge that skips the lower level cannot match.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {

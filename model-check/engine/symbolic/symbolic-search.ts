@@ -116,7 +116,6 @@ export class SymbolicSearch implements Search {
         stopped !== "error"
       return { name, kind, verdict: isDecided ? verdictOn(sought, false) : "incomplete" }
     })
-
     const coverage = actions.map((name, action) => ({ name, enabled: totals.enabled[action] ?? 0, fresh: 0 }))
     const open = undecided.map(([name, why]): Remark => ({ kind: "undecided", text: `${name} is undecided: ${why}` }))
     return {

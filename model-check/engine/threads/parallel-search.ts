@@ -153,9 +153,7 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /**
-   * Whether an error of the main thread is reported as it is, instead of being reproduced by a single-threaded search.
-   */
+  /** Whether an error of the main thread is reported as it is, without a single-threaded search to reproduce it. */
   #isFinal(error: unknown): boolean {
     // A second search might not notice an impure function.
     if (error instanceof ImpureFunction) return true

@@ -97,7 +97,7 @@ export class CountingAbstraction {
       counts.set(abstracted.hash, abstracted.isSingle ? (counts.get(abstracted.hash) ?? 0) + 1 : 1)
       if (abstracted.isSingle) singles.set(field, abstracted.hash)
     }
-    return { facts: new Set(Array.from(counts, ([abstracted, count]) => draw(abstracted, count, HASHES))), singles }
+    return { facts: new Set(Array.from(counts, ([hash, count]) => draw(hash, count, HASHES))), singles }
   }
 
   /**

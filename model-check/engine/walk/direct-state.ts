@@ -29,7 +29,7 @@ type StateNode = number | ReadonlyMap<string, StateNode>
  */
 export const matches = (pattern: any, element: any): boolean => {
   if (!isPlain(pattern) && !Array.isArray(pattern)) return isSameValue(pattern, element)
-  for (const key in pattern) if (!isSameValue(pattern[key], element?.[key])) return false
+  for (const key in pattern) if (!isSameValue((pattern as any)[key], element?.[key])) return false
   return true
 }
 

@@ -54,8 +54,8 @@ interface Candidate {
 }
 
 /**
- * The fairness obligations (the action instances of the fairness assumptions) that are enabled in one state of the
- * walk, and those that are fulfilled there.
+ * The obligations (fairness assumptions with their arguments bound) that are enabled in one state of the walk, and
+ * those that are fulfilled there.
  */
 interface FairnessRecord {
   readonly enabled: ReadonlySet<number>

@@ -29,9 +29,7 @@ export class RenewingWalker {
     return this.#walker
   }
 
-  /**
-   * The walker for the next walk. If it is a new one, the action instance numbers of earlier walks are no longer valid.
-   */
+  /** The walker for the next walk. A new one numbers the action instances differently from earlier walks. */
   next(): Walker {
     if (!this.#walker.full) return this.#walker
     this.#formerCalls = this.userCalls

@@ -63,7 +63,6 @@ export class Walker {
   readonly #checksDeadlock: boolean
   readonly #initial: InitialStates
   readonly #rendezvous: Rendezvous
-
   #transitions!: Transitions
   /** The search's queue of states. Its current page always holds the walk's last state. */
   #frontier!: Frontier

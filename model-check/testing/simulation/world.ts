@@ -4,7 +4,8 @@
  * @module
  */
 import { Effect } from "effect"
-import { isDeepStrictEqual, types } from "node:util"
+import { types } from "node:util"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { isJudgedObject } from "../../oracle/histories/consistency.ts"
 import { Actor } from "./actor.ts"
 import { Cluster } from "./cluster/cluster.ts"
@@ -286,7 +287,7 @@ export class Population {
 
   #serviceNamed(name: string, traits: ServiceTraits): Service {
     const service = this.services.get(name) ?? new Service(this.#network, name, this.#nextPlace, traits)
-    if (!isDeepStrictEqual(service.traits, traits)) {
+    if (!isSameValue(service.traits, traits)) {
       throw invalid(`two handlers are named ${name}, but differ in reliable, restart or stateless; rename one`)
     }
     this.services.set(name, service)

@@ -167,7 +167,7 @@ export class LocalGraphs {
    */
   isRefuted(): boolean {
     // Repeat until the set of message fields that are read stops growing. Evaluating a summary can intern a new reply,
-    // and a property that ranges over all messages then reads that reply's message field.
+    // and a property that ranges over all messages then reads that reply's field.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
       for (const summary of read === 0 ? [] : this.#inert) {

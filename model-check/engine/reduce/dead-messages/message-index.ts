@@ -2,7 +2,7 @@
  * Locates a system's messages in its layout, and presents ordered and unordered networks through one interface.
  *
  * A *message field* holds messages from one process to another: either an element of an unordered network, or a
- * channel. A message is identified by the number that its message field would hold if that were its only message.
+ * channel. A message is identified by the number that its field would hold if it had no other message.
  *
  * @module
  */
@@ -49,10 +49,7 @@ export class MessageIndex {
 
   readonly #layout: Layout
   readonly #names: ReadonlyArray<string>
-  /**
-   * The message field for each field that holds messages. Other fields have `undefined`, so that the array has no
-   * holes.
-   */
+  /** Indexed by field. A field that holds no messages has `undefined`, so that the array has no holes. */
   readonly #messageFields: Array<MessageField | undefined> = []
   /** For each process, the number of distinct messages to it that are known so far. */
   readonly #columns: Array<number>
