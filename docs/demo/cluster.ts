@@ -79,8 +79,8 @@ export class Cluster implements AsyncDisposable {
   /**
    * Starts the processes of a system.
    *
-   * @param options - `isLinked`: whether they connect through proxies, and so can be partitioned. `hasClients`: whether to
-   *   start the clients too. Both are true by default.
+   * @param options - `isLinked`: whether they connect through proxies, and so can be partitioned. `hasClients`:
+   *   whether to start the clients too. Both are true by default.
    */
   static async start(
     chosen: SystemChoice,

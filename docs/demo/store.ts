@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, Struct } from "effect"
 import { keyValueStore } from "../../model-check/oracle/index.ts"
 import { raftSabotage } from "../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { changed } from "../../model-check/suites/sabotage.ts"
@@ -19,16 +19,17 @@ const Operation = Schema.TaggedUnion({
 
 const object = keyValueStore()
 
-const { changesAtOnce: _, changesEarly: __, leaderUnannounced: ___, removedNeverCampaigns: ____, ...broken } =
-  raftSabotage(
-    object,
-  )
-
 /**
  * The seeded bugs of the servers. Those of membership changes and leader hints are omitted, because the demo uses
  * neither.
  */
-export const storeSabotage = broken
+export const storeSabotage = Struct.omit(raftSabotage(object), [
+  "changesAtOnce",
+  "changesEarly",
+  "leaderUnannounced",
+  "removedNeverCampaigns",
+])
+
 /** The name of a seeded bug of the store. */
 export type StoreSabotage = keyof typeof storeSabotage
 

@@ -152,7 +152,7 @@ export class ApiEntries {
     return `<ul class="list">${items.join("\n")}</ul>`
   }
 
-  /** The search entries of an entry. Readers look up options by name, so each gets one too. */
+  /** The items of the search index for an entry, and for each of its options, since readers look those up by name. */
   search(entry: Entry): ReadonlyArray<SearchEntry> {
     const { declarations: [first], from, module, name } = entry
     const found = (kind: SearchEntry["kind"], member: ApiMember, context: string, url: string): SearchEntry => ({

@@ -56,13 +56,13 @@ interface Scope {
 const isShadowing = (name: string, { constants, states }: Scope): boolean =>
   states.has(name) || constants.has(name) || [...constants.values()].some(([text]) => text.split(/\W+/).includes(name))
 
-/** The prime of a state parameter, which is empty before a step; nothing for any other node. */
+/** The suffix of a state parameter: a prime after a step, and empty before it. Nothing for any other node. */
 const primeOf = (node: ts.Node, { states }: Scope): string | undefined =>
   ts.isIdentifier(node) ? states.get(node.text) : undefined
 
 const atom = (node: ts.Expression, scope: Scope): string => within(translate(node, scope), ATOM)
 
-/** An expression in a place that delimits it. */
+/** An expression without parentheses, for a place that has delimiters of its own. */
 const plain = (node: ts.Expression, scope: Scope): string => translate(node, scope)[0]
 
 const choice = (condition: Term, yes: Term, no: Term): Term => [

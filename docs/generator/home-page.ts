@@ -31,10 +31,10 @@ export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
 
 const render = markdownRenderer()
 
-/** The pages whose examples the home page quotes. Tests run these examples, so they stay true. */
+/** The guides whose examples the home page quotes. Tests run these examples, so they stay true. */
 const QUOTED = ["README.md", "docs/concepts.md"]
 
-/** The Markdown of those pages. */
+/** The Markdown of the quoted guides. */
 export const quotedGuides = (): string => QUOTED.map((page) => readFileSync(page, "utf8")).join("\n")
 
 /** The code blocks from the first that contains `text` on, as HTML. */

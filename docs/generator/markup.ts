@@ -83,7 +83,7 @@ ${
     label,
   )
 
-/** A part of a page that its outline lists. */
+/** A section of a page, which the page's outline lists. */
 export interface Section {
   readonly id: string
   /** Plain text. */

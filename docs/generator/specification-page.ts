@@ -89,7 +89,7 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
 
 const inCamelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
 
-/** The prefix of a module's title. That of a proof says what it is. */
+/** The prefix of a module's title. A proof needs none, because its title says that it is one. */
 const labelOf = (path: string): string => {
   if (path.endsWith("-proof.ts")) return ""
   return path.startsWith("spec/") ? "Specification: " : "Implementation: "

@@ -17,7 +17,7 @@ export const natural = (name: string): Flag.Flag<number> =>
 export const atMost = (name: string, max: number): Flag.Flag<number> =>
   natural(name).pipe(Flag.filter((value) => value <= max, (value) => `at most ${max}, not ${value}`))
 
-/** A flag whose text is parsed. The parser returns nothing for a text that is not as `expected`. */
+/** A flag with a parser. If that returns nothing, the error says that the value must be `expected`. */
 export const parsed = <A>(name: string, metavar: string, parse: (text: string) => A | undefined, expected: string) =>
   Flag.String(name).pipe(
     Flag.filterMap((text) => Option.fromUndefinedOr(parse(text)), (text) => `${expected}, not ${text}`),

@@ -285,7 +285,7 @@ export class Explorer {
     )
   }
 
-  /** The result of searching a model of `#searchModel`. */
+  /** Converts the report of a search into the path that it found, or the reason why it found none. */
   #resultOf(
     { distinct, properties: [result], stopped }: Report,
     model: AnyModel,

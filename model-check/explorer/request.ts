@@ -41,7 +41,8 @@ export const responder = (post: (response: WorkerResponse) => void, describe: (e
   let latest = new AbortController()
   return (number: number, handle: (signal: AbortSignal) => Effect.Effect<unknown, unknown>): void => {
     latest.abort()
-    const { signal } = latest = new AbortController()
+    latest = new AbortController()
+    const { signal } = latest
     const response = Effect.matchCause(Effect.suspend(() => handle(signal)), {
       onSuccess: (answer): WorkerResponse => ({ number, answer }),
       onFailure: (cause): WorkerResponse => ({ number, error: describe(Cause.squash(cause)) }),

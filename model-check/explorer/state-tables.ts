@@ -51,8 +51,8 @@ const fieldEntries = (process: string, name: string, value: unknown): ReadonlyAr
   if (!isRecord(value) || (name !== "" && text.length <= MAX_RECORD_LENGTH)) {
     return [{ process, name: name || "state", text, items: itemsOf(name, value), isOrdered: true }]
   }
-  // A tag is the value of the record's own row.
   const prefix = name === "" ? "" : `${name}.`
+  // The row of a tag has the name of its record.
   return Object.entries(value).flatMap(([key, field]) =>
     fieldEntries(process, key === "_tag" ? name : prefix + key, field)
   )

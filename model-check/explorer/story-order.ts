@@ -38,7 +38,7 @@ const placesOf = (model: AnyModel, trace: Trace): ReadonlyArray<Place> => {
 interface PendingStep {
   readonly text: string
   /** Ordinary steps come first, then timeouts, then faults. */
-  readonly when: readonly [delay: number, ...Place]
+  readonly when: readonly [rank: number, ...Place]
 }
 
 const textOf = ({ action, parameters }: Pick<TraceStep, "action" | "parameters">): string =>
@@ -66,8 +66,8 @@ export const orderedInRounds = (model: AnyModel, trace: Trace, keepsLast: boolea
     const taken = enabledOf(state).get(text)
     if (taken === undefined) throw new Error(`${model.name} cannot take step ${index + 1} of its own trace`)
     state = taken.state
-    const delay = taken.isFault === true ? 2 : Number(eventOf(step) === "timeout")
-    return { text, when: [delay, ...places[index + 1]] }
+    const rank = taken.isFault === true ? 2 : eventOf(step) === "timeout" ? 1 : 0
+    return { text, when: [rank, ...places[index + 1]] }
   })
   const end = encode(compiled.plain(state))
   const wanted = pending.toSorted(({ when: one }, { when: other }) =>

@@ -69,73 +69,61 @@ export class Schemas {
   /** The notation of a Schema at a path inside its owner. */
   #text(schema: ts.Node, path: ReadonlyArray<string>, owner: Owner): string {
     const text = (node: ts.Node): string => this.#text(node, path, owner)
+    // The fields of a struct, or the cases of a union. Those of another extension go to `additions` instead.
+    const members = (object: ts.Node, separator: string): ReadonlyArray<string> =>
+      this.#sources.membersOf(object).flatMap(({ name = "…", node, value }) => {
+        const qualified = `${path.at(-1) ?? owner.name}.${name}`
+        const extension = extensionOf(this.#extensions, qualified) ?? owner.extension
+        if (extension !== owner.extension) {
+          this.additions.set(qualified, this.field({ name: qualified, node, value }, extension))
+          return []
+        }
+        if (commentOf(node) !== "") owner.parts.push([[...path, name].join("."), commentOf(node)])
+        return `${name}${separator}${this.#text(value, [...path, name], owner)}`.trimEnd()
+      })
     if (ts.isAsExpression(schema) || ts.isSpreadElement(schema)) return text(schema.expression)
     if (ts.isArrayLiteralExpression(schema)) return schema.elements.map(text).join(" | ")
     if (ts.isObjectLiteralExpression(schema)) {
-      return schema.properties.length === 0 ? "" : `{ ${this.#members(schema, ": ", path, owner).join(", ")} }`
+      return schema.properties.length === 0 ? "" : `{ ${members(schema, ": ").join(", ")} }`
     }
     if (ts.isPropertyAccessExpression(schema)) {
       const { expression, name } = schema
       if (expression.getText() === "Schema") return name.text.toLowerCase()
       return name.text === "literals" || name.text === "fields" ? text(expression) : name.text
     }
-    return this.#constructed(schema, path, owner) ?? this.#named(schema, path, owner)
-  }
-
-  /** The fields of a struct, or the cases of a union. Those of another extension go to `additions` instead. */
-  #members(object: ts.Node, separator: string, path: ReadonlyArray<string>, owner: Owner): ReadonlyArray<string> {
-    return this.#sources.membersOf(object).flatMap(({ name = "…", node, value }) => {
-      const qualified = `${path.at(-1) ?? owner.name}.${name}`
-      const extension = extensionOf(this.#extensions, qualified) ?? owner.extension
-      if (extension !== owner.extension) {
-        this.additions.set(qualified, this.field({ name: qualified, node, value }, extension))
-        return []
+    if (ts.isCallExpression(schema) && schema.arguments[0] !== undefined) {
+      const [first, second = first] = schema.arguments
+      switch (calleeOf(schema)) {
+        case "Array":
+          return `list of ${text(first)}`
+        case "Record":
+          return `map to ${text(second)}`
+        case "NullOr":
+          return `${text(first)} | null`
+        case "optionalKey":
+          return `optional ${text(first)}`
+        case "TaggedUnion":
+          return members(first, " ").join(" | ")
+        case "TaggedStruct":
+          return text(second)
+        // Defaults and migrations concern stored data, and not the algorithm.
+        case "pipe":
+          return text((schema.expression as ts.PropertyAccessExpression).expression)
+        case "withLogMigration":
+        case "Literal":
+        case "Literals":
+        case "Struct":
+        case "Union":
+          return text(first)
       }
-      if (commentOf(node) !== "") owner.parts.push([[...path, name].join("."), commentOf(node)])
-      return `${name}${separator}${this.#text(value, [...path, name], owner)}`.trimEnd()
-    })
-  }
-
-  /** A call of a constructor that has a notation. */
-  #constructed(schema: ts.Node, path: ReadonlyArray<string>, owner: Owner): string | undefined {
-    if (!ts.isCallExpression(schema) || schema.arguments.length === 0) return undefined
-    const text = (node: ts.Node): string => this.#text(node, path, owner)
-    const [first, second = first] = schema.arguments
-    switch (calleeOf(schema)) {
-      case "Array":
-        return `list of ${text(first)}`
-      case "Record":
-        return `map to ${text(second)}`
-      case "NullOr":
-        return `${text(first)} | null`
-      case "optionalKey":
-        return `optional ${text(first)}`
-      case "TaggedUnion":
-        return this.#members(first, " ", path, owner).join(" | ")
-      case "TaggedStruct":
-        return text(second)
-      // Defaults and migrations concern stored data, and not the algorithm.
-      case "pipe":
-        return text((schema.expression as ts.PropertyAccessExpression).expression)
-      case "withLogMigration":
-      case "Literal":
-      case "Literals":
-      case "Struct":
-      case "Union":
-        return text(first)
-      default:
-        return undefined
     }
-  }
-
-  /** A constant, inlined if it is short or has a lower-case name. Anything else is quoted. */
-  #named(schema: ts.Node, path: ReadonlyArray<string>, owner: Owner): string {
+    // A constant is inlined if it is short or has a lower-case name. Anything else appears as it is written.
     const node = this.#sources.declarationOf(schema)
     if (node === undefined || !ts.isVariableDeclaration(node) || node.initializer === undefined) {
       return schema.getText().replaceAll("Schema.", "")
     }
     const named = this.field({ name: schema.getText(), node, value: node.initializer }, owner.extension)
-    if (/^[a-z]/.test(named.name)) return this.#text(node.initializer, path, owner)
+    if (/^[a-z]/.test(named.name)) return text(node.initializer)
     if (named.type.length <= MAX_INLINE_LENGTH) {
       owner.parts.push(...named.parts.map(([part, meaning]) => [[...path, part].join("."), meaning] as const))
       return named.type

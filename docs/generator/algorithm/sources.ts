@@ -61,11 +61,6 @@ export const calleeOf = (node: ts.Node): string | undefined =>
     ? (ts.isPropertyAccessExpression(node.expression) ? node.expression.name : node.expression).getText()
     : undefined
 
-/** Whether a node stands for the values of its operand. */
-const isWrapper = (node: ts.Node) =>
-  ts.isParenthesizedExpression(node) || ts.isAsExpression(node) || ts.isSatisfiesExpression(node) ||
-  ts.isSpreadElement(node)
-
 const resultsOf = (arrow: ts.ArrowFunction): ReadonlyArray<ts.Node> =>
   ts.isBlock(arrow.body)
     ? descendants(arrow.body).filter(ts.isReturnStatement)
@@ -126,7 +121,10 @@ export class Sources {
 
   /** One step of `valuesOf`; nothing if the node cannot be followed. */
   #alternatives(node: ts.Node): ReadonlyArray<ts.Node> | undefined {
-    if (isWrapper(node)) return [node.expression]
+    if (
+      ts.isParenthesizedExpression(node) || ts.isAsExpression(node) || ts.isSatisfiesExpression(node) ||
+      ts.isSpreadElement(node)
+    ) return [node.expression]
     if (ts.isConditionalExpression(node)) return [node.whenTrue, node.whenFalse]
     if (ts.isBinaryExpression(node) && node.operatorToken.getText() === "&&") return [node.right]
     if (ts.isArrayLiteralExpression(node)) return node.elements
@@ -142,11 +140,7 @@ export class Sources {
       return called.every(ts.isArrowFunction) ? called.flatMap(resultsOf) : undefined
     }
     const declaration = this.declarationOf(node)
-    return declaration && this.#initializersOf(declaration)
-  }
-
-  /** The expressions that give a constant its value, also if it is destructured. */
-  #initializersOf(declaration: ts.Declaration): ReadonlyArray<ts.Node> | undefined {
+    if (declaration === undefined) return undefined
     if (ts.isVariableDeclaration(declaration)) return declaration.initializer && [declaration.initializer]
     if (!ts.isBindingElement(declaration)) return undefined
     const { initializer } = declaration.parent.parent

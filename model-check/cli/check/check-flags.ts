@@ -14,8 +14,8 @@ const MAX_WORKERS = 256
 const parseNumbers = (text: string): Array<number> | undefined =>
   /^\d+(,\d+)*$/.test(text) ? text.split(",").map(Number) : undefined
 
-/** The flags that choose the configurations. */
-const SELECTION = {
+/** In the order of the help: the selection, the search and its limits, then the output. */
+const FLAGS = {
   set: Flag.KeyValuePair("set").pipe(
     Flag.withDescription("sets a constant, such as rms=6; repeatable"),
     Flag.withDefault({}),
@@ -29,10 +29,6 @@ const SELECTION = {
     parsed("shard", "i/n", parseShard, "i/n with i from 1 to n, such as 1/4"),
     "checks one of n parts of the selection, such as 1/4, to spread it over several machines",
   ),
-}
-
-/** The flags that choose the search, and its limits. */
-const SEARCH = {
   search: Flag.Literals("search", ["bfs", "dfs", "dfid", "symbolic", "walk"]).pipe(
     Flag.withDescription(
       "search strategy: breadth-first (default; shortest counterexamples), depth-first, depth-first iterative deepening, symbolic (decision diagrams, for very large state spaces; no liveness), or guided random walks (fuzzing, which never proves a property)",
@@ -87,10 +83,6 @@ const SEARCH = {
   ),
   keepGoing: toggle("keep-going", "continues after a violation until every property is decided"),
   auditAll: toggle("audit-all", "tests every call, not a sample, for purity, insertion order and object identity"),
-}
-
-/** The flags that shape the run around its searches, and its output. */
-const RUN = {
   strict: toggle("strict", "fails if a check passes vacuously, as with a premise that is never true"),
   profile: toggle("profile", "lists the costliest functions of the model, and what they read; uses one thread"),
   typecheck: toggle("typecheck", "type-checks your files first, with your project's TypeScript"),
@@ -117,8 +109,6 @@ const RUN = {
     "writes the counterexample or witness as a sequence diagram: SVG if the file ends in .svg, otherwise Mermaid",
   ),
 }
-
-const FLAGS = { ...SELECTION, ...SEARCH, ...RUN }
 
 /** Some flags of `touchstone check` for another command, whose help lists them in the given order. */
 export const sharedFlags = <K extends keyof typeof FLAGS>(...names: ReadonlyArray<K>): Pick<typeof FLAGS, K> =>

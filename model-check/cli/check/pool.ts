@@ -279,7 +279,7 @@ export class Pool {
     if (!lackedMemory || !member.hadNeighbours || this.#isInterrupted) {
       return this.#output.add(position, { outcome, error })
     }
-    // The pool is halved once for all checks that ran short together.
+    // If several concurrent checks run out of memory, only the first halves the pool.
     if (this.#repeats.length === 0) this.#maxSize = Math.ceil(Math.min(this.#maxSize, this.#size) / 2)
     this.#size = Math.min(this.#size, this.#maxSize)
     this.#repeats = [...this.#repeats, position].toSorted((one, other) => one - other)

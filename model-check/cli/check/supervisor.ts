@@ -78,7 +78,7 @@ class Supervisor {
     this.#fitted = fitted
   }
 
-  /** Runs the pool, while showing its progress and passing signals on to it. */
+  /** Runs the pool, shows its progress, and forwards signals to it. */
   async #runPool(): Promise<number> {
     const pool = this.#pool
     const interrupt = (): void => {

@@ -7,7 +7,7 @@ import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
 import { type CheckFlags, sharedFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
-import { fileFlag } from "../flags.ts"
+import { fileFlag, optional } from "../flags.ts"
 
 export const clusterFlags = {
   target: Argument.String("suite/configuration | file").pipe(Argument.withDescription("the model to check")),
@@ -22,12 +22,11 @@ export const clusterFlags = {
     Flag.withMetavar("address"),
     Flag.withDescription("this runner's address in --runners; also the default for --listen"),
   ),
-  listen: Flag.String("listen").pipe(
-    Flag.withMetavar("address"),
-    Flag.withDescription("address to listen on: a host such as 0.0.0.0, or host:port"),
-    Flag.optional,
+  listen: optional(
+    Flag.String("listen").pipe(Flag.withMetavar("address")),
+    "address to listen on: a host such as 0.0.0.0, or host:port",
   ),
-  // A secret is never an argument, which other users can see.
+  // The secret is read from a file, because other users can see the arguments of a process.
   secretFile: fileFlag(
     "secret-file",
     "file with the shared secret that authenticates and encrypts connections (default: TOUCHSTONE_SECRET or TOUCHSTONE_SECRET_FILE)",

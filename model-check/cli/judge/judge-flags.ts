@@ -8,7 +8,7 @@ import { Argument, type Command, Flag } from "effect/cli"
 import { CONSISTENCIES, type Consistency } from "../../oracle/histories/consistency.ts"
 import { type RecordableName, recordableObjects } from "../../oracle/histories/recordable-object.ts"
 import { levels } from "../../oracle/transactions/isolation-level.ts"
-import { fileFlag, limitFlags, natural, toggle } from "../flags.ts"
+import { fileFlag, limitFlags, natural, optional, toggle } from "../flags.ts"
 
 /** The object types that a history can be checked against. */
 export const names = Object.keys(recordableObjects) as ReadonlyArray<RecordableName>
@@ -27,17 +27,13 @@ export const judgeFlags = {
       }), transactions for a database history, or a model for traces`,
     ),
   ),
-  format: Flag.Literals("format", ["json-lines", "jepsen", "jepsen-log", "itf"]).pipe(
-    Flag.withDescription(
-      "input format: JSON Lines with one event per line; Jepsen's EDN or log, for histories; or the ITF of Apalache and Quint, for traces (default: jepsen for .edn, itf for .itf.json, otherwise json-lines)",
-    ),
-    Flag.optional,
+  format: optional(
+    Flag.Literals("format", ["json-lines", "jepsen", "jepsen-log", "itf"]),
+    "input format: JSON Lines with one event per line; Jepsen's EDN or log, for histories; or the ITF of Apalache and Quint, for traces (default: jepsen for .edn, itf for .itf.json, otherwise json-lines)",
   ),
-  consistency: Flag.Literals("consistency", [...CONSISTENCIES, ...levels]).pipe(
-    Flag.withDescription(
-      "consistency model (default: linearizable) or, for transactions, isolation level (default: serializable)",
-    ),
-    Flag.optional,
+  consistency: optional(
+    Flag.Literals("consistency", [...CONSISTENCIES, ...levels]),
+    "consistency model (default: linearizable) or, for transactions, isolation level (default: serializable)",
   ),
   staleVersions: natural("stale-versions").pipe(
     Flag.withDescription(
@@ -74,19 +70,13 @@ export const judgeFlags = {
     seconds: "time limit per file, in seconds",
     memory: "memory limit of the search (default: 1G)",
   }),
-  unlogged: Flag.Int("unlogged").pipe(
-    Flag.filter((value) => value >= 0, (value) => `a natural number, not ${value}`),
-    Flag.withDescription(
-      "for traces: maximum number of unlogged steps before each event (default: 0, or 1 with --format itf)",
-    ),
-    Flag.optional,
+  unlogged: optional(
+    Flag.Int("unlogged").pipe(Flag.filter((value) => value >= 0, (value) => `a natural number, not ${value}`)),
+    "for traces: maximum number of unlogged steps before each event (default: 0, or 1 with --format itf)",
   ),
-  unloggedActions: Flag.String("unlogged-actions").pipe(
-    Flag.withMetavar("names"),
-    Flag.withDescription(
-      "for traces: the actions that may be unlogged, such as deliver,timeout (default: all)",
-    ),
-    Flag.optional,
+  unloggedActions: optional(
+    Flag.String("unlogged-actions").pipe(Flag.withMetavar("names")),
+    "for traces: the actions that may be unlogged, such as deliver,timeout (default: all)",
   ),
   merge: toggle(
     "merge",

@@ -142,8 +142,8 @@ const judgeMany = Effect.fnUntraced(function*(
       ...(inconsistent === 0 ? [] : ["To see why a history is rejected, run the command on that file alone."]),
     ].join("\n"),
   )
-  const worst = inconsistent > 0 ? "inconsistent" : "consistent"
-  process.exitCode = statuses[unknown + unanswered + unreadable > 0 ? "unknown" : worst]
+  const ofDecided = inconsistent > 0 ? "inconsistent" : "consistent"
+  process.exitCode = statuses[unknown + unanswered + unreadable > 0 ? "unknown" : ofDecided]
 })
 
 /** Checks the histories in the files and prints the verdicts. */

@@ -23,8 +23,11 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
       ...(Option.isSome(flags.maxSeconds) && { milliseconds: 1_000 * flags.maxSeconds.value }),
       ...(Option.isSome(flags.memory) && { bytes: flags.memory.value }),
     }
-    const other = as === "transactions" ? as : "trace"
-    const kind: Kind = Object.hasOwn(recordableObjects, as) ? "history" : other
+    const kind: Kind = Object.hasOwn(recordableObjects, as)
+      ? "history"
+      : as === "transactions"
+      ? "transactions"
+      : "trace"
     if (files.filter((file) => file === STANDARD_INPUT).length > 1) {
       return yield* new UsageError("standard input can be read only once; pass - only once")
     }

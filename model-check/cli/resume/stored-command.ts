@@ -77,13 +77,11 @@ export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: R
   const command: CheckFlags = {
     ...plainCheck([yield* located(folder, search, configuration)]),
     ...flags,
-    ...{
-      set: Object.fromEntries(set) as CheckFlags["set"],
-      seed,
-      keepGoing,
-      auditAll,
-      symmetry: Option.fromUndefinedOr(symmetry),
-    },
+    set: Object.fromEntries(set) as CheckFlags["set"],
+    seed,
+    keepGoing,
+    auditAll,
+    symmetry: Option.fromUndefinedOr(symmetry),
     checkpoint: Option.some(folder),
   }
   return command
