@@ -316,16 +316,17 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
       for (const { action } of trace.steps.slice(1)) times.set(String(action), (times.get(String(action)) ?? 0) + 1)
     }
     const taken = Object.fromEntries(times)
-    const problems = [
-      ...[...observed].filter(([, isInformative]) => !isInformative)
-        .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`),
-      // One replayed walk need not take every action.
-      ...Object.keys(replay === undefined ? taken : {})
-        .filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
-        .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
-      ...Object.keys(replay === undefined ? unreachable : {}).filter((action) => taken[action] !== 0)
-        .map((action) => `${action} is listed as unreachable, but was reached`),
-    ]
+    const problems = [...observed].filter(([, isInformative]) => !isInformative)
+      .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`)
+    // One replayed walk need not take every action.
+    if (replay === undefined) {
+      problems.push(
+        ...Object.keys(taken).filter((action) => taken[action] === 0 && !Object.hasOwn(unreachable, action))
+          .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
+        ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
+          .map((action) => `${action} is listed as unreachable, but was reached`),
+      )
+    }
     if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
     return { walks: walkCount, steps, taken }
   })

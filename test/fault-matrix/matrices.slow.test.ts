@@ -37,7 +37,8 @@ describe.each(
       expect(needed.map(({ text }) => text)).toEqual(matrix.assumptions.map(({ text }) => text))
     })
 
-    // Every behaviour on `fifo` is also one on `unordered`, so a cell with the same result on both can wait for the night.
+    // Every behaviour on `fifo` is also one on `unordered`, so the check of `unordered` covers a new violation too.
+    // Only the nightly run notices if a recorded violation has disappeared from `fifo` alone.
     const repeatsUnordered = (cell: Cell): boolean =>
       cell.network === "fifo" &&
       isDeepStrictEqual(record?.cells[cellName(cell)], record?.cells[cellName({ ...cell, network: "unordered" })])

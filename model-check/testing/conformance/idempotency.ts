@@ -137,7 +137,9 @@ const probe = async (context: Context, store: object, plan: Plan, id: string): P
     }
     if (log.timesDone(key) > 0) blocked = key
   }
-  if (subject.receipts) { for (const key of keys) log.checkReceipts(key, await receiptsOf(subject, store, key)) }
+  for (const key of subject.receipts ? keys : []) {
+    await receiptsOf(subject, store, key).then((receipts) => log.checkReceipts(key, receipts))
+  }
   if (blocked !== undefined) await Promise.race([outwaitClaim(context, id, blocked), afterSteps(world, HORIZON.steps)])
 }
 

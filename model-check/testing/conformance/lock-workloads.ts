@@ -110,43 +110,12 @@ const basicWorkloads = ({ canExtend, isLeased, mayCrash, renews }: LockFeatures,
   )
 }
 
-/** Races around the end of a lease. */
-const leaseWorkloads = ({ canExtend, detectsLoss, renews }: LockFeatures, method: AcquireMethod): Workloads => {
-  const workloads = workloadsOf({ method })
-  const long = workloadsOf({ method }, 0)
-  return applicable(
-    // A second extension, and the release after it, must use what the first one returned.
-    canExtend && long(NONE, [0, [70, 70, 70]], [205, [10]]),
-    // A client that was refused, or whose lease has expired, must leave the holder's lock alone.
-    workloads(["lost", "late"], [0, [90]], [80, [5]], [85, [0]]),
-    detectsLoss && workloads(NONE, [0, [102]], [101, [10]]),
-    detectsLoss && workloads(["late", "pause", "lost"], [0, [150]], [110, [45]]),
-    // A release that has failed arrives when its client, or another, holds the lock again.
-    workloadsOf({ method, isFaultyOnce: true }, 3)([ZOMBIE_REQUEST], [0, [10], [90]], [150, [10]]),
-    // A client that has waited for longer than a lease must still renew its own.
-    renews && long(NONE, [0, [200]], [10, [300]], [400, [10]]),
-    // The store may keep a lease for much longer than the subject declares.
-    !renews && long(NONE, [0, [1_005]], [1_000, [30]], [1_010, [10]]),
-    !renews && canExtend && long(NONE, [0, [1_005, 30]], [1_000, [90]]),
-  )
-}
-
-/** Faults during which a holder must notice that it has lost the lock. */
-const lossWorkloads = ({ mayPartition, renews }: LockFeatures, method: AcquireMethod): Workloads => {
-  const partitioned = workloadsOf({ method, isPartitioned: true }, 0)
-  return applicable(
-    // A holder that cannot reach the store must not assume that it still has the lock.
-    mayPartition && partitioned(NONE, [0, [300]], [160, [99]]),
-    mayPartition && renews && EXPIRIES.flatMap((end) => partitioned(NONE, [0, [end + 1]], [end, [10]])),
-    // A renewal that is refused must not revive the holder's belief.
-    renews && workloadsOf({ method })(["pause"], [0, [100]], [110, [150]]),
-  )
-}
-
 /** The workloads after the basic ones. Replay tokens refer to their positions too. */
 const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Workloads => {
-  const { detectsLoss, hasToken, isLeased, renews, sharing } = features
+  const { canExtend, detectsLoss, hasToken, isLeased, mayPartition, renews, sharing } = features
+  const workloads = workloadsOf({ method })
   const long = workloadsOf({ method }, 0)
+  const partitioned = workloadsOf({ method, isPartitioned: true }, 0)
   const together = sharing && workloadsOf({ method, sharing })
   return applicable(
     together?.(NONE, [0, [10]], [5, [10]]),
@@ -157,10 +126,26 @@ const furtherWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
     isLeased && long(NONE, [0, [95]], [1, [95]], [2, [95]], [3, [95]]),
     (renews || !isLeased) && long(NONE, [0, [LONG_WAIT]], [10, [10]], [LONG_WAIT - 10, [10]]),
     !isLeased && long(NONE, [0, [LONG_HOLD]], [LONG_HOLD - 10, [0]]),
-    isLeased && leaseWorkloads(features, method),
+    // A second extension, and the release after it, must use what the first one returned.
+    isLeased && canExtend && long(NONE, [0, [70, 70, 70]], [205, [10]]),
+    // A client that was refused, or whose lease has expired, must leave the holder's lock alone.
+    isLeased && workloads(["lost", "late"], [0, [90]], [80, [5]], [85, [0]]),
+    isLeased && detectsLoss && workloads(NONE, [0, [102]], [101, [10]]),
+    isLeased && detectsLoss && workloads(["late", "pause", "lost"], [0, [150]], [110, [45]]),
+    // A release that has failed arrives when its client, or another, holds the lock again.
+    isLeased && workloadsOf({ method, isFaultyOnce: true }, 3)([ZOMBIE_REQUEST], [0, [10], [90]], [150, [10]]),
+    // A client that has waited for longer than a lease must still renew its own.
+    renews && long(NONE, [0, [200]], [10, [300]], [400, [10]]),
+    // The store may keep a lease for much longer than the subject declares.
+    isLeased && !renews && long(NONE, [0, [1_005]], [1_000, [30]], [1_010, [10]]),
+    isLeased && !renews && canExtend && long(NONE, [0, [1_005, 30]], [1_000, [90]]),
     // The counter of the tokens must not expire.
     hasToken && workloadsOf({ method, isIdle: true }, 0)(NONE, [0, [10]]),
-    detectsLoss && lossWorkloads(features, method),
+    // A holder that cannot reach the store must not assume that it still has the lock.
+    detectsLoss && mayPartition && partitioned(NONE, [0, [300]], [160, [99]]),
+    detectsLoss && mayPartition && renews && EXPIRIES.flatMap((end) => partitioned(NONE, [0, [end + 1]], [end, [10]])),
+    // A renewal that is refused must not revive the holder's belief.
+    detectsLoss && renews && workloads(["pause"], [0, [100]], [110, [150]]),
   )
 }
 

@@ -101,16 +101,20 @@ const problemWith = (value: number, updates: ReadonlyArray<Update>): readonly [s
 
 type Case = "contention" | "success"
 type Client = ReturnType<OptimisticLockSubject<object>["client"]>
-type RecordedClient = ReturnType<ReturnType<typeof recorderOf>["recorded"]>
 
 /** Records the updates of one execution, and checks the final value against them. */
-const recorderOf = (world: World, reach: (reached: Case) => void, call: WatchedCall) => {
+const recorderOf = (
+  world: World,
+  reach: (reached: Case) => void,
+  call: WatchedCall,
+  create: (id: string) => Client,
+) => {
   const updates: Array<Update> = []
   let running = 0
   let advice = ""
 
   /** A client whose updates are recorded. */
-  const recorded = (id: string, client: Client) => {
+  const recorded = (id: string, client = create(id)) => {
     let current: Update | undefined
     /** Returns how the call ended, unless it succeeded. */
     const update = async (onAttempt?: () => void): Promise<string | undefined> => {
@@ -157,13 +161,13 @@ const recorderOf = (world: World, reach: (reached: Case) => void, call: WatchedC
 }
 
 /** The plan "rival". Afterwards each of the two must succeed alone. */
-const addRivals = (world: World, timeout: number, newClient: (id: string) => RecordedClient): void => {
+const addRivals = (world: World, timeout: number, recorded: ReturnType<typeof recorderOf>["recorded"]): void => {
   // A client may have cached the record, until a conflict or for some time.
   const retryDelays = [1, 1_000, timeout]
   let phase: "contention" | "rival alone" | "a alone" = "contention"
   let attempts = 0
   world.process("rival", async () => {
-    const { update, updateAlone } = newClient("rival")
+    const { update, updateAlone } = recorded("rival")
     for (let done = 0; done < MAX_RIVAL_UPDATES; done++) {
       await world.until(() => attempts > done || phase !== "contention")
       if (attempts <= done || world.now > MAX_DELAY) break
@@ -174,7 +178,7 @@ const addRivals = (world: World, timeout: number, newClient: (id: string) => Rec
     phase = "a alone"
   })
   world.process("a", async () => {
-    const { update, updateAlone } = newClient("a")
+    const { update, updateAlone } = recorded("a")
     await update(() => attempts++)
     phase = "rival alone"
     await world.until(() => phase === "a alone")
@@ -192,12 +196,11 @@ async (world, reach) => {
   const { store } = await connector.open(world, () => subject.store())
   // The last sleep of an exponential backoff is a multiple of the time for which the rival wrote.
   const call = watchdog(world, timeout + (plan === "rival" ? 20 : 1) * MAX_DELAY)
-  const { checkFinalValue, recorded } = recorderOf(world, reach, call)
   const create = (id: string) =>
     checkMethods("client of checkOptimisticLock", subject.client(store, id), ["read", "update"])
-  const newClient = (id: string): RecordedClient => recorded(id, create(id))
+  const { checkFinalValue, recorded } = recorderOf(world, reach, call, create)
 
-  if (plan === "rival") addRivals(world, timeout, newClient)
+  if (plan === "rival") addRivals(world, timeout, recorded)
   else {
     const { sharing, times } = callersOf(plan)
     const isAlone = (): boolean => times.length === 1 && world.faults.length === 0
@@ -223,7 +226,7 @@ async (world, reach) => {
   addProbe(world, async (id) => {
     // The leak check assumes one client for each process.
     if (plan === "rival" || callersOf(plan).sharing === undefined) connector.leaks.check()
-    const { read, updateAlone } = newClient(id)
+    const { read, updateAlone } = recorded(id)
     await updateAlone()
     checkFinalValue(await read())
   })

@@ -15,7 +15,7 @@ export type KitFault = "lost" | "late" | "pause" | "crash" | "partition"
 
 const FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "pause", "crash", "partition"]
 
-/** The faults of the kits whose subjects have a store and no lease. Their order determines the generated workloads. */
+/** The faults of the kits whose subjects have a store and no lease. Replay tokens depend on their order. */
 export const STORE_FAULTS = ["lost", "crash", "late"] as const
 
 /** The longest delay of a message in those kits, in virtual milliseconds. */

@@ -89,8 +89,9 @@ interface Context {
   readonly timeout: number
   readonly store: object
   readonly services: RemoteServices
-  /** The orders whose write has started, and those whose write has succeeded. */
+  /** The orders whose write has started. */
   readonly placed: Set<unknown>
+  /** The orders whose write has succeeded. */
   readonly written: Array<string>
   /** The instances of the service that have not written all their orders. */
   readonly busy: Set<string>

@@ -92,13 +92,21 @@ const addSteps = (
     return { ...client, name }
   })
 
-/** Calls the orchestrator, and checks `progress` and `nonTriviality`. */
-const observerOf = (
-  world: World,
-  reach: (reached: Case) => void,
-  services: RemoteServices,
-  sagas: ReadonlyArray<SagaLedger>,
-) => {
+const scenarioOf = (
+  subject: SagaSubject<any, any>,
+  connector: StoreConnector,
+  shape: SagaShape,
+  settings: KitSettings,
+  methods: Set<string>,
+  plan: Plan,
+): KitScenario<Case | "success"> =>
+async (world, reach) => {
+  const { store } = await connector.open(world, () => subject.store())
+  const services = new RemoteServices(world, plan, settings)
+  const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
+  const steps = addSteps(world, services, subject, shape, sagas)
+  const waiting = [...sagas]
+  let hasStarted = false
   /** The calls of this incarnation that are running. */
   const running = new Set<string>()
   /** The last call that has thrown. */
@@ -134,25 +142,6 @@ const observerOf = (
     }
     world.stop()
   }
-  return { call, failProgress, finish, running }
-}
-
-const scenarioOf = (
-  subject: SagaSubject<any, any>,
-  connector: StoreConnector,
-  shape: SagaShape,
-  settings: KitSettings,
-  methods: Set<string>,
-  plan: Plan,
-): KitScenario<Case | "success"> =>
-async (world, reach) => {
-  const { store } = await connector.open(world, () => subject.store())
-  const services = new RemoteServices(world, plan, settings)
-  const sagas = plan.sagas.map((rejects, index) => new SagaLedger(world, shape, idOf(index), rejects))
-  const steps = addSteps(world, services, subject, shape, sagas)
-  const { call, failProgress, finish, running } = observerOf(world, reach, services, sagas)
-  const waiting = [...sagas]
-  let hasStarted = false
 
   world.process("orchestrator", async () => {
     const isRestart = hasStarted

@@ -1,6 +1,6 @@
 /**
- * Scripted faults of a store's client. The search loses single messages, and would rarely lose every renewal of a
- * lease, or combine the loss of one or a crash with a particular second fault.
+ * Scripted faults of a store's client. The search loses single messages. It would rarely lose every renewal of a lease,
+ * or follow a lost renewal or a crash with the second fault that a bug needs.
  *
  * @module
  */

@@ -88,16 +88,17 @@ export class StoreControls {
    * Awaits the result of a search, and corrects it by the controls.
    *
    * @param liveness - the properties that leftover data could violate by making a client wait.
-   * @param expiry - present if they may also depend on the server's clock. Its `control` passes only if that is virtual.
+   * @param expiry - present if a wait for the server's own clock could violate them too. If its `control` passes, the
+   * clock that matters is virtual, and the violation stands.
    */
   async reviewed(
     search: Promise<KitResult>,
-    liveness: ReadonlyArray<string | undefined>,
+    liveness: ReadonlyArray<string>,
     expiry: { readonly control?: KitScenario<string> | undefined } | undefined,
   ): Promise<KitResult> {
     const result = await search.catch((error: unknown) => Promise.reject(this.#explained(error)))
     if (result.verdict !== "violated") return this.#blamedForLeak(result)
-    const isAboutProgress = liveness.includes(result.property)
+    const isAboutProgress = liveness.some((property) => property === result.property)
     await this.#checkUnchanged(isAboutProgress)
     return isAboutProgress && expiry ? this.#excusedByClock(result, expiry.control) : result
   }

@@ -163,7 +163,7 @@ export class RealTime {
     })
   }
 
-  /** A remote other than a handler may have sent a call that it does not await, so it is blamed only once it stalls. */
+  /** Blames a remote that is no handler only once it has stalled, since it may have sent a call without awaiting it. */
   #checkConflicts(open: ReadonlyArray<OpenCall>, calls: ReadonlySet<OpenCall>, hasStalled: boolean): void {
     for (const { connection, remote } of open) {
       const conflict = connection.isHandler || hasStalled ? this.conflictOf(remote, calls) : undefined
@@ -195,10 +195,10 @@ export class RealTime {
   }
 
   #nextTimer(): PendingTimer | undefined {
-    const timers = this.#agenda.events.filter((event) => event.kind === "timer").filter(({ actor }) =>
-      actor.kind !== "process"
-    )
-    return timers.toSorted((one, other) => one.timer.due - other.timer.due)[0]
+    const timers = this.#agenda.events.filter((event) => event.kind === "timer")
+    return timers.filter(({ actor }) => actor.kind !== "process").toSorted((one, other) =>
+      one.timer.due - other.timer.due
+    )[0]
   }
 
   #run(actor: Actor, callback: () => void): void {

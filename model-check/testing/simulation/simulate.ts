@@ -205,26 +205,27 @@ const coverageLines = (progress: Progress): ReadonlyArray<string> => {
   return lines
 }
 
-/** Why a search is incomplete even if it has started every schedule. Only a traced execution has source lines. */
-const whyIncomplete = async ({ cut, session }: Progress): Promise<string | undefined> => {
-  const { isDisconnected, warning } = session.assumptions
-  const ending = cut && (await repeated(session, cut)).run.ending
-  if (ending?.type === "cut") return ending.reason
-  return isDisconnected ? warning?.message : undefined
-}
-
-/** The findings of a search without a violation. */
-const unviolated = async (progress: Progress, limit: string | undefined): Promise<Findings> => {
-  const { cut, passed, session } = progress
+const searched = async (session: Session, signal: AbortSignal | undefined): Promise<Findings> => {
   const { assumptions, settings } = session
+  const progress = new Progress(session, signal)
+  const { limit, violation } = await SEARCHES[settings.search](progress)
+  const { cut, passed } = progress
+  if (violation !== undefined) return violated(progress, await repeated(session, violation))
+  // Only a complete search shows that no schedule has a result.
+  if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
+    throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
+  }
   const { isDisconnected, limits, list: assumed } = assumptions
   const sentences = assumed.map(({ message }) => message)
-  // Fibers interleave without any remote, but they do not excuse one that is never called.
+  // A scenario with fibers needs no remote, but one that has remotes must call them.
   const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
   const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
   const warning = general[0]?.message
   const warnings = [...general, ...unusedBudgets(progress), ...session.warnings.list(true)]
-  const reason = await whyIncomplete(progress) ?? limit
+  const otherReason = isDisconnected ? assumptions.warning?.message : limit
+  // The execution that was cut off is repeated with a trace, so that its reason can name source lines.
+  const ending = cut && (await repeated(session, cut)).run.ending
+  const reason = ending?.type === "cut" ? ending.reason : otherReason
   const replay = cut && tokenOf(settings, cut)
   const report = [
     headline(progress, reason),
@@ -246,17 +247,6 @@ const unviolated = async (progress: Progress, limit: string | undefined): Promis
     report,
   }
   return { result, passed }
-}
-
-const searched = async (session: Session, signal: AbortSignal | undefined): Promise<Findings> => {
-  const progress = new Progress(session, signal)
-  const { limit, violation } = await SEARCHES[session.settings.search](progress)
-  if (violation !== undefined) return violated(progress, await repeated(session, violation))
-  // Only a complete search shows that no schedule has a result.
-  if (progress.hasHistory && !progress.hasResults && limit === undefined && progress.cut === undefined) {
-    throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
-  }
-  return unviolated(progress, limit)
 }
 
 /** @param signal - stops the search after the current execution. */

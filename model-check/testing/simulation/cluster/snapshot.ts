@@ -9,21 +9,6 @@ import { types } from "node:util"
 
 const MAX_DEPTH = 500
 
-/** The copy of an object whose contents are not in its properties, or `undefined` for any other. */
-const specialCopy = (value: object, reject: (part: string) => never, copy: <A>(parts: A) => A): object | undefined => {
-  // A peer is a proxy, and stands for an address.
-  if (types.isProxy(value) || value instanceof Error || types.isNativeError(value)) return value
-  if (types.isPromise(value)) return reject("a promise")
-  if (types.isMap(value)) return new Map(copy([...value]))
-  if (types.isSet(value)) return new Set(copy([...value]))
-  if (Buffer.isBuffer(value)) return Buffer.from(value)
-  if (types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value) || ArrayBuffer.isView(value)) {
-    return structuredClone(value)
-  }
-  if (value instanceof URL) return new URL(value)
-  return Redacted.isRedacted(value) ? value : undefined
-}
-
 /**
  * Copies a value. An instance keeps its class, but not its private fields. Errors pass by reference.
  * Instances may refer to each other in cycles, as those of Effect's `Chunk` do.
@@ -42,8 +27,18 @@ export const snapshot = <A>(
   if (Array.isArray(value)) return value.map((part) => snapshot(part, reject, depth + 1, instances)) as A
   const prototype = Object.getPrototypeOf(value)
   if (prototype !== Object.prototype) {
-    const special = specialCopy(value, reject, (parts) => snapshot(parts, reject, depth, instances))
-    if (special !== undefined) return special as A
+    // A peer is a proxy, and stands for an address.
+    if (types.isProxy(value) || value instanceof Error || types.isNativeError(value)) return value
+    if (types.isPromise(value)) return reject("a promise")
+    if (types.isMap(value)) return new Map(snapshot([...value], reject, depth, instances)) as A
+    if (types.isSet(value)) return new Set(snapshot([...value], reject, depth, instances)) as A
+    if (Buffer.isBuffer(value)) return Buffer.from(value) as A
+    if (types.isDate(value) || types.isRegExp(value) || types.isArrayBuffer(value) || ArrayBuffer.isView(value)) {
+      return structuredClone(value)
+    }
+    // These keep their contents outside their properties.
+    if (value instanceof URL) return new URL(value) as A
+    if (Redacted.isRedacted(value)) return value
     if (instances?.has(value)) return instances.get(value) as A
   }
   const copy: A = { ...value }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, currentActor } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
@@ -84,8 +85,7 @@ const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: 
   const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
   const poolOf = (actor: Actor): Pool => {
     const owner = ownerOf(actor)
-    if (!pools.has(owner)) pools.set(owner, owner === undefined ? share(newPool()) : newPool())
-    return pools.get(owner)!
+    return getOrInsert(pools, owner, () => owner === undefined ? share(newPool()) : newPool())
   }
   /** A count of the reader's own pool. The scenario sees the sum of all. */
   const countOf = (reader: Actor, count: string): number =>

@@ -175,11 +175,11 @@ export class Statement extends Call {
 
   #offerAsVictim(isInCycle: boolean): void {
     const { caller, connection: { network, remote }, request: { serial, stack } } = this
-    if (!isInCycle && this.#abort !== undefined) {
-      network.cancel(this.#abort)
-      this.#abort = undefined
+    if (!isInCycle) {
+      if (this.#abort !== undefined) network.cancel(this.#abort)
+      return this.#abort = undefined
     }
-    if (!isInCycle || this.#abort !== undefined) return
+    if (this.#abort !== undefined) return
     this.#abort = {
       kind: "request",
       actor: caller,

@@ -28,7 +28,7 @@ export class Backend {
   readonly sessions: Array<Session> = []
   /** In the order of their arrival, in which Redis serves them. */
   readonly waiters = new Set<Waiter>()
-  /** Restore the clients, after `close`. */
+  /** The functions that restore the clients once `close` has ended. */
   readonly cleanups: Array<() => void> = []
   readonly #network: Network
   readonly #servers: Array<Server> = []

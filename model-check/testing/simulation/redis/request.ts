@@ -124,7 +124,7 @@ export class Request extends Call implements Waiter {
       this.connection.network.openCalls.delete(this)
       this.loseRequest()
     } else if (this.#channel.backlog.push(this) === 1) this.#start()
-    // It waits behind an earlier request of its connection, so the execution must not wait for it.
+    // The request is queued behind an earlier one of its connection, so the execution must not await its reply.
     else this.nested = 1
   }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import type { Actor, Environment, Lane, PendingMessage } from "../actor.ts"
 import type { Failure } from "../warnings.ts"
 
@@ -108,7 +109,7 @@ interface Lanes {
 /** The `lanesOf` of a connection that keeps the messages of each caller in order. */
 export const orderedLanes = (): Connection["lanesOf"] => {
   const lanes = new Map<Actor, Lanes>()
-  return (caller) => lanes.get(caller) ?? lanes.set(caller, { requests: [], replies: [] }).get(caller)
+  return (caller) => getOrInsert(lanes, caller, () => ({ requests: [], replies: [] }))
 }
 
 /** The error of a call whose request or reply is lost. */
