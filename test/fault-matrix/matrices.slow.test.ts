@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util"
 import { describe, expect, it } from "vitest"
 import { suites } from "../../model-check/suites/index.ts"
 import { all } from "../support/replay.ts"
@@ -37,12 +36,11 @@ describe.each(
       expect(needed.map(({ text }) => text)).toEqual(matrix.assumptions.map(({ text }) => text))
     })
 
-    // Every behaviour on `fifo` is also one on `unordered`, so the check of `unordered` covers a new violation too.
-    // Only the nightly run notices if a recorded violation has disappeared from `fifo` alone.
-    const repeatsUnordered = (cell: Cell): boolean =>
-      cell.network === "fifo" &&
-      isDeepStrictEqual(record?.cells[cellName(cell)], record?.cells[cellName({ ...cell, network: "unordered" })])
-    const checked = cells.filter((cell) => all || (cell.faults.length < 2 && !repeatsUnordered(cell)))
+    // Every behaviour on `fifo` is also one on `unordered`. If the record for `unordered` lists no broken assumption, a new
+    // violation would show there too.
+    const isCovered = (cell: Cell): boolean =>
+      cell.network === "fifo" && record?.cells[cellName({ ...cell, network: "unordered" })]?.length === 1
+    const checked = cells.filter((cell) => all || (cell.faults.length < 2 && !isCovered(cell)))
     it.each(checked.map((cell) => [cellName(cell), cell] as const))("%s is as recorded", async (name, cell) => {
       const result = await checkCell(matrix, cell)
       expect(result.failures.filter(({ assumption }) => assumption === undefined)).toEqual([])
