@@ -84,7 +84,7 @@ export const dependsOnOrder = (
   })
 }
 
-/** Such a function, which throws if it compares a mutated part of the operation by identity. */
+/** Makes a classifying function throw if it compares a mutated part of the operation by identity. */
 const rejectingLostIdentity =
   (classify: (operation: unknown, answer?: unknown) => unknown): typeof classify => (operation, answer) => {
     const result = classify(operation, answer)

@@ -18,8 +18,8 @@ export interface Evidence {
    */
   readonly mergedOrders?: true
   /**
-   * Present if a recorded value could not be copied, such as `an instance of Cart`. Nothing visible in it has changed, and
-   * the verdict assumes that its hidden state has not either.
+   * Present if a recorded value could not be copied, such as `an instance of Cart`. The verdict assumes that the parts of it
+   * which the check uses have not changed since.
    */
   readonly uncopied?: string
 }

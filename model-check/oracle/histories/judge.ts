@@ -23,7 +23,7 @@ import {
   isCompleted,
   type Operations,
   type RecordedOperation,
-  uncopiedOf,
+  rejectChange,
   validateHistory,
 } from "./recorded-operation.ts"
 import { timesOf } from "./recorded-times.ts"
@@ -133,7 +133,9 @@ const judgeHistory = (
     operations.some(hasFailed) ? operations.filter((one) => !hasFailed(one)) : operations,
   )
   const answered = happened.reduce((count, recorded) => count + Number(isCompleted(recorded)), 0)
-  const uncopied = operations.reduce<string | undefined>((first, one) => first ?? uncopiedOf(one), undefined)
+  const withUncopied = happened.filter(({ uncopied }) => uncopied !== undefined)
+  for (const recorded of withUncopied) rejectChange(object, recorded)
+  const uncopied = withUncopied.at(0)?.uncopied
   const settings = { bytes, consistency, hasTime, time, times, versions }
   return withGuardedObject(object, (guarded, isMerged) => {
     const evidence: Evidence = { answered, ...isMerged && { mergedOrders: true }, ...uncopied && { uncopied } }

@@ -13,7 +13,7 @@ import { Data } from "effect"
 import { aliasingOf } from "../../../src/history/aliasing.ts"
 import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { type GuardedObject, keepingOrders, mergingOrders } from "../../../src/history/guarded-object.ts"
-import { recordedValue, rejectChange, uncopiedIn } from "../../../src/history/mutated-value.ts"
+import { MutatedValue, uncopiedIn, type Watch, watchOf, withOriginals } from "../../../src/history/mutated-value.ts"
 import { OrderForgotten } from "../../../src/history/object-errors.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import { onCopies } from "../../../src/history/pure-call.ts"
@@ -25,7 +25,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { orderOf } from "../../../src/model/values/insertion-order.ts"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { Snapshots, withoutMutations } from "../../../src/model/values/snapshots.ts"
+import { type Snapshot, Snapshots, withoutMutations } from "../../../src/model/values/snapshots.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { type HistoryEvent, InvalidHistory, PendingOperations } from "./recorded-operation.ts"
 
@@ -155,6 +155,8 @@ const withoutQueries = (object: JudgedObject): JudgedObject =>
 class Frontier {
   /** Whether states that differ only in insertion orders have become too many to keep apart. */
   hasMergedOrders = false
+  /** Whether the object has had to read a mutated object instead of its copy. */
+  hasReadMutated = false
   #object: GuardedObject
   /** Whether a query has changed a state, as one that counts hits does. Queries are then tried as updates too. */
   #queriesWrite = false
@@ -211,12 +213,22 @@ class Frontier {
     })
   }
 
-  /** @param operation - the operation that has led to the state. */
-  #stateOf(state: unknown, operation?: unknown): State {
+  /** Makes a call, with the client's own objects if it compares a mutated one by identity. */
+  #call<Inputs extends Array<unknown>, A>(call: (...inputs: Inputs) => A, ...inputs: Inputs): A {
+    try {
+      return call(...inputs)
+    } catch (error) {
+      if (!(error instanceof MutatedValue)) throw error
+      this.hasReadMutated = true
+      return call(...inputs.map(withOriginals) as Inputs)
+    }
+  }
+
+  #stateOf(state: unknown): State {
     const { keepsAliases, onOrder } = this.#object
     const encoding = encode(state) + (keepsAliases ? aliasingOf(state) : "")
     const snapshot = this.#snapshots?.of(state)
-    const value = snapshot === undefined ? () => state : () => recordedValue(snapshot, operation)
+    const value = snapshot === undefined ? () => state : () => snapshot.value
     if (onOrder === undefined) return { value, encoding, key: encoding }
     const order = orderOf(state)
     const orders = getOrInsert(this.#orders, encoding, () => new Set())
@@ -411,18 +423,19 @@ class Frontier {
       this.#queriesWrite ||= next.some((after) => !this.#isSame(state, this.#stateOf(after)))
       return new Map([[state.key, state]])
     }
-    const [after, result] = this.#object.apply(value, operation)
+    const [after, result] = this.#call(this.#object.apply.bind(this.#object), value, operation)
     const isRead = Object.is(after, value) || this.#isRead(state, this.#stateOf(after))
     return new Map(isRead ? [[encode(result), state]] : [])
   }
 
   #after(state: State, operation: unknown, answer: Answer<unknown>): ReadonlyArray<State> {
-    return nextStates(this.#object, state.value(), operation, answer).map((next) => this.#stateOf(next, operation))
+    const states = this.#call(nextStates.bind(undefined, this.#object), state.value(), operation, answer)
+    return states.map((next) => this.#stateOf(next))
   }
 
   #mark(before: State, operation: unknown, after: State): Mark {
     return "apply" in this.#object
-      ? { key: encode(this.#object.apply(before.value(), operation)[1]) }
+      ? { key: encode(this.#call(this.#object.apply.bind(this.#object), before.value(), operation)[1]) }
       : { key: before.key + after.key, step: [before, after] }
   }
 
@@ -459,7 +472,7 @@ class Frontier {
 export class OnlineJudge<Operation, Result> {
   readonly #object: JudgedObject<Operation, Result>
   readonly #maxConfigurations: number
-  readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier }>()
+  readonly #open = new PendingOperations<Pending & { readonly frontier: Frontier; readonly watch: Watch | undefined }>()
   readonly #frontiers = new Map<string | undefined, Frontier>()
   readonly #snapshots = new Snapshots()
   #verdict: OnlineVerdict<Operation, Result> = { verdict: "consistent" }
@@ -491,7 +504,7 @@ export class OnlineJudge<Operation, Result> {
    * @throws {@link InvalidHistory} as {@link HistoryRecorder} does.
    * @throws {@link AnswerTooLate} if a result that determines an operation's effect, such as the token of a
    *   `fencedLock`, arrives after more than `maxCandidates` candidates had to be kept for it.
-   * @throws {@link MutatedValue} if a value that is still needed was mutated, and no copy can replace it.
+   * @throws {@link MutatedValue} if a field of an instance that the object reads has changed since the invocation.
    */
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
     withoutMutations(() => event._tag === "Invoked" ? this.#invoke(event.process, event.operation) : this.#end(event))
@@ -507,18 +520,21 @@ export class OnlineJudge<Operation, Result> {
     const frontier = this.#frontiers.get(part) ??
       new Frontier(object, this.#maxConfigurations, isBuiltIn(object) ? undefined : this.#snapshots)
     this.#frontiers.set(part, frontier)
-    const operation = this.#recorded(given, given)
-    const open = { id: this.#open.at, operation, isQuery: object.isQuery?.(given) === true, frontier }
-    this.#open.invoked(process, open)
+    const snapshot = this.#snapshots.of(given)
+    const open = { id: this.#open.at, operation: this.#recorded(snapshot), isQuery: object.isQuery?.(given) === true }
+    this.#open.invoked(process, { ...open, frontier, watch: watchOf(snapshot) })
     if (this.#verdict.verdict === "consistent") frontier.take({ _tag: "Invoked", operation: open, result: undefined })
   }
 
   #end(event: HistoryEvent<Operation, Result>): void {
     const { _tag, process } = event
-    const { frontier, ...open } = this.#open.completed(process, _tag)
+    const { frontier, watch, ...open } = this.#open.completed(process, _tag)
     if (this.#verdict.verdict !== "consistent") return
-    const result = event._tag === "Ok" ? this.#recorded(event.result, open.operation()) : undefined
+    const result = event._tag === "Ok" ? this.#recorded(this.#snapshots.of(event.result)) : undefined
+    // The partition was determined at the invocation, so a later change cannot affect it.
+    if (_tag !== "Failed") watch?.(withoutQueries(this.#object), answerOf(result))
     const isConsistent = frontier.take({ _tag, operation: open, result })
+    if (frontier.hasReadMutated) this.#note("an object that is compared by identity")
     if (frontier.hasMergedOrders) this.#verdict = { ...this.#verdict, mergedOrders: true }
     if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }
     else if (!isConsistent) {
@@ -527,17 +543,14 @@ export class OnlineJudge<Operation, Result> {
     }
   }
 
-  /** Takes a snapshot of an operation or of its result. */
-  #recorded<A>(value: A, operation: unknown): Recorded<A> {
-    const snapshot = this.#snapshots.of(value)
-    const uncopied = uncopiedIn(snapshot)
+  #note(uncopied: string | undefined): void {
     if (uncopied !== undefined && this.#verdict.verdict === "consistent") this.#verdict = { uncopied, ...this.#verdict }
-    // A user's object gets the originals, which it may compare with its constants by `===`.
-    if (!isBuiltIn(this.#object)) return () => recordedValue(snapshot, operation)
-    // The states of a built-in object then hold only copies, and need no snapshots.
-    return () => {
-      rejectChange(snapshot, operation)
-      return snapshot.copy
-    }
+  }
+
+  #recorded(snapshot: Snapshot): Recorded<any> {
+    this.#note(uncopiedIn(snapshot))
+    // A user's object gets the originals, which it may compare with its constants by `===`. The states of a built-in
+    // object hold only copies, and need no snapshots.
+    return isBuiltIn(this.#object) ? () => snapshot.copy : () => snapshot.value
   }
 }

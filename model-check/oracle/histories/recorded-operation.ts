@@ -4,7 +4,7 @@
  * @module
  */
 import { Data, Effect } from "effect"
-import { recordedValue, uncopiedIn } from "../../../src/history/mutated-value.ts"
+import { uncopiedIn, type Watch, watchOf } from "../../../src/history/mutated-value.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import { INSPECT } from "../../../src/model/values/plain.ts"
@@ -47,6 +47,11 @@ export interface RecordedOperation<Operation = unknown, Result = unknown> {
    * the other times may be in any unit, or merely logical.
    */
   readonly milliseconds?: { readonly invoked: number; readonly at?: number }
+  /**
+   * Describes a value in the operation or its result that the recorder could not copy. Keep this field if you map the
+   * history, so that the verdict names it.
+   */
+  readonly uncopied?: string
 }
 
 /** Operations on any object. */
@@ -144,29 +149,29 @@ class PlainRecord {
  */
 class SnapshotRecord extends PlainRecord {
   #snapshot: Snapshot | undefined
-  /** The operation that an error names. */
-  #operation: unknown
+  #watch: Watch | undefined
 
   /** All records share these functions, so that V8 gives them one shape. */
   static readonly #field: PropertyDescriptor = {
     enumerable: true,
     configurable: true,
     get(this: SnapshotRecord) {
-      return recordedValue(this.#snapshot!, this.#operation)
+      return this.#snapshot!.value
     },
     set(this: SnapshotRecord, value: unknown) {
       this.#snapshot = new Snapshot(value)
+      this.#watch = undefined
     },
   }
 
-  static define(record: SnapshotRecord, field: string, snapshot: Snapshot, operation: unknown): void {
+  static define(record: SnapshotRecord, field: string, snapshot: Snapshot, watch?: Watch): void {
     record.#snapshot = snapshot
-    record.#operation = operation
+    record.#watch = watch
     Object.defineProperty(record, field, SnapshotRecord.#field)
   }
 
-  static uncopied(record: object): string | undefined {
-    return #snapshot in record ? uncopiedIn(record.#snapshot) : undefined
+  static watch(record: object): Watch | undefined {
+    return #watch in record ? record.#watch : undefined
   }
 }
 
@@ -176,9 +181,9 @@ class Returned<Result> extends SnapshotRecord {
   declare readonly result: Result
   declare readonly at: number
 
-  constructor(operation: unknown, result: Snapshot<Result>, at: number) {
+  constructor(result: Snapshot<Result>, at: number) {
     super()
-    SnapshotRecord.define(this, "result", result, operation)
+    SnapshotRecord.define(this, "result", result)
     this.at = at
   }
 }
@@ -190,6 +195,7 @@ interface Invocation<Operation> {
   readonly process: string
   readonly operation: Operation
   readonly snapshot: Snapshot<Operation> | undefined
+  readonly watch: Watch | undefined
   readonly invoked: number
 }
 
@@ -201,16 +207,17 @@ class Counted<Operation, Result> extends SnapshotRecord implements RecordedOpera
   declare readonly invoked: number
   declare outcome: OperationOutcome<Result>
   declare milliseconds?: NonNullable<RecordedOperation["milliseconds"]>
+  declare uncopied?: string
 
   constructor(
-    { invoked, operation, process, snapshot }: Invocation<Operation>,
+    { invoked, operation, process, snapshot, watch }: Invocation<Operation>,
     outcome: OperationOutcome<Result>,
     milliseconds: RecordedOperation["milliseconds"],
   ) {
     super()
     this.process = process
     if (snapshot === undefined) this.operation = operation
-    else SnapshotRecord.define(this, "operation", snapshot, operation)
+    else SnapshotRecord.define(this, "operation", snapshot, watch)
     this.invoked = invoked
     this.outcome = outcome
     if (milliseconds !== undefined) this.milliseconds = milliseconds
@@ -224,20 +231,13 @@ class Counted<Operation, Result> extends SnapshotRecord implements RecordedOpera
 /** Whether the times of an operation are logical (event numbers), rather than clock readings. */
 export const isCounted = (recorded: RecordedOperation): boolean => Counted.is(recorded)
 
-/** Describes an object in a recorded operation or its result that could not be copied, if there is one. */
-export const uncopiedOf = (recorded: RecordedOperation): string | undefined =>
-  SnapshotRecord.uncopied(recorded) ?? SnapshotRecord.uncopied(recorded.outcome)
+/** @throws MutatedValue if an instance in a recorded operation has changed, and the object's outcome with it. */
+export const rejectChange = (object: Parameters<Watch>[0], recorded: RecordedOperation): void =>
+  SnapshotRecord.watch(recorded)?.(object, answerOf(recorded))
 
 /** Node would print each accessor as `[Getter/Setter]`. A record cannot have this hook, which would change its equality. */
 function withValues(this: ReadonlyArray<RecordedOperation>): ReadonlyArray<RecordedOperation> {
-  return this.map((recorded) => {
-    try {
-      return { ...recorded, outcome: { ...recorded.outcome } }
-    } catch {
-      // A `MutatedValue` must not hide the rest of the history.
-      return recorded
-    }
-  })
+  return this.map((recorded) => ({ ...recorded, outcome: { ...recorded.outcome } }))
 }
 
 /** Pairs events into operations. Without `snapshots` it keeps their values, which nothing must mutate. */
@@ -274,15 +274,17 @@ export class HistoryBuilder<Operation, Result> {
     if (event._tag === "Invoked") {
       const { operation } = event
       const index = this.#operations.length
-      const invocation = { index, process, operation, snapshot: this.#snapshotOf(operation), invoked: at }
+      const snapshot = this.#snapshotOf(operation)
+      const invocation = { index, process, operation, snapshot, watch: watchOf(snapshot), invoked: at }
       this.#open.invoked(process, invocation)
       this.#operations.push(new Counted(invocation, { _tag: "Unknown" }, isTimed ? { invoked: time } : undefined))
+      if (snapshot?.uncopied !== undefined) this.#operations[index].uncopied = uncopiedIn(snapshot)!
       return index
     }
     const result = event._tag === "Ok" ? this.#snapshotOf(event.result) : undefined
     const invocation = this.#open.completed(process, event._tag)
-    const { index, operation } = invocation
-    const outcome = result === undefined ? outcomeOf(event, at) : new Returned(operation, result, at)
+    const { index } = invocation
+    const outcome = result === undefined ? outcomeOf(event, at) : new Returned(result, at)
     const pending = this.#operations[index]
     const { milliseconds } = pending
     const times = milliseconds !== undefined && isTimed ? { invoked: milliseconds.invoked, at: time } : milliseconds
@@ -292,6 +294,8 @@ export class HistoryBuilder<Operation, Result> {
       pending.outcome = outcome
       if (times !== undefined) pending.milliseconds = times
     }
+    const uncopied = pending.uncopied ?? uncopiedIn(result)
+    if (uncopied !== undefined) this.#operations[index].uncopied = uncopied
     return index
   }
 
@@ -346,7 +350,7 @@ export class HistoryRecorder<Operation = unknown, Result = unknown> {
 
   /**
    * Records an event. If its operation or result is mutated later, the history has a copy of the earlier contents. If
-   * no copy is possible, reading that field of the history throws {@link MutatedValue}.
+   * no copy is possible, the record names the value in `uncopied`.
    *
    * @returns the index of its operation in {@link operations}.
    * @throws {@link InvalidHistory} for an outcome without a pending operation, or an invocation while one is pending.

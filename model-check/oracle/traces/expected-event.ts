@@ -267,8 +267,6 @@ export class Expected {
   readonly sampled: Values
   /** Why the event is impossible in every state, if it is. */
   contradiction: string | undefined
-  /** Called whenever the search is about to match the event. */
-  onRead: (() => void) | undefined
   /** The actions that the event matches, if its action has a wildcard. */
   readonly #actions: ReadonlySet<string> | undefined
   /** The logged parts of the state. */

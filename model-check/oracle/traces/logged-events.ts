@@ -84,7 +84,6 @@ export class LoggedEvents {
   next(done: Done): ReadonlyArray<NextEvent> {
     return done.flatMap((at, log) => {
       const expected = this.after(log, at)
-      expected?.onRead?.()
       const isLate = this.#order[log]?.[at]?.some(({ count, log }) => done[log] < count) === true
       return expected === undefined || isLate ? [] : [{ log, expected }]
     })

@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { rejectChange, uncopiedIn } from "../../../src/history/mutated-value.ts"
+import { uncopiedIn } from "../../../src/history/mutated-value.ts"
 import type { CaughtError } from "../../../src/model/caught-error.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
@@ -19,7 +19,7 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import type { EarlierSettings } from "../../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../../src/model/system-parts.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { type Snapshot, Snapshots } from "../../../src/model/values/snapshots.ts"
+import { Snapshots } from "../../../src/model/values/snapshots.ts"
 import { sampledAuditsOf, suspicionsIn, unauditedOf } from "../../engine/memo/audit-findings.ts"
 import type { SampledAudit } from "../../engine/report.ts"
 import { caughtIn } from "../../engine/step/caught-errors.ts"
@@ -78,9 +78,14 @@ export class Oracle {
   readonly #actions: AnyModel["actions"]
   readonly #options: OracleOptions
   readonly #coverage: TraceCoverage
-  readonly #snapshots = new Snapshots((value) => value instanceof Variant)
-  /** The events of the current trace that could not be copied completely. */
-  #uncopied: Array<Snapshot> = []
+  readonly #snapshots = new Snapshots((instance) => {
+    if (instance instanceof Variant) return instance
+    // Only the members of a collection are matched, whatever its class.
+    if (instance instanceof Set) return new Set(instance)
+    return Array.isArray(instance) ? [...instance] : undefined
+  })
+  /** Describes the first value in the current trace that could not be copied. */
+  #uncopied: string | undefined
   #compiled: CompiledModel
   #symmetry: TraceSymmetry
   /** The search for an explanation of the current trace. */
@@ -121,7 +126,7 @@ export class Oracle {
 
   /** Starts a new trace. */
   begin(): void {
-    this.#uncopied = []
+    this.#uncopied = undefined
     this.#isClocked = undefined
     this.#clocked?.begin()
     this.#resetFallbacks()
@@ -133,8 +138,7 @@ export class Oracle {
    *
    * @returns the verdict so far. `inconsistent` and `unknown` are final.
    * @throws InvalidEvent for an unknown action or variable; InvalidOrder if, in a trace with clock readings, a process
-   *   takes a step before it has started; MutatedValue if an earlier event is needed again, and holds an instance of a
-   *   class that has changed; a ModelError.
+   *   takes a step before it has started; a ModelError.
    */
   record(...events: ReadonlyArray<TraceEvent>): TraceVerdict {
     return this.recordAll(events)
@@ -144,24 +148,19 @@ export class Oracle {
   recordAll(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     // A later event can make the search backtrack and read these again.
     const snapshots = events.map((event) => this.#snapshots.of(event))
-    for (const snapshot of snapshots) if (snapshot.watches !== undefined) this.#uncopied.push(snapshot)
+    for (const snapshot of snapshots) this.#uncopied ??= uncopiedIn(snapshot)
     const copies = snapshots.map(({ copy }) => copy)
-    const own = this.#withRules(this.#record(copies, snapshots))
-    // A rejection may rest on any earlier event, and the earlier rules then read them all.
-    if (own.verdict !== "consistent") this.#uncopied.forEach((snapshot) => rejectChange(snapshot, snapshot.copy))
+    const own = this.#withRules(this.#record(copies))
     const verdict = this.#fallbacks.reduce((best, fallback) => fallback.record(copies, best), own)
-    const uncopied = uncopiedIn(this.#uncopied[0])
-    return uncopied === undefined ? verdict : { ...verdict, uncopied }
+    return this.#uncopied === undefined ? verdict : { ...verdict, uncopied: this.#uncopied }
   }
 
-  #record(events: ReadonlyArray<TraceEvent>, snapshots: ReadonlyArray<Snapshot>): TraceVerdict {
+  #record(events: ReadonlyArray<TraceEvent>): TraceVerdict {
     if (events.length > 0) this.#isClocked ??= hasReading(events[0])
     if (this.#isClocked === true && this.#forClocks !== undefined) return this.#forClocks.recordAll(events)
     return this.#search.record(
-      this.#normalise(events).map((event, index) => {
+      this.#normalise(events).map((event) => {
         const expected = new Expected(this.#model, event)
-        const snapshot = snapshots[index]
-        if (snapshot.watches !== undefined) expected.onRead = () => rejectChange(snapshot, event)
         this.#admit(expected)
         this.#readings?.add(0, expected)
         return expected
@@ -182,7 +181,7 @@ export class Oracle {
         reason: `the logs to judge are ${show(logs)}; expected one or more arrays of events`,
       })
     }
-    this.#uncopied = []
+    this.#uncopied = undefined
     this.#resetFallbacks()
     const verdict = this.#withRules(this.#judge(logs))
     return this.#fallbacks.reduce((best, fallback) => fallback.judge(logs, best), verdict)

@@ -89,7 +89,7 @@ export type TraceVerdict =
   & {
     /**
      * Present if an event that was given to `record` holds a value that could not be copied, such as `an instance of
-     * Bag`. The verdict assumes that its hidden state has not changed since.
+     * Bag`. The verdict assumes that it has not changed since.
      */
     readonly uncopied?: string
     /**

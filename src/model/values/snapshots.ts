@@ -2,13 +2,13 @@
  * Snapshots of the values that a recorder is given, which their owner may mutate afterwards.
  *
  * Data is copied. An instance of an unknown class is not, since JavaScript cannot tell whether a copy would be complete.
- * It is *watched*: a change of its visible contents is detected, and a change of hidden ones is not.
+ * Its snapshot lists it, so that a verdict can name it.
  *
  * @module
  */
 import { isSameInOrder, rebuilt, unchanged } from "./insertion-order.ts"
+import { getOrInsert } from "./lookup.ts"
 import { hasOnlyEnumerableStrings, isPlain } from "./plain.ts"
-import { hasPrivateMembers, Watch } from "./watch.ts"
 
 const CONTAINERS = new Set<unknown>([Array.prototype, Set.prototype, Map.prototype, Date.prototype])
 
@@ -21,6 +21,16 @@ const isTypedArray = (value: object): value is Uint8Array => ArrayBuffer.isView(
 
 const hasInternalContents = (value: object): boolean =>
   value instanceof Set || value instanceof Map || value instanceof Date
+
+/** A read of a `#private` member, also as TypeScript, esbuild, Babel and SWC compile it for older targets. */
+const PRIVATE_READ = /\.#|private(_?field)?_?get/i
+const privateMembers = new WeakMap<object, boolean>()
+
+/** Whether a class or one of its ancestors uses a `#private` member. Only its source text reveals that. */
+const hasPrivateMembers = (prototype: object | null): boolean =>
+  prototype !== null &&
+  getOrInsert(privateMembers, prototype, () =>
+    PRIVATE_READ.test(String(prototype.constructor)) || hasPrivateMembers(Object.getPrototypeOf(prototype)))
 
 /** Whether a value can never change. Freezing stops neither a getter nor a method that changes hidden contents. */
 const isConstant = (value: unknown): boolean =>
@@ -91,7 +101,7 @@ export class Snapshot<A = unknown> {
   /** A deep copy, or the original if it is not copied. */
   readonly copy: A
   /** The objects within the value that could not be copied completely; undefined if there are none. */
-  readonly watches: ReadonlyArray<Watch> | undefined
+  readonly uncopied: ReadonlyArray<object> | undefined
   /** The snapshots of the objects that a container held, in order. */
   readonly #parts: ReadonlyArray<Snapshot> | undefined
   /** The last result of `value` for a mutated container. It is reused, so that it keeps its identity. */
@@ -99,16 +109,16 @@ export class Snapshot<A = unknown> {
   /** The last span in which the original was intact. */
   #intactIn = -1
 
-  constructor(original: A, copy: A = original, parts?: ReadonlyArray<Snapshot>, watches?: ReadonlyArray<Watch>) {
+  constructor(original: A, copy: A = original, parts?: ReadonlyArray<Snapshot>, uncopied?: ReadonlyArray<object>) {
     this.original = original
     this.copy = copy
     this.#parts = parts
-    this.watches = watches
+    this.uncopied = uncopied
   }
 
   /** Whether the value can never change. */
   get isConstant(): boolean {
-    return Object.is(this.copy, this.original) && this.watches === undefined
+    return Object.is(this.copy, this.original) && this.uncopied === undefined
   }
 
   /**
@@ -129,7 +139,7 @@ export class Snapshot<A = unknown> {
     return markStandIn(this.#restored.value, this.original as object)
   }
 
-  /** Whether the original still has the same contents, and holds the very same objects. It ignores the watches. */
+  /** Whether the original still has the same contents, and holds the very same objects. It ignores the uncopied ones. */
   get isIntact(): boolean {
     if (this.#intactIn === span || Object.is(this.copy, this.original)) return true
     try {
@@ -174,18 +184,18 @@ const flatCopyOf = (value: { readonly [name: string]: unknown }): object | undef
 
 /**
  * Takes the snapshots of one recording. It copies whatever can be encoded, and typed arrays. It shares deeply frozen
- * data, and watches everything else.
+ * data, and whatever it cannot copy.
  *
  * An object that has not changed since its last snapshot gets the same one, because a sequential object may compare the
  * parts of two operations with `===`.
  */
 export class Snapshots {
   readonly #latest = new WeakMap<object, Snapshot>()
-  readonly #isConstant: (value: object) => boolean
+  readonly #copyInstance: ((instance: object) => object | undefined) | undefined
 
-  /** @param isTrusted - recognises further objects that nothing mutates. */
-  constructor(isTrusted?: (value: object) => boolean) {
-    this.#isConstant = isTrusted === undefined ? isConstant : (value) => isTrusted(value) || isConstant(value)
+  /** @param copyInstance - returns a plain container in place of an instance, or the instance if nothing mutates it. */
+  constructor(copyInstance?: (instance: object) => object | undefined) {
+    this.#copyInstance = copyInstance
   }
 
   /** The snapshot of a value as it is now. */
@@ -195,17 +205,18 @@ export class Snapshots {
       if (!isPlain(value) || !("_tag" in value) || Object.isFrozen(value)) return this.#take(value) as Snapshot<A>
       const copy = flatCopyOf(value)
       return (copy === undefined ? this.#fresh(value) : new Snapshot(value, copy)) as Snapshot<A>
-    } catch (error) {
-      // A stack overflow reveals a cycle.
-      if (error instanceof RangeError) return new Snapshot(value, value, undefined, [new Watch(value as object)])
-      throw error
+    } catch {
+      // A cycle overflows the stack, and a getter may throw. The check need not read either.
+      return new Snapshot(value, value, undefined, [value as object])
     }
   }
 
   #take(value: unknown): Snapshot {
-    if (!isReference(value) || this.#isConstant(value)) return new Snapshot(value)
+    if (!isReference(value) || isConstant(value)) return new Snapshot(value)
+    const substitute = isContainer(value) ? undefined : this.#copyInstance?.(value)
+    if (substitute !== undefined) return substitute === value ? new Snapshot(value) : this.#fresh(substitute)
     const latest = this.#latest.get(value)
-    if (latest?.isIntact === true && latest.watches?.some(({ hasChanged }) => hasChanged) !== true) return latest
+    if (latest?.isIntact === true) return latest
     const snapshot = this.#fresh(value)
     this.#latest.set(value, snapshot)
     return snapshot
@@ -213,17 +224,17 @@ export class Snapshots {
 
   #fresh(value: object): Snapshot {
     const parts: Array<Snapshot> = []
-    let watches: Array<Watch> | undefined
+    let uncopied: Array<object> | undefined
     const copy = copyOf(value, (part) => {
       if (!isReference(part)) return part
       const snapshot = this.#take(part)
       parts.push(snapshot)
-      for (const watch of snapshot.watches ?? []) (watches ??= []).push(watch)
+      for (const inner of snapshot.uncopied ?? []) (uncopied ??= []).push(inner)
       return snapshot.copy
     })
-    if (isContainer(value)) return new Snapshot(value, copy, parts.length > 0 ? parts : undefined, watches)
+    if (isContainer(value)) return new Snapshot(value, copy, parts.length > 0 ? parts : undefined, uncopied)
     // An instance is compared and restored as a whole, through its Schema, which knows nothing of private fields.
-    if (copy === value || hasPrivateMembers(value)) watches = [new Watch(value), ...watches ?? []]
-    return new Snapshot(value, copy, undefined, watches)
+    if (copy === value || hasPrivateMembers(Object.getPrototypeOf(value))) uncopied = [value, ...uncopied ?? []]
+    return new Snapshot(value, copy, undefined, uncopied)
   }
 }

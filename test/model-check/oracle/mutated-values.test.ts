@@ -222,6 +222,8 @@ const checkers = {
 class Write {
   readonly _tag = "Write"
   value = 1
+  attempts = 0
+  readonly items: Array<number> = []
 }
 
 class PrivateWrite {
@@ -245,7 +247,19 @@ class SchemaWrite extends Schema.TaggedClass<SchemaWrite>()("Write", {}) {
   }
 }
 
-describe.each(Object.entries(checkers))("%s", (_, check) => {
+/** As esbuild compiles a private field for ES2021. */
+const fields = new WeakMap<object, number>()
+const __privateGet = (owner: object, field: typeof fields) => field.get(owner) ?? 1
+class CompiledWrite extends Schema.TaggedClass<CompiledWrite>()("Write", {}) {
+  get value(): number {
+    return __privateGet(this, fields)
+  }
+  set value(value: number) {
+    fields.set(this, value)
+  }
+}
+
+describe.each(Object.entries(checkers))("%s", (checker, check) => {
   const own = { initial: [], apply: register([]).apply }
   const [read, written] = [{ _tag: "Read" }, { _tag: "WriteOk" }]
 
@@ -275,18 +289,39 @@ describe.each(Object.entries(checkers))("%s", (_, check) => {
   })
 
   it.each(["its state", "a constant", "a result"] as const)(
-    "rejects a mutated object that is compared with %s",
+    "does not replace a mutated object that is compared with %s",
     (name) => {
       const verdict = (isSame: (one: any, other: any) => boolean) => {
         const owner = { name: "ann", calls: 0 }
         return check(ownerships(isSame, owner)[name], (call) => {
           for (const _tag of ["Lock", "Owns"]) call({ _tag, owner }, name !== "a result" || owner, () => owner.calls++)
-        }).verdict
+        })
       }
-      expect(() => verdict(Object.is)).toThrow(/"owner":.* depends on the identity of an object that was mutated/)
-      expect(verdict((one, other) => one?.name === other?.name)).toBe("consistent")
+      const noted = () => {
+        try {
+          const checked = verdict(Object.is)
+          return `${checked.verdict}: ${"uncopied" in checked && checked.uncopied}`
+        } catch (error) {
+          return String(error)
+        }
+      }
+      expect(noted()).toMatch(
+        checker === "judge"
+          ? /"owner":.* depends on the identity of an object that was mutated/
+          : /^consistent: an object that is compared by identity/,
+      )
+      expect(verdict((one, other) => one?.name === other?.name).verdict).toBe("consistent")
     },
   )
+
+  it("keeps the aliases of an object that is mutated after its last use", () => {
+    const owner = { calls: 0 }
+    const verdict = check(ownerships(Object.is, owner)["its state"], (call) => {
+      for (const _tag of ["Lock", "Owns"]) call({ _tag, owner }, true)
+      owner.calls++
+    })
+    expect(verdict.verdict).toBe("consistent")
+  })
 
   it("does not mistake a timestamp in the state for a comparison", () => {
     let now = 0
@@ -295,20 +330,59 @@ describe.each(Object.entries(checkers))("%s", (_, check) => {
     expect(check(stamped, (call) => call({ value }, true, () => value.push(2))).verdict).toBe("consistent")
   })
 
-  it.each<[string, () => { value: number }]>([
-    ["an instance of Write", () => new Write()],
-    ["an instance of PrivateWrite", () => Object.freeze(new PrivateWrite())],
-    ["an instance of SchemaWrite", () => new SchemaWrite({})],
-  ])("rejects %s that has changed, and names one that has not", (uncopied, make) => {
-    const verdict = (value: number) => {
-      const write = make()
-      return check(register(0), (call) => call(write, written, () => write.value = value))
+  it("rejects an instance only if the object reads its changed field", () => {
+    const verdict = (mutate: (write: Write) => void) => {
+      const write = new Write()
+      return check(register(0), (call) => call(write, written, () => mutate(write)))
     }
-    expect(() => verdict(2)).toThrow(MutatedValue)
-    expect(() => verdict(2)).toThrow(new RegExp(`^${uncopied}, recorded with .*Write.* record its contents as plain`))
-    expect(verdict(1)).toMatchObject({ verdict: "consistent", uncopied })
+    expect(() => verdict((write) => write.value++)).toThrow(/^an instance of Write, recorded with .* as plain data/)
+    expect(verdict((write) => write.attempts++)).toMatchObject({ verdict: "consistent", uncopied: expect.any(String) })
     expect(check(register(0), (call) => call({ _tag: "Write", value: 1 }, written))).not.toHaveProperty("uncopied")
   })
+
+  it("rejects an instance whose array has changed", () => {
+    const [write, object] = [new Write(), {
+      initial: 0,
+      apply: (_: number, { items }: any) => [items.length, 0] as const,
+    }]
+    expect(() => check(object, (call) => call(write, 0, () => write.items.push(1)))).toThrow(MutatedValue)
+  })
+
+  it.each<[string, () => { value: number }]>([
+    ["an instance of PrivateWrite", () => Object.freeze(new PrivateWrite())],
+    ["an instance of SchemaWrite", () => new SchemaWrite({})],
+    ["an instance of CompiledWrite", () => new CompiledWrite({})],
+  ])("names %s, whose hidden state has changed", (uncopied, make) => {
+    const write = make()
+    const verdict = check(register(0), (call) => call(write, written, () => write.value = 2))
+    expect(verdict).toMatchObject({ verdict: "consistent", uncopied })
+  })
+
+  it("calls no getter of an instance, and accepts one that can no longer be read", () => {
+    let calls = 0
+    const { proxy, revoke } = Proxy.revocable(new Write(), {})
+    const response = new class Reply {
+      get body(): number {
+        return calls++
+      }
+    }()
+    const verdict = check(register(0), (call) => {
+      call({ _tag: "Write", value: 1, response }, written)
+      call({ _tag: "Write", value: 2, proxy }, written, revoke)
+    })
+    expect([verdict.verdict, calls]).toEqual(["consistent", 0])
+  })
+})
+
+it("names a changed instance that is mapped away", async () => {
+  const [history, handle] = [new HistoryRecorder<any, any>(), new Write()]
+  await history.run("a", { _tag: "Read" }, () => handle)
+  handle.attempts++
+  const mapped = history.operations.map((record: any) => ({
+    ...record,
+    outcome: { ...record.outcome, result: { _tag: "ReadOk", value: record.outcome.result.value } },
+  }))
+  expect(judge(register(1), mapped)).toMatchObject({ verdict: "consistent", uncopied: "an instance of Write" })
 })
 
 it("rejects a mutated object by whose identity the history is partitioned", () => {
@@ -324,7 +398,7 @@ it("rejects a mutated object by whose identity the history is partitioned", () =
 
 it("explains that an instance may have changed invisibly", () => {
   expect(explain(checkers.judge(register(0), (call) => call(new Write(), { _tag: "WriteOk" })))).toContain(
-    "This assumes that an instance of Write has not changed since it was recorded.",
+    "This assumes that an instance of Write has not changed",
   )
 })
 
@@ -335,16 +409,21 @@ it("warns of such an instance if an assertion passes", async () => {
   expect(warnings).toEqual([expect.stringContaining("This assumes that an instance of Write has not changed")])
 })
 
-it("OnlineJudge names a function, and rejects a circular value that has changed", () => {
-  const object = { initial: 0, apply: (state: number) => [state, true] as const }
-  expect(checkers.OnlineJudge(object, (call) => call({ next: () => 1 }, true))).toMatchObject({
-    uncopied: "a function",
-  })
-  const cycle: Array<unknown> = []
-  cycle.push(cycle)
-  expect(() => checkers.OnlineJudge(object, (call) => call(cycle, true, () => cycle.push(1)))).toThrow(
-    "a circular value",
-  )
+const cycle: Array<unknown> = []
+cycle.push(cycle)
+const closed = {
+  get body(): never {
+    throw new Error("closed")
+  },
+}
+
+it.each([
+  ["a function", { next: () => 1 }],
+  ["a circular or unreadable value", cycle],
+  ["a circular or unreadable value", closed],
+])("OnlineJudge names %s", (uncopied, result) => {
+  const object = { initial: 0, step: (state: number) => [state] }
+  expect(checkers.OnlineJudge(object, (call) => call("get", result))).toEqual({ verdict: "consistent", uncopied })
 })
 
 it("world.record warns of an instance", async () => {
@@ -355,7 +434,7 @@ it("world.record warns of an instance", async () => {
   expect(warnings.map(({ kind }) => kind)).toContain("uncopiedValue")
 })
 
-it("Oracle.record rejects an instance that has changed if it backtracks, and otherwise names it", () => {
+it("Oracle.record copies a subclass of Set, and names another instance", () => {
   const { action, model } = variables({ side: Schema.Int, items: Schema.ReadonlySet(Schema.Int) })
   const sides = model({
     name: "sides",
@@ -363,14 +442,20 @@ it("Oracle.record rejects an instance that has changed if it backtracks, and oth
     actions: { add: action(({ items }) => ({ items: new Set([...items, items.size]) })) },
   })
   class Items extends Set<number> {}
-  const verdict = (side: number) => {
-    const [oracle, items] = [new Oracle(sides), new Items([0])]
+  const verdict = (side: number, items: Iterable<number> & { add(item: number): unknown }) => {
+    const oracle = new Oracle(sides)
+    items.add(0)
     oracle.record({ action: "add", state: { items } })
-    return oracle.record({ action: "add", state: { items: items.add(1), side } })
+    items.add(1)
+    return oracle.record({ action: "add", state: { items, side } })
   }
-  expect(verdict(0)).toMatchObject({ verdict: "consistent", uncopied: "an instance of Items" })
-  expect(explainTrace(sides, verdict(0))).toContain("This assumes that an instance of Items has not changed")
-  expect(() => verdict(1)).toThrow(MutatedValue)
+  expect([0, 1].map((side) => verdict(side, new Items()).verdict)).toEqual(["consistent", "consistent"])
+  class Bag {
+    readonly #items: Array<number> = []
+    add = (item: number) => this.#items.push(item);
+    [Symbol.iterator] = () => this.#items.values()
+  }
+  expect(explainTrace(sides, verdict(0, new Bag()))).toContain("This assumes that an instance of Bag has not changed")
 })
 
 it("OnlineJudge copies a written value", () => {
