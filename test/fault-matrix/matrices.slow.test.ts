@@ -36,10 +36,10 @@ describe.each(
       expect(needed.map(({ text }) => text)).toEqual(matrix.assumptions.map(({ text }) => text))
     })
 
-    // Every behaviour on `fifo` is also one on `unordered`. If the record for `unordered` lists no broken assumption, a new
-    // violation would show there too.
+    const holds = (cell: Cell): boolean => record?.cells[cellName(cell)]?.length === 1
+    // Every behaviour on `fifo` is also one on `unordered`, so a new violation would show there too.
     const isCovered = (cell: Cell): boolean =>
-      cell.network === "fifo" && record?.cells[cellName({ ...cell, network: "unordered" })]?.length === 1
+      cell.network === "fifo" && holds(cell) && holds({ ...cell, network: "unordered" })
     const checked = cells.filter((cell) => all || (cell.faults.length < 2 && !isCovered(cell)))
     it.each(checked.map((cell) => [cellName(cell), cell] as const))("%s is as recorded", async (name, cell) => {
       const result = await checkCell(matrix, cell)
