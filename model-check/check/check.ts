@@ -180,11 +180,20 @@ const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator
   }
 })
 
+/** Marks a search as a follow-up of another check. */
+interface FollowUp {
+  /** The budget of that check. */
+  readonly budget: Budget
+  /** A verdict rests on an obligation, so its audits are completed. Other searches only supply traces. */
+  readonly isObligation: boolean
+}
+
 /** Runs the follow-ups that the plan chooses, and returns the final report. */
 const runFollowUps = Effect.fnUntraced(function*(
   model: AnyModel,
-  { budget, options, review, search }: {
+  { budget, isObligation, options, review, search }: {
     readonly budget: Budget
+    readonly isObligation: boolean
     readonly options: CheckOptions
     readonly review: OrderReview
     readonly search: Search
@@ -193,24 +202,28 @@ const runFollowUps = Effect.fnUntraced(function*(
 ): Effect.fn.Return<Report, CheckFailed> {
   const { searches, viewAudit } = planFollowUps(model, options, report)
   if (viewAudit !== undefined) yield* runViewAudit(model, report, viewAudit)
-  if (searches === undefined) return report
-  const again = (other: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
-    Effect.catch(runCheck(other, { ...searches, ...limits }, budget), ({ report }) => Effect.succeed(report))
+  if (searches === undefined || isObligation) return report
+  const explore = (isObligation: boolean) => (other: AnyModel, limits: CheckOptions = {}): Effect.Effect<Report> =>
+    runCheck(other, { ...searches, ...limits }, { budget, isObligation }).pipe(
+      Effect.catch(({ report }) => Effect.succeed(report)),
+    )
+  const again = explore(false)
   const shortest = yield* withFewestFaults(model, { report, faults: (property) => search.faults(property), again })
-  return yield* withObligations(model, yield* runReview(model, review.runOnReplaced(model, report, shortest)), again)
+  const reviewed = yield* runReview(model, review.runOnReplaced(model, report, shortest))
+  return yield* withObligations(model, reviewed, { explore: explore(true), auditAll: options.auditAll === true })
 })
 
 /**
  * Starts a check. `next` runs one time slice, yields to other fibers, and returns the report once the check is over.
  *
- * @param shared - for a follow-up search, the budget of its check. Such a search has no follow-ups of its own.
+ * @param followUp - given for a follow-up search, which starts no further searches.
  * @internal
  */
-export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, options: CheckOptions, shared?: Budget) {
+export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, options: CheckOptions, followUp?: FollowUp) {
   const setUp = <A>(engine: () => A) => attempt(requested, engine, () => emptyReport(requested))
   yield* setUp(requireSupportedRuntime)
   yield* setUp(() => validateOptions(options))
-  const budget = shared ?? new Budget(options)
+  const budget = followUp?.budget ?? new Budget(options)
   const [{ memory }, used] = [budget, usedMemory()]
   if (memory < used + MIN_MEMORY) {
     const reason = new MemoryTooSmall({ memory, needed: used + MIN_MEMORY, isGuessed: options.memory === undefined })
@@ -231,11 +244,11 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
       if (options.cluster === undefined) budget.pause()
       return yield* Effect.as(Effect.yieldNow, undefined)
     }
-    if (shared !== undefined) return search.report()
+    if (followUp?.isObligation === false) return search.report()
     budget.pause()
     const report = yield* runReview(model, review.run(model, withGrowth(model, search), options, budget))
     budget.pause()
-    return yield* runFollowUps(model, { budget, options, review, search }, report)
+    return yield* runFollowUps(model, { budget, isObligation: followUp !== undefined, options, review, search }, report)
   })
   return { budget, model, next, search, end: Effect.sync(() => search.end()) }
 })
@@ -244,9 +257,9 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
 const runCheck = Effect.fnUntraced(function*(
   requested: AnyModel,
   options: CheckOptions,
-  shared?: Budget,
+  followUp?: FollowUp,
 ): Effect.fn.Return<Report, CheckFailed> {
-  const { budget, end, model, next, search } = yield* startCheck(requested, options, shared)
+  const { budget, end, model, next, search } = yield* startCheck(requested, options, followUp)
   const partialReport = partialReports(model, search)
   const all = Effect.gen(function*() {
     for (;;) {

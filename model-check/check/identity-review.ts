@@ -54,14 +54,14 @@ export function* reviewReplacedTraces(
  */
 const callBudget = (model: AnyModel, report: Report, audits: Findings, isSuspected: boolean): number => {
   const hasLateConstant = audits.some((one) => one.hasLateConstant)
-  // Trials that lacked a late constant suspect nothing, so only a short search stands in for them.
   if (!audits.some(({ auditsAll }) => auditsAll)) {
     if (isSuspected) return PLAIN_BUDGET
+    // A short search stands in for the trials that lacked a late constant.
     return hasLateConstant ? UNSUSPECTED_PLAIN_BUDGET : 0
   }
   // This search has no view, so it is known to end only if the check has ended without one.
   const isFinite = report.stopped === undefined && model.numbers === undefined
-  // Even without a reason, it runs for a while: the trials cover only the extremes of sharing.
+  // It runs even without a suspect, since a call may have had too many aliasing patterns to try.
   return isFinite && (isSuspected || hasLateConstant) ? Infinity : PLAIN_BUDGET
 }
 
@@ -145,7 +145,7 @@ export function* reviewIdentities(
   if (decided.length === 0) return withLimit(report, suspicions, 0)
   const maxCalls = callBudget(model, report, audits, suspicions.length > 0)
   // A replay is cheap, so it also stands in for the trials that the audit has skipped.
-  if (maxCalls === 0 && !skippedIn(audits).some(([, { identity }]) => identity > 0)) return report
+  if (maxCalls === 0 && !skippedIn(audits).some(([, { aliasing, identity }]) => aliasing + identity > 0)) return report
 
   const open = yield* unconfirmedOf(model, decided, suspicions)
   // An abstract model receives the results of a mapping, whose identities mean nothing.
@@ -167,7 +167,7 @@ export function* reviewIdentities(
   else if (!open.every(isDecidable)) throwIfDefined(search.divergence)
   // Every call has now run on plain objects, except those of an abstract model.
   if (Object.values(model.properties).every(({ about }) => about !== "behaviours")) {
-    for (const [, skipped] of skippedIn(audits)) skipped.identity = 0
+    for (const [, skipped] of skippedIn(audits)) skipped.identity = skipped.aliasing = 0
   }
   return withLimit(report, abstract, 0)
 }

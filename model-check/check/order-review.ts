@@ -9,6 +9,7 @@
  */
 import type { AnyModel } from "../../src/model/model.ts"
 import type { Search } from "../engine/explore/search.ts"
+import { sampledAuditsOf } from "../engine/memo/audit-findings.ts"
 import { unauditedRemark, withRemarks } from "../engine/remarks.ts"
 import type { Progress, Report } from "../engine/report.ts"
 import { nameOfPath } from "../engine/state/location.ts"
@@ -70,7 +71,8 @@ export class OrderReview {
     const reviewed = yield* this.#reviewOrders(model, report, options, budget)
     // The repetitions have audited the earlier calls for the signs of zeros too, so the suspicions are complete now.
     const audits = [...this.#varying.values()]
-    return withSampledAudits(yield* reviewIdentities(model, reviewed, audits, budget), audits)
+    const confirmed = yield* reviewIdentities(model, reviewed, audits, budget)
+    return withSampledAudits(confirmed, sampledAuditsOf(audits), options.auditAll)
   }
 
   /** Reviews the traces that a follow-up search has put in place of those of a reviewed report. */
@@ -131,10 +133,9 @@ export class OrderReview {
     return [...this.#varying.values()].flatMap(({ paths }) => paths)
   }
 
-  #varyingIn({ on }: Phase, { auditAll = false }: CheckOptions): VaryingLocations {
+  #varyingIn({ on }: Phase, { auditAll }: CheckOptions): VaryingLocations {
     const key = `${on.has("symmetry")} ${on.has("reduce")}`
-    const varying = this.#varying.get(key) ?? new VaryingLocations([], (calls) => this.#miss(calls))
-    varying.auditsAll = auditAll
+    const varying = this.#varying.get(key) ?? new VaryingLocations([], auditAll, (calls) => this.#miss(calls))
     this.#varying.set(key, varying)
     return varying
   }

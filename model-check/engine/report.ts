@@ -254,9 +254,10 @@ export interface SampledAudit {
    * - `purity`: the calls were not repeated;
    * - `order`: they read a value whose insertion order varies, and were not repeated in all its orders;
    * - `identity`: they received or wrote an object, and were not repeated with equal objects shared and copied; or they
-   *   received too many zeros to negate each.
+   *   received too many zeros to negate each;
+   * - `aliasing`: they were repeated with all equal objects shared and with none, but not in every case in between.
    */
-  readonly audit: "purity" | "order" | "identity"
+  readonly audit: "purity" | "order" | "identity" | "aliasing"
   /** The number of these calls. Like `userCalls`, it depends on the search and on the number of threads. */
   readonly skipped: number
   /** Their functions, such as `action save`. */
@@ -327,8 +328,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
   /**
-   * The audits that left out calls, which the option `auditAll` includes. If a verdict rests on a sample for `order` or
-   * `identity`, a remark says so. Absent if there are none.
+   * The calls that each audit has left out; the option `auditAll` audits them too. If a verdict rests on a sample for
+   * `order` or `identity`, a remark says so. Absent if there are none.
    */
   readonly sampledAudits?: ReadonlyArray<SampledAudit>
   /**

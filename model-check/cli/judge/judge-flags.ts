@@ -82,6 +82,7 @@ export const judgeFlags = {
     "merge",
     "for traces: treats the files as per-machine logs of one run, and searches for a valid interleaving",
   ),
+  auditAll: toggle("audit-all", "for traces: tests every call for purity, insertion order and object identity"),
   allowEmpty: toggle(
     "allow-empty",
     "for histories: accepts a history with no completed operation, which passes vacuously",
@@ -118,7 +119,12 @@ export const misplaced = (flags: JudgeFlags, kind: Kind): string | undefined => 
     independent: flags.independent,
     "failed-cas": flags.failedCas !== "nothing",
   }
-  const ofTraces = { unlogged: flags.unlogged, "unlogged-actions": flags.unloggedActions, merge: flags.merge }
+  const ofTraces = {
+    unlogged: flags.unlogged,
+    "unlogged-actions": flags.unloggedActions,
+    merge: flags.merge,
+    "audit-all": flags.auditAll,
+  }
   const isLevel = consistency !== undefined && !isConsistency(consistency)
   const wrong = {
     transactions: {

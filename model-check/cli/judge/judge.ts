@@ -56,6 +56,7 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
       json: flags.json,
       options: {
         ...limits,
+        auditAll: flags.auditAll,
         ...(Option.isSome(flags.unlogged) && { unlogged: flags.unlogged.value }),
         ...(Option.isSome(flags.unloggedActions) && { unloggedActions: flags.unloggedActions.value.split(",") }),
       },

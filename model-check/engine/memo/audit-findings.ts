@@ -24,10 +24,18 @@ export const unauditedOf = (suspicions: ReadonlyArray<Suspicion>, states: number
 export const skippedIn = (findings: Findings): ReadonlyArray<readonly [name: string, SkippedCalls]> =>
   findings.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction]))
 
-/** Sums the skipped calls of each audit. */
-export const sampledAuditsOf = (findings: Findings): ReadonlyArray<SampledAudit> =>
+/** Sums the entries of each audit, and drops an audit that has left nothing out. */
+export const mergedAudits = (samples: ReadonlyArray<SampledAudit>): ReadonlyArray<SampledAudit> =>
   AUDITS.flatMap((audit) => {
-    const some = skippedIn(findings).filter(([, counts]) => counts[audit] > 0)
-    const skipped = some.reduce((sum, [, counts]) => sum + counts[audit], 0)
-    return skipped === 0 ? [] : [{ audit, skipped, functions: [...new Set(some.map(([name]) => name))].toSorted() }]
+    const some = samples.filter((one) => one.audit === audit && one.skipped > 0)
+    const functions = [...new Set(some.flatMap((one) => one.functions))].toSorted()
+    return some.length === 0 ? [] : [{ audit, skipped: some.reduce((sum, one) => sum + one.skipped, 0), functions }]
   })
+
+/** The calls that each audit has left out. */
+export const sampledAuditsOf = (findings: Findings): ReadonlyArray<SampledAudit> =>
+  mergedAudits(
+    skippedIn(findings).flatMap(([name, counts]) =>
+      AUDITS.map((audit) => ({ audit, skipped: counts[audit], functions: [name] }))
+    ),
+  )

@@ -8,6 +8,7 @@
  * @module
  */
 import { callbackCalls } from "../../../src/model/caught-error.ts"
+import { isObject } from "../../../src/model/values/plain.ts"
 import { assertInvariant } from "../assert-invariant.ts"
 import { type Constants, givenArguments } from "../state/constants.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
@@ -19,6 +20,11 @@ import { type Caller, RecordedCall } from "./recorded-call.ts"
 
 /** The sample has this many of a function's first calls, and as many of its first calls that use an object. */
 const FIRST_CALLS = 2_000
+/**
+ * The sample has this many further calls that use an object, for all functions together. A small model is then audited
+ * completely, even if one function makes most of its calls.
+ */
+const SPARE_CALLS = 2 ** 13
 /** The sample has one in this many of the later calls. It is prime, so as not to hit the same action instance each time. */
 const INTERVAL = 61
 /**
@@ -54,7 +60,8 @@ export class CallAuditor {
   /** The counts of callback calls and of received objects before the call. */
   #callbacks = 0
   #objects = 0
-  /** What the constants were sought in before the call. An abstract model's call can be nested in a concrete one's. */
+  #spareCalls = SPARE_CALLS
+  /** The watch to restore after the call: an abstract model's call can be nested in a concrete one's. */
   #outer: Constants["watching"]
 
   constructor(caller: AuditedCaller) {
@@ -83,9 +90,9 @@ export class CallAuditor {
   end({ stats }: MemoizedCall): void {
     if (!this.isSampled) return
     const { constants } = this.#orders
+    this.identity.compareElementsWithConstants(this.#objects)
     // The trials of earlier calls lacked a constant that this call has revealed.
     if (constants.isLate) stats.skipped.identity++
-    this.identity.compareElementsWithConstants()
     this.isSampled = false
     constants.watch(this.#outer)
   }
@@ -108,8 +115,9 @@ export class CallAuditor {
   samplesLate(memoized: MemoizedCall, result: number): boolean {
     const { isOn, isReview } = this.#orders
     if (!isOn || isReview || !isAudited(memoized, result) || !this.#usesObjects(memoized, result)) return false
-    const isDue = ++memoized.stats.objectCalls <= FIRST_CALLS || this.isNovel
+    const isFirst = ++memoized.stats.objectCalls <= FIRST_CALLS
     if (this.isSampled) return false
+    const isDue = isFirst || this.isNovel || this.#spareCalls-- > 0
     if (isDue) this.#sample()
     else memoized.stats.skipped.identity++
     return isDue
@@ -130,8 +138,12 @@ export class CallAuditor {
     if (decoder?.layout !== layout) return false
     const writes = decoder.writes(result)
     for (let at = 0; at < writes.length; at += 2) {
-      const field = writes[at]
-      if (layout.isValue(field) && recorder.isObject(field, layout.value(field, writes[at + 1]))) return true
+      const [field, number] = [writes[at], writes[at + 1]]
+      // The field of an element holds its count, and 0 removes it.
+      const isWritten = layout.isValue(field)
+        ? recorder.isObject(field, layout.value(field, number))
+        : number !== 0 && isObject(layout.elementOf(field))
+      if (isWritten) return true
     }
     return false
   }
@@ -180,7 +192,7 @@ export class CallAuditor {
     const { skipped } = memoized.stats
     if (needsOrders && !this.order.check(call)) skipped.order++
     call.restoreLog()
-    if ((needsObjects || hasNegativeZero) && !this.identity.check(call, needsObjects)) skipped.identity++
+    if (needsObjects || hasNegativeZero) this.identity.check(call, needsObjects, skipped)
     call.restoreLog()
     this.isReproduced = call.isReproduced
     return call

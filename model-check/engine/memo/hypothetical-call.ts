@@ -85,7 +85,8 @@ export class HypotheticalCall {
     const skipped = this.#calls.skippedCallsOf(this.#callee)
     if (order.isDue() && !order.check(call)) skipped.order++
     const isSampled = identity.samplesHypothetical()
-    if (!identity.check(call, isSampled) || !isSampled) skipped.identity++
+    if (!isSampled) skipped.identity++
+    identity.check(call, isSampled, skipped)
   }
 
   /**

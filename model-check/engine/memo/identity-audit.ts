@@ -7,21 +7,23 @@
  * - no object occurs twice;
  * - objects are the model's own constants, where possible.
  *
- * It also negates the zeros at locations to which `-0` has been written. A changed result is only a *suspicion*, since
+ * If that is cheap, it also tries the *aliasing patterns* in between, in which only some equal objects are the same.
+ * It negates the zeros at locations to which `-0` has been written. A changed result is only a *suspicion*, since
  * the model may never reach such a state. A search on plain objects then decides (`check/plain-search.ts`).
  *
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
 import { knownInstances } from "../../../src/model/values/instance.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
-import { givenArguments } from "../state/constants.ts"
+import { type Constants, givenArguments } from "../state/constants.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 import { mapParts } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { Location, ownerOf } from "../state/location.ts"
-import type { Suspicion } from "../state/varying-locations.ts"
+import type { SkippedCalls, Suspicion } from "../state/varying-locations.ts"
 import type { Recorder } from "./recorder.ts"
 import { type AuditedCall, runTrial } from "./trial.ts"
 
@@ -37,11 +39,21 @@ const SINGLE_ZEROS = 8
  */
 const HYPOTHETICAL_CALLS = 1_024
 
+/** The most aliasing patterns that are tried for one call: by default, and with `auditAll`. */
+const FEW_PATTERNS = 24
+const MAX_PATTERNS = 720
+/** By default, the trials of aliasing patterns have an allowance: this many at first, and more for each audited call. */
+const ALLOWANCE = 256
+const ALLOWANCE_PER_CALL = 1 / 8
+
 /**
  * Replaces a value with an equal one, which may differ in object identity or in the sign of a zero. One variation is
  * applied to all inputs of a repeated call.
  */
 type Variation = (value: unknown, at: Location) => unknown
+
+/** Repeats a call on varied inputs and the `originals` of its arguments, and reports a changed result as a suspicion. */
+type Attempt = (cause: Suspicion["cause"], vary: Variation, originals?: ModelCall["parameters"]) => void
 
 interface Input {
   readonly value: unknown
@@ -80,6 +92,33 @@ const unsharing = (): Variation => {
   return vary
 }
 
+/**
+ * Yields a variation for each aliasing pattern. In a pattern, each object is either an equal one that came earlier, the
+ * constant that it equals, or distinct from these. Each variation must be applied before the next is requested.
+ */
+function* aliasingPatterns(constants: Constants): Iterable<Variation> {
+  /** The choice for each object in turn, as the digits of an odometer. Missing digits are 0. */
+  let choices: Array<number> = []
+  for (;;) {
+    const [groups, seen] = [new Map<string, Array<object>>(), new Set<object>()]
+    const made: Array<{ readonly choice: number; readonly isLast: boolean }> = []
+    const vary: Variation = (value, at) => {
+      if (!isObject(value)) return value
+      const equals = getOrInsert(groups, at.owner.encode(value), () => [constants.find(value, at)].filter(isObject))
+      const choice = choices[made.length] ?? 0
+      made.push({ choice, isLast: choice >= equals.length })
+      if (choice < equals.length) return equals[choice]
+      const distinct = mapParts(value, at, vary, { copies: seen.size === seen.add(value).size })
+      equals.push(distinct)
+      return distinct
+    }
+    yield vary
+    const digit = made.findLastIndex(({ isLast }) => !isLast)
+    if (digit < 0) return
+    choices = made.slice(0, digit + 1).map(({ choice }, at) => at === digit ? choice + 1 : choice)
+  }
+}
+
 /** Audits the calls of a model's functions. */
 export class IdentityAudit {
   readonly #orders: InsertionOrders
@@ -96,8 +135,12 @@ export class IdentityAudit {
   #occurrences = new Map<object, ReadonlyArray<Occurrence>>()
   #cached = 0
   #hypothetical = 0
-  /** Maps the encoding of each object within an element of a set or bag to the slot of that element. */
-  readonly #inElements = new Map<string, number>()
+  #allowance = ALLOWANCE
+  /**
+   * Maps the encoding of each object within an element of a set or bag to the slot of that element, and to the value of
+   * `Recorder.objects` before the element was discovered.
+   */
+  readonly #inElements = new Map<string, { readonly slot: number; readonly since: number }>()
   /** The number of constants that have been compared with the elements. */
   #compared = 0
 
@@ -117,24 +160,31 @@ export class IdentityAudit {
   #addElement(element: object, slot: number, at: Location): void {
     const { hasEqualElements } = this.#recorder
     // The call that has written the element may have taken it from a constant.
-    this.#recorder.objects++
+    const since = this.#recorder.objects++
     if (hasEqualElements[slot]) return
     for (const { key } of this.#occurrencesIn(element, at)) {
-      const other = this.#orders.constants.known.has(key) ? slot : this.#inElements.get(key)
-      if (other === undefined) this.#inElements.set(key, slot)
+      const other = this.#orders.constants.known.has(key) ? slot : this.#inElements.get(key)?.slot
+      if (other === undefined) this.#inElements.set(key, { slot, since })
       else hasEqualElements[slot] = hasEqualElements[other] = true
     }
   }
 
-  /** Does the same for the constants that have been found since the last call. */
-  compareElementsWithConstants(): void {
-    const { known } = this.#orders.constants
-    if (known.size === this.#compared) return
-    for (const key of known.keys().drop(this.#compared)) {
-      const slot = this.#inElements.get(key)
-      if (slot !== undefined) this.#recorder.hasEqualElements[slot] = true
+  /**
+   * Compares the constants that a call has revealed with the elements of sets and bags.
+   *
+   * @param before - the value of `Recorder.objects` before the call.
+   */
+  compareElementsWithConstants(before: number): void {
+    const { constants } = this.#orders
+    if (constants.known.size === this.#compared) return
+    for (const key of constants.known.keys().drop(this.#compared)) {
+      const element = this.#inElements.get(key)
+      if (element === undefined) continue
+      this.#recorder.hasEqualElements[element.slot] = true
+      // Earlier calls may have received the element without any trial, and were not counted as left out.
+      if (element.since < before) constants.markLate()
     }
-    this.#compared = known.size
+    this.#compared = constants.known.size
   }
 
   /** Counts a call that a reduction makes outside any step, and returns whether its objects are to be varied. */
@@ -143,11 +193,11 @@ export class IdentityAudit {
   }
 
   /**
-   * Makes the trials of a call. Returns false if it has too many zeros to negate each.
+   * Makes the trials of a call, and counts it in `skipped` if it has too many cases to try each.
    *
    * @param variesObjects - if false, only the signs of zeros are varied.
    */
-  check<K>(call: AuditedCall<K | string>, variesObjects: boolean): boolean {
+  check<K>(call: AuditedCall<K | string>, variesObjects: boolean, skipped: SkippedCalls): void {
     const given = givenArguments.get(call.callee.parameters) ?? NONE
     const inputs = new Map<K | string, Input>()
     for (const [name, original] of Object.entries(given)) {
@@ -157,56 +207,85 @@ export class IdentityAudit {
       this.#arguments.add(original)
       this.#orders.constants.addArgument(original, at)
     }
-    call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
-    if (inputs.size === 0) return true
+    const addInputs = () => call.inputs((key, value, at) => void (inputs.has(key) || inputs.set(key, { value, at })))
+    addInputs()
 
-    /** Repeats the call on varied inputs, and reports a changed result as a suspicion. */
-    const attempt = (cause: Suspicion["cause"], vary: Variation, originals = NONE): void => {
+    const attempt: Attempt = (cause, vary, originals = NONE) => {
       const substitutes = substitutesOf(inputs, vary)
       for (const name in originals) substitutes.set(name, originals[name])
       if (substitutes.size === 0) return
       const result = runTrial(this.#orders, new Set(), () => call.repeat(substitutes))
+      addInputs()
       if (result === call.result || call.hasSameEffect?.(result) === true) return
       const { kind, name } = call.callee
       const variables = [...new Set(substitutes.keys().map((key) => inputs.get(key)!.at.name))]
       this.#orders.suspect({ cause, kind, name, variables, isAbstract: this.#isAbstract })
     }
 
-    if (variesObjects) {
-      const { hasConstant, hasEqual, hasRepeated } = this.#survey(inputs)
-      if (hasEqual) attempt("identity", sharing())
-      if (hasRepeated) attempt("identity", unsharing())
-      if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
+    let [hasAllPatterns, hasAllSigns] = [true, true]
+    // A trial may read further inputs, as in `a === b && b === c`. These must be varied together with the others.
+    for (let varied = 0; varied < inputs.size;) {
+      varied = inputs.size
+      hasAllPatterns = !variesObjects || this.#tryObjects(inputs, given, attempt)
+      hasAllSigns = !this.#orders.hasNegativeZero || this.#trySigns(attempt)
     }
-    if (!this.#orders.hasNegativeZero) return true
+    if (!hasAllPatterns) skipped.aliasing++
+    if (!hasAllSigns) skipped.identity++
+  }
+
+  /** Varies the identities of the objects in the inputs, and returns whether it has tried every aliasing pattern. */
+  #tryObjects(inputs: ReadonlyMap<unknown, Input>, given: ModelCall["parameters"], attempt: Attempt): boolean {
+    const { auditsAll, constants } = this.#orders
+    const { hasConstant, hasEqual, hasRepeated, patterns } = this.#survey(inputs, given)
+    if (hasEqual) attempt("identity", sharing())
+    if (hasRepeated) attempt("identity", unsharing())
+    if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
+    this.#allowance += ALLOWANCE_PER_CALL
+    // Two patterns are the extremes.
+    if (patterns <= 2) return true
+    if (patterns > (auditsAll ? MAX_PATTERNS : Math.min(this.#allowance, FEW_PATTERNS))) return false
+    for (const vary of aliasingPatterns(constants)) {
+      this.#allowance--
+      attempt("identity", vary)
+    }
+    return true
+  }
+
+  /** Negates all zeros that may stand for `-0`, and then one at a time. Returns whether it has negated each. */
+  #trySigns(attempt: Attempt): boolean {
     const all = this.#negating(() => true)
     attempt("negativeZero", all.vary)
     const singles = this.#orders.auditsAll ? all.zeros() : Math.min(all.zeros(), SINGLE_ZEROS)
     // A single zero has just been negated.
     if (singles === 1) return true
-    for (let one = 0; one < singles; one++) {
-      attempt("negativeZero", this.#negating((zero) => zero === one).vary)
-    }
+    for (let one = 0; one < singles; one++) attempt("negativeZero", this.#negating((zero) => zero === one).vary)
     return singles === all.zeros()
   }
 
   /**
    * Checks whether the inputs contain distinct but equal objects, the same object twice, or a copy of a model constant.
-   * Most inputs contain none of these, so the call need not be repeated.
+   * Most inputs contain none of these, so the call need not be repeated. `patterns` is an upper bound on the number of
+   * aliasing patterns.
    */
-  #survey(inputs: ReadonlyMap<unknown, Input>): { hasEqual: boolean; hasRepeated: boolean; hasConstant: boolean } {
-    const [objects, keys] = [new Set<object>(), new Set<string>()]
-    let [count, hasConstant] = [0, false]
-    for (const { at, value } of inputs.values()) {
+  #survey(inputs: ReadonlyMap<unknown, Input>, given: ModelCall["parameters"]) {
+    const objects = new Set<object>()
+    /** For each encoding: its occurrences so far. */
+    const counts = new Map<string, number>()
+    let [count, hasConstant, patterns] = [0, false, 1]
+    for (const [input, { at, value }] of inputs) {
       if (!isObject(value)) continue
+      // An argument's original is known, so no constant that is found later can be missing from its trials.
+      const isArgument = typeof input === "string" && input in given
       for (const { key, object } of this.#occurrencesIn(value, at)) {
+        const [earlier, isConstant] = [counts.get(key) ?? 0, isArgument || this.#orders.constants.has(key)]
         count++
         objects.add(object)
-        keys.add(key)
-        if (this.#orders.constants.has(key)) hasConstant = true
+        counts.set(key, earlier + 1)
+        hasConstant ||= isConstant
+        patterns *= earlier + Number(isConstant) + 1
       }
     }
-    return { hasEqual: keys.size < objects.size, hasRepeated: objects.size < count, hasConstant }
+    return { hasEqual: counts.size < objects.size, hasRepeated: objects.size < count, hasConstant, patterns }
   }
 
   #occurrencesIn(value: object, at: Location): ReadonlyArray<Occurrence> {

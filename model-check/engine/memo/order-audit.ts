@@ -186,18 +186,16 @@ class Trials<K> implements Finder {
    * skipped ones.
    */
   #tryAll(chosen: Iterable<Reordering>, spying?: Spying): number {
-    const decidingResult: Array<Location> = []
+    const decisive: Array<Location> = []
     let trials = 0
     for (const reordering of chosen) {
       trials++
       // Skip reorderings that involve a location which is already known to change the result on its own.
-      if (decidingResult.length > 0 && reordering.keys().some(({ location }) => decidingResult.includes(location))) {
-        continue
-      }
+      if (decisive.length > 0 && reordering.keys().some(({ location }) => decisive.includes(location))) continue
       if (spying?.reversed !== undefined && isReversal(reordering, spying.reversed)) continue
       if (reordering.size === 0 || !this.#changesResult(reordering, spying?.iterated)) continue
       const premises = this.#addDependence(reordering)
-      if (premises.length === 1) decidingResult.push(premises[0])
+      if (premises.length === 1) decisive.push(premises[0])
     }
     return trials
   }
@@ -290,7 +288,7 @@ export class OrderAudit {
 
   constructor(orders: InsertionOrders) {
     this.#orders = orders
-    this.#budget = new TrialBudget(orders.auditsAll)
+    this.#budget = new TrialBudget(orders)
   }
 
   /** Counts a call of a user's function, and returns whether the call should be passed to {@link check}. */

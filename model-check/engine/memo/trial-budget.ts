@@ -5,6 +5,7 @@
  *
  * @module
  */
+import type { InsertionOrders } from "../state/insertion-orders.ts"
 import { type ContainerKind, RANKS } from "../state/location.ts"
 import type { Container } from "../state/reordering.ts"
 
@@ -18,6 +19,8 @@ const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; rea
   table: { fixed: 24, varying: 120 },
   collection: { fixed: 720, varying: 720 },
 }
+/** A search's first trials at varying locations need no budget, so that a small model is audited completely. */
+const FREE_TRIALS = 2 ** 14
 /** Budgets are kept per container size. All sizes from this one upwards share one budget. */
 const MAX_SIZE = 32
 /**
@@ -53,11 +56,10 @@ export class TrialBudget {
   readonly #accounts = new Map<string, readonly [Account, Account]>()
   #pool = POOL
   #credit = CREDIT
-  readonly #isUnlimited: boolean
+  readonly #orders: InsertionOrders
 
-  /** @param isUnlimited - whether every call gets the most trials at the locations that vary. */
-  constructor(isUnlimited: boolean) {
-    this.#isUnlimited = isUnlimited
+  constructor(orders: InsertionOrders) {
+    this.#orders = orders
   }
 
   /**
@@ -90,7 +92,7 @@ export class TrialBudget {
   /** The most orders that may be enumerated for a container in one call; 0 if its budget is spent. */
   limit(account: Account, container: Container): number {
     const { kind = "struct", varies } = container.location
-    if (varies && this.#isUnlimited) return BUDGETS.collection.varying
+    if (varies && (this.#orders.auditsAll || this.#orders.trials < FREE_TRIALS)) return BUDGETS.collection.varying
     const spent = account.get(keyOf(container)) ?? 0
     const limit = Math.min(BUDGETS[kind].varying, this.#pool > 0 ? Infinity : GUARANTEED)
     // Until a location's insertion order is seen to vary, it gets only the `fixed` budget, since its order rarely

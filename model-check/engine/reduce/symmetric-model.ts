@@ -37,9 +37,10 @@ export class SymmetricModel {
     lists: ReadonlyArray<ReadonlyArray<string>>,
     budget: PermutationBudget,
     memory?: Memory,
+    auditAll?: boolean,
   ) {
     this.names = new SymmetricNames(lists, budget)
-    this.compiled = new CompiledModel(model, memory, equivarianceProver(this.names))
+    this.compiled = new CompiledModel(model, memory, equivarianceProver(this.names), auditAll)
     this.facts = FactPermutation.of(this.compiled.layout, this.names)
   }
 

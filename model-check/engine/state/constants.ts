@@ -8,6 +8,7 @@
  * @module
  */
 import { isImmutable } from "../../../src/model/values/immutable-cache.ts"
+import { key as keyOf } from "./fingerprint.ts"
 import { layerOf, objectsIn } from "./layer.ts"
 import { encodingOf, type Location } from "./location.ts"
 import { holdsInstance } from "./snapshot.ts"
@@ -27,6 +28,17 @@ export const givenArguments = new WeakMap<Arguments, Arguments>()
 const MAX_ENTRIES = 4_096
 
 const isSnapshot = (value: object): boolean => isImmutable(value) || holdsInstance(value)
+
+const hashOf = (encoding: string): number => keyOf(0, [], encoding)[0]
+
+/**
+ * An object's identity cannot be sent to another thread or stored, so each part of a search finds the constants itself.
+ * These are the hashes of the constants that a part has `found`, and of the values for which it has `lacked` one.
+ */
+export interface PortableConstants {
+  readonly found: ReadonlySet<number>
+  readonly lacked: ReadonlySet<number>
+}
 
 /** The constants that a search has seen so far. */
 export class Constants {
@@ -55,6 +67,7 @@ export class Constants {
    * objects again, that object is a constant.
    */
   readonly #first: Array<ReadonlySet<object>> = []
+  #merged: PortableConstants | undefined
   #runs = 0
   /** The number of objects that initial states have added. */
   #initial = 0
@@ -75,6 +88,12 @@ export class Constants {
     this.isLate = false
     this.#runs = 0
     this.#first.length = 0
+  }
+
+  /** Records that calls on a value were audited without the constant that it equals. */
+  markLate(): void {
+    this.isLate = true
+    this.#onLate()
   }
 
   /** Starts a run of the watched call. The first is the call itself, and the second a repetition or a trial. */
@@ -105,8 +124,31 @@ export class Constants {
 
   /** Whether a known constant has this encoding. If such a constant is found only later, `onLate` is called. */
   has(key: string): boolean {
-    if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
-    return this.#latest.has(key)
+    const isKnown = this.#latest.has(key)
+    if (this.#sought.size < MAX_ENTRIES && !this.#sought.has(key)) {
+      this.#sought.add(key)
+      if (!isKnown && this.#merged?.found.has(hashOf(key))) this.markLate()
+    }
+    return isKnown
+  }
+
+  /** The constants of this search, and of those that were merged into it. */
+  portable(): PortableConstants {
+    const lacked = this.#sought.difference(this.#latest)
+    return {
+      found: new Set([...this.#merged?.found ?? [], ...this.#latest.keys().map(hashOf)]),
+      lacked: new Set([...this.#merged?.lacked ?? [], ...lacked.keys().map(hashOf)]),
+    }
+  }
+
+  /** Adds the constants of another part of the search. Returns whether one part has lacked a constant of another. */
+  merge(other: PortableConstants): boolean {
+    const { found, lacked } = this.portable()
+    this.#merged = {
+      found: other.found.union(this.#merged?.found ?? new Set()),
+      lacked: other.lacked.union(this.#merged?.lacked ?? new Set()),
+    }
+    return !found.isDisjointFrom(other.lacked) || !lacked.isDisjointFrom(other.found)
   }
 
   /** The constant from which a snapshot at this location was most likely copied. */
@@ -123,10 +165,10 @@ export class Constants {
       const key = at.owner.encode(value)
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
-      if (found !== value && this.#sought.has(key) && this.watching === "call") {
-        this.isLate = true
-        this.#onLate()
-      }
+      // A full table no longer says which encodings were sought.
+      const wasSought = this.#sought.has(key) || this.#sought.size === MAX_ENTRIES ||
+        this.#merged?.lacked.has(hashOf(key)) === true
+      if (found !== value && wasSought && this.watching === "call") this.markLate()
       this.#byLocation.set(key, located.set(at, value))
       this.#latest.set(key, value)
     }

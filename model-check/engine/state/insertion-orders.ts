@@ -18,7 +18,7 @@ import { cacheLocation, locationOf } from "../../../src/model/values/immutable-c
 import { type InstanceConverter, knownInstances, plainOf } from "../../../src/model/values/instance.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
-import { Constants } from "./constants.ts"
+import { Constants, type PortableConstants } from "./constants.ts"
 import { type ContainerKind, ITEM, Location, ownerOf, RANKS } from "./location.ts"
 import { isSignPath, negativeZerosIn, signPathOf } from "./negative-zeros.ts"
 import { holdsInstance } from "./snapshot.ts"
@@ -54,8 +54,9 @@ export interface PortableOrders {
   /** The findings of the identity audit. Absent from the checkpoints of 0.8.0 and before. */
   readonly suspicions?: ReadonlyArray<Suspicion>
   readonly hasLateConstant?: boolean
-  /** The calls that the audits have left out, by function. Absent from the checkpoints of 0.9.0 and before. */
+  /** The calls that the audits have left out, by function. Absent, like `constants`, from checkpoints up to 0.9.0. */
   readonly skipped?: ReadonlyMap<string, SkippedCalls>
+  readonly constants?: PortableConstants
 }
 
 /** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
@@ -225,7 +226,7 @@ export class InsertionOrders {
 
   /** The counts of a function's calls that the audits have left out. The audits increase them. */
   skippedCallsOf(name: string): SkippedCalls {
-    const skipped = this.#skipped.get(name) ?? { purity: 0, order: 0, identity: 0 }
+    const skipped = this.#skipped.get(name) ?? { purity: 0, order: 0, identity: 0, aliasing: 0 }
     this.#skipped.set(name, skipped)
     return skipped
   }
@@ -263,6 +264,7 @@ export class InsertionOrders {
       suspicions: [...this.#varying.suspicions.values()],
       hasLateConstant: this.#varying.hasLateConstant,
       skipped: structuredClone(this.#skipped),
+      ...this.isOn && { constants: this.constants.portable() },
       locations: this.locations()
         .filter(({ orders, varies }) => varies || orders.size > 0)
         .map(({ orders, path, trials, varies }) => ({
@@ -288,6 +290,10 @@ export class InsertionOrders {
     if (!this.isOn) return
     for (const suspicion of identities.suspicions ?? []) this.suspect(suspicion)
     this.#varying.hasLateConstant ||= identities.hasLateConstant === true
+    if (identities.constants !== undefined && this.constants.merge(identities.constants)) {
+      this.constants.markLate()
+      this.skippedCallsOf("any function that reads a constant").identity++
+    }
     this.trials += trials
     for (const [name, counts] of skipped ?? []) {
       for (const audit of AUDITS) this.skippedCallsOf(name)[audit] += counts[audit]

@@ -26,7 +26,7 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 export type MissedCalls = "earlier" | "all"
 
 /** The audits that repeat calls. */
-export const AUDITS = ["purity", "order", "identity"] as const
+export const AUDITS = ["purity", "order", "identity", "aliasing"] as const
 
 /** The number of a function's calls that each audit has left out, although it might have found a mistake in them. */
 export type SkippedCalls = { [audit in (typeof AUDITS)[number]]: number }
@@ -48,13 +48,18 @@ export class VaryingLocations {
    */
   isReview = false
   /** The option `auditAll`: the audits take no sample. */
-  auditsAll = false
+  readonly auditsAll: boolean
   /** For each search: the calls that its audits have left out, by function, such as `action save`. */
   readonly skipped: Array<ReadonlyMap<string, SkippedCalls>> = []
   readonly #keys: Set<string>
 
-  constructor(paths: ReadonlyArray<Location["path"]> = [], onMissed: (calls: MissedCalls) => void = () => {}) {
+  constructor(
+    paths: ReadonlyArray<Location["path"]> = [],
+    auditsAll = false,
+    onMissed: (calls: MissedCalls) => void = () => {},
+  ) {
     this.paths = [...paths]
+    this.auditsAll = auditsAll
     this.onMissed = onMissed
     this.#keys = new Set(paths.map((path) => JSON.stringify(path)))
   }

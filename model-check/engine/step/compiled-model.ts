@@ -14,6 +14,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { DISABLED } from "../abi.ts"
 import { Memory } from "../memory.ts"
 import type { Layout } from "../state/layout.ts"
+import { VaryingLocations } from "../state/varying-locations.ts"
 import { Gates } from "./gates.ts"
 import { after, type Written } from "./outcomes.ts"
 import { compile, type ProverFactory, type Transitions } from "./transitions.ts"
@@ -84,12 +85,13 @@ export class CompiledModel {
   /**
    * @param memory - accounts for the memory of memoised results.
    * @param prover - verifies the result of each call. Trace validation uses it to check that a model is symmetric.
+   * @param auditAll - as in the options of `check`.
    * @throws a ModelError.
    */
-  constructor(model: AnyModel, memory = new Memory(), prover?: ProverFactory) {
+  constructor(model: AnyModel, memory = new Memory(), prover?: ProverFactory, auditAll = false) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.model = model
-    this.transitions = compile(underView(model), { memory, prover })
+    this.transitions = compile(underView(model), { memory, prover, varying: new VaryingLocations([], auditAll) })
     this.layout = this.transitions.layout
     this.#gates = new Gates(this.layout)
   }

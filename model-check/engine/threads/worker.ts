@@ -70,8 +70,7 @@ port.on("message", async (request: Request) => {
     }
     const other = difference(identity, { ...identityOf(model, options), ...probe(model, {}, shared.sizes.probe) })
     if (other !== undefined) throw new Error(`when the model is loaded again, ${other}`)
-    const audits = new VaryingLocations(varying)
-    audits.auditsAll = options.auditAll === true
+    const audits = new VaryingLocations(varying, options.auditAll)
     searchThread = new SearchThread(model, { ...options, varying: audits }, shared, thread)
   } catch (error) {
     return respond({ search, reason: error instanceof Error ? error.message : String(error) })

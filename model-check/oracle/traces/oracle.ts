@@ -117,11 +117,15 @@ export class Oracle {
     this.#model = model
     this.#options = options
     this.#coverage = new TraceCoverage(model)
-    this.#compiled = new CompiledModel(model)
+    this.#compiled = this.#compile()
     this.#symmetry = new TraceSymmetry(this.#compiled)
     this.#search = this.#searchOf(new LoggedEvents([[]]))
     this.#readings = readingsOf(model)
     this.#resetFallbacks()
+  }
+
+  #compile(): CompiledModel {
+    return new CompiledModel(this.#model, undefined, undefined, this.#options.auditAll)
   }
 
   /** Starts a new trace. */
@@ -287,7 +291,7 @@ export class Oracle {
     this.#coverage.replay(this.#search.path)
     this.#search.clearVisited()
     if (this.#compiled.layout.memory.exceeded) {
-      this.#compiled = new CompiledModel(this.#model)
+      this.#compiled = this.#compile()
       this.#symmetry = new TraceSymmetry(this.#compiled)
     }
     events.retained.flat().forEach((expected) => this.#admit(expected))

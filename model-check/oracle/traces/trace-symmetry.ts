@@ -71,8 +71,8 @@ export class TraceSymmetry {
   }
 
   #make(lists: Lists, budget: PermutationBudget): SymmetricModel {
-    const { layout: { memory }, model, transitions } = this.#compiled
-    const made = new SymmetricModel(model, lists, budget, memory)
+    const { layout: { memory, orders }, model, transitions } = this.#compiled
+    const made = new SymmetricModel(model, lists, budget, memory, orders.auditsAll)
     this.findings.push(made.compiled.layout.orders.findings)
     for (const { call: { callee } } of transitions.instances) made.compiled.admit(callee.name, callee.parameters)
     return made

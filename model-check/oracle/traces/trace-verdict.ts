@@ -26,15 +26,24 @@ export interface OracleOptions {
   readonly milliseconds?: number
   /** The memory limit of the search in bytes; 1 GiB by default. */
   readonly bytes?: number
+  /** Audits every call of a model function, as in `check`. By default `Oracle.sampledAudits` counts those left out. */
+  readonly auditAll?: boolean
 }
 
 /** Rejects unknown options and invalid limits. */
 export const validate = (options: OracleOptions): void => {
-  withKnownKeys("the options of an Oracle", options, ["unlogged", "unloggedActions", "milliseconds", "bytes"])
-  const { bytes = 1, milliseconds = 1, unlogged = 0 } = options
+  withKnownKeys("the options of an Oracle", options, [
+    "unlogged",
+    "unloggedActions",
+    "milliseconds",
+    "bytes",
+    "auditAll",
+  ])
+  const { auditAll = false, bytes = 1, milliseconds = 1, unlogged = 0 } = options
   const fail = (name: string, value: unknown, what: string): never => {
     throw new InvalidDefinition({ reason: `${name} is ${show(value)}; expected ${what}` })
   }
+  if (typeof auditAll !== "boolean") fail("auditAll", auditAll, "true or false")
   if (!(unlogged === Infinity || (Number.isInteger(unlogged) && unlogged >= 0))) {
     fail("unlogged", unlogged, "a non-negative integer")
   }

@@ -29,10 +29,10 @@ export const auditFields = {
     }),
   ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
   sampledAudits: Schema.optionalKey(Schema.Array(Schema.Struct({
-    audit: Schema.Literals(["purity", "order", "identity"]),
+    audit: Schema.Literals(["purity", "order", "identity", "aliasing"]),
     skipped: Count,
     functions: Schema.Array(Schema.String),
-  }))).annotate({ description: "the calls that each audit left out, and that --audit-all includes" }),
+  }))).annotate({ description: "the calls that each audit left out; --audit-all audits them too" }),
 }
 
 /** An error that a shipped protocol caught in a user's callback, as JSON. */

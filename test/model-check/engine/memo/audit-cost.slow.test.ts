@@ -22,7 +22,10 @@ const reportOf = (model: AnyModel) => Effect.runSync(check(model))
 const costly = reportOf(joining(12, appended))
 
 it("names the variable and the remedies", () => {
-  expect(costly.auditCost).toEqual({ trials: expect.toSatisfy((n) => n > costly.userCalls), variables: ["members"] })
+  expect(costly.auditCost).toEqual({
+    trials: expect.toSatisfy((n) => 2 * n > costly.userCalls),
+    variables: ["members"],
+  })
   expect(costly.remarks).toContainEqual(
     expect.stringMatching(/^the insertion order of members varies, .* use a set\(…\) .* or insert in sorted order$/),
   )

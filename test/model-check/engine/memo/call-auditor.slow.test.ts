@@ -1,7 +1,8 @@
 /** A call that an audit leaves out appears in the report, and `auditAll` leaves none out. */
-import { Schema } from "effect"
+import { Effect, Schema } from "effect"
 import { afterAll, describe, expect, it } from "vitest"
 import { Budget } from "../../../../model-check/check/budget.ts"
+import { check } from "../../../../model-check/check/check.ts"
 import { type CheckOptions, engineOptions } from "../../../../model-check/check/options.ts"
 import { OrderReview } from "../../../../model-check/check/order-review.ts"
 import { searchOf } from "../../../../model-check/check/phase-search.ts"
@@ -12,13 +13,14 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
-import { add, list, range, record, set, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, list, range, record, remove, set, variables } from "../../../../src/index.ts"
 import { isOrderIndependent, orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { checked } from "../../mistakes/entry-points.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
+import { runnersInMemory } from "../cluster/runners-in-memory.ts"
 import { runToEnd } from "../threads/report-summary.ts"
-import { load } from "./late-models.ts"
+import { LATE, load } from "./late-models.ts"
 
 const threads = new Threads(1)
 afterAll(() => threads.end())
@@ -28,7 +30,8 @@ const auditsOf = ({ sampledAudits = [] }: Report) => sampledAudits.map(({ audit 
 const failingWith = (_tag: string) => expect.objectContaining({ _tag })
 
 const Job = Schema.Struct({ size: Schema.Int })
-const STEPS = 2_100
+/** Enough steps to use up the first calls of one function, and the spare calls. */
+const STEPS = 10_500
 
 describe.each(
   [
@@ -61,11 +64,13 @@ describe.each(
 describe("a checkpoint", () => {
   it("keeps the counts of skipped calls, and cannot be resumed with auditAll", () => {
     const checkpoint = { folder: scratchFolder({}) }
-    const first = checked(load("identity"), { checkpoint, maxDepth: 2_040 })
+    const first = checked(load("identity"), { checkpoint, maxDepth: LATE.identity - 10 })
     expect([auditsOf(first), first.remarks]).toEqual([["purity", "identity"], undefined])
     expect(() => checked(load("identity"), { checkpoint, auditAll: true })).toThrow("the option auditAll is new")
     // The few calls of the resumed search are all among its first.
-    expect(checked(load("identity"), { checkpoint, maxDepth: 2_045 }).sampledAudits).toEqual(first.sampledAudits)
+    expect(checked(load("identity"), { checkpoint, maxDepth: LATE.identity - 5 }).sampledAudits).toEqual(
+      first.sampledAudits,
+    )
   })
 
   it("resumes with auditAll", () => {
@@ -122,6 +127,17 @@ describe("the sample", () => {
     expect(checked(late, { auditAll: true })).not.toHaveProperty("sampledAudits")
   })
 
+  it("includes all calls of a small model, even if its order varies", () => {
+    const { action, always, model } = variables({ n: Schema.Int, job: Job, waiting: Schema.ReadonlySet(Schema.String) })
+    const small = model({
+      name: "small",
+      initial: [new Set("abc"), new Set("bac")].map((waiting) => ({ n: 0, job: DONE, waiting })),
+      actions: { tick: action(({ n }) => n < 2_500 && { n: n + 1, job: { size: n + 1 } }) },
+      properties: { safe: always(({ job, waiting }) => [...waiting].length + job.size > 0) },
+    })
+    expect(checked(small)).not.toHaveProperty("remarks")
+  })
+
   it("is no limit once a search on plain objects has confirmed the verdict", () => {
     const suspected = model({
       name: "suspected",
@@ -174,7 +190,9 @@ describe("split variables", () => {
   })
 
   it("are sampled for identity if two sets have equal elements", () => {
-    expect(checked(modelOf(1)).sampledAudits).toMatchObject([{}, { audit: "identity", functions: ["property sum"] }])
+    expect(checked(modelOf(1)).sampledAudits).toContainEqual(
+      expect.objectContaining({ audit: "identity", functions: ["property sum"] }),
+    )
   })
 })
 
@@ -184,12 +202,13 @@ it("counts a call that reads objects from the cached copy of a numbered record",
   const rows = model({
     name: "rows",
     initial: { n: 0, jobs: { 0: { size: 0 }, 1: { size: 1 } } },
-    actions: { tick: action(({ n }) => n < 3_000 && { n: n + 1 }) },
+    actions: { tick: action(({ n }) => n < 9_000 && { n: n + 1 }) },
     properties: { first: both, second: both },
   })
-  const [purity, identity] = checked(rows).sampledAudits!
+  const [, identity] = checked(rows).sampledAudits!
   expect(identity.functions).toEqual(["property first", "property second"])
-  expect(identity.skipped).toBeGreaterThan(0.6 * purity.skipped)
+  // Of the 18,000 calls, the first and the spare ones are about 12,200.
+  expect(identity.skipped).toBeGreaterThan(5_000)
 })
 
 describe("trace validation", () => {
@@ -213,12 +232,114 @@ describe("trace validation", () => {
   })
 
   it("counts the calls that it has not audited", () => {
-    const oracle = new Oracle(load("identity"))
-    expect(oracle.judge(range(1, 2_040).map(() => ({ action: "tick" })))).toEqual({
+    const { action, model } = variables({ job: Job })
+    const actions = { tick: action(({ job }) => ({ job: { size: job.size + 1 } })) }
+    const oracle = new Oracle(model({ name: "growing", initial: { job: { size: 0 } }, actions }))
+    expect(oracle.judge(range(1, STEPS).map(() => ({ action: "tick" })))).toEqual({
       verdict: "consistent",
       unlogged: 0,
     })
     expect(oracle.sampledAudits).toMatchObject([{ audit: "purity" }, { audit: "identity", functions: ["action tick"] }])
+  })
+
+  it("audits every call with auditAll", () => {
+    const ticks = range(0, LATE.purity).map(() => ({ action: "tick" }))
+    expect(new Oracle(load("purity")).judge(ticks).verdict).toBe("consistent")
+    expect(() => new Oracle(load("purity"), { auditAll: true }).judge(ticks)).toThrow(failingWith("ImpureFunction"))
+  })
+})
+
+describe("equal objects", () => {
+  const { action, always, model } = variables({ a: Job, b: Job, c: Job, all: Schema.Array(Job) })
+  const initial = { a: { size: 1 }, b: { size: 2 }, c: { size: 3 }, all: [] }
+  type State = Pick<typeof initial, "a" | "b" | "c">
+  const writing = (write: (job: State["a"]) => {}, holds: (s: State & { all: ReadonlyArray<State["a"]> }) => boolean) =>
+    model({
+      name: "aliased",
+      initial,
+      actions: { write: action(() => write({ size: 0 })) },
+      properties: { safe: always(holds) },
+    })
+
+  it.each([
+    ["two of three", writing((a) => ({ a, b: a, c: { ...a } }), ({ a, b, c }) => !(a === b && b !== c))],
+    ["a third that only a trial reads", writing((a) => ({ a, b: a, c: a }), (s) => !(s.a === s.b && s.b === s.c))],
+    [
+      "one pair of two",
+      writing((a) => ({ all: [a, a, { size: 4 }, { size: 4 }] }), ({ all }) => all[0] !== all[1] || all[2] === all[3]),
+    ],
+  ])("fail the check if the verdict depends on sharing %s", (_, aliased) => {
+    expect(checked(orderIndependent(aliased)).verdict).toBe("holds")
+    expect(() => checked(aliased)).toThrow(failingWith("IdentityDependent"))
+  })
+
+  it("are counted, without a remark, if they have too many aliasing patterns", () => {
+    const many = writing((a) => ({ all: [a, a, { ...a }, a, a] }), ({ all }) => new Set(all).size !== 2)
+    const { remarks, sampledAudits } = checked(many)
+    expect([sampledAudits, remarks]).toEqual([
+      [{ audit: "aliasing", skipped: 1, functions: ["property safe"] }],
+      undefined,
+    ])
+    expect(() => checked(many, { auditAll: true })).toThrow(failingWith("IdentityDependent"))
+  })
+})
+
+it.each([2_100, STEPS])("reports a constant that replaces an equal element of a set after %i steps", (steps) => {
+  const { action, always, model } = variables({ n: Schema.Int, jobs: set(Job) })
+  const DONE = { size: 0 }
+  const late = model({
+    name: "late element",
+    initial: { n: 0, jobs: [] },
+    actions: {
+      tick: action(({ n }) =>
+        n <= steps && { n: n + 1, jobs: n % 2 === 1 ? remove(DONE) : add(n === steps ? DONE : { size: 0 }) }
+      ),
+      fill: action(({ n }) => n <= steps && n % 2 === 0 && { n: n + 1, jobs: add({ size: 0 }) }),
+    },
+    properties: { running: always(({ jobs }) => ![...jobs].includes(DONE)) },
+  })
+  expect(checked(late).remarks).toEqual([expect.stringContaining("object identity")])
+  expect(() => checked(late, { auditAll: true })).toThrow(failingWith("IdentityDependent"))
+})
+
+describe("a cluster", () => {
+  const onCluster = (model: AnyModel, options: CheckOptions) =>
+    Promise.all(
+      runnersInMemory(2).map((cluster) =>
+        Effect.runPromise(
+          Effect.match(check(model, { ...options, cluster }), {
+            onSuccess: (report) => [report.verdict, ...auditsOf(report)].join(),
+            onFailure: ({ reason }) => reason._tag,
+          }),
+        )
+      ),
+    )
+
+  it("audits every call with auditAll", async () => {
+    const { action, always, model } = variables({ n: Schema.Int })
+    const wide = model({
+      name: "wide",
+      initial: { n: 1 },
+      actions: { split: action({ bit: [0, 1] }, ({ n }, { bit }) => n < 4_096 && { n: 2 * n + bit }) },
+      properties: { positive: always(({ n }) => n > 0) },
+    })
+    expect(await onCluster(wide, {})).toEqual(["holds,purity", "holds,purity"])
+    expect(await onCluster(wide, { auditAll: true })).toEqual(["holds", "holds"])
+  })
+
+  it("finds a constant that one runner writes and another reads", async () => {
+    const { action, always, model } = variables({ n: Schema.Int, job: Schema.NullOr(Job) })
+    const DONE = { size: 0 }
+    const finishing = model({
+      name: "finishing",
+      initial: { n: 0, job: null },
+      actions: { finish: action(({ n }) => n === 0 && { n: 1, job: DONE }) },
+      properties: { running: always(({ job }) => job !== DONE) },
+    })
+    // The seed decides which runner owns each state.
+    for (const seed of range(0, 7)) {
+      expect(await onCluster(finishing, { seed })).toEqual(["IdentityDependent", "IdentityDependent"])
+    }
   })
 })
 

@@ -137,7 +137,7 @@ long("holds with auditAll for random programs that start after the first calls, 
         fc.pre(outcomeOf(orderIndependent(modelOf(names, invariant)), {}) === "holds")
         const late = model({
           name: "late program",
-          initial: { ...INITIAL, steps: -2_020 },
+          initial: { ...INITIAL, steps: -6_200 },
           actions: {
             step: action(
               { name: names },

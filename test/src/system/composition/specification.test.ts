@@ -15,6 +15,7 @@ import {
   standsFor,
   subsystem,
   system,
+  variables,
   variant,
 } from "../../../../src/index.ts"
 import { atomicService } from "../../../../src/replication/index.ts"
@@ -88,6 +89,34 @@ it("assumes the refinement if a limit ends its check, also in a variant", () => 
   const changed = variant(whole(part), "changed", () => ({}))
   expect(remarksOn(changed, { maxStates: 3 })?.[0]).toMatch(/assumed, not checked; the check of .* is incomplete$/)
   expect(remarksOn(changed)?.[0]).toContain("which refines it")
+})
+
+/** A system whose obligation is this property of a counter, whose steps make two equal objects the same. */
+const withObligation = (holds: (s: { n: number; a: object; b: object }) => boolean, steps: number): AnyModel => {
+  const { action, always, model } = variables({
+    n: Schema.Int,
+    a: Schema.Array(Schema.Int),
+    b: Schema.Array(Schema.Int),
+  })
+  const tick = action(({ a, n }) => n < steps && { n: n + 1, b: a })
+  const initial = { n: 0, a: [], b: [] }
+  const counter = model({ name: "counter", initial, actions: { tick }, properties: { safe: always(holds) } })
+  const obligations = [{ model: counter, source: "counters", assumed: "assumed", checked: "checked" }]
+  return whole({ ...dial("a dial", [1]).definition, obligations })
+}
+
+it("assumes an obligation whose verdict depends on object identity", () => {
+  expect(remarksOn(withObligation(({ a, b }) => a !== b, 1))).toEqual([
+    "part: assumed; the check of counters is incomplete",
+  ])
+})
+
+it("reports the calls that the audits of an obligation have left out, and audits them with auditAll", () => {
+  const model = withObligation(({ n }) => n >= 0, 2_100)
+  const run = (options: CheckOptions) => Effect.runSync(check(model, options)).sampledAudits?.[0]
+  const sample = { audit: "purity", skipped: expect.any(Number), functions: ["property safe of counters"] }
+  // The second check takes the obligation's result from a cache.
+  expect([run({}), run({}), run({ auditAll: true })]).toEqual([sample, sample, undefined])
 })
 
 it.each([
