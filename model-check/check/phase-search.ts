@@ -3,7 +3,13 @@
  *
  * @module
  */
-import { LIVENESS_FORMAT, type OpenFolder, openFolder, safetyFolderIn } from "../engine/checkpoint/checkpoint-folder.ts"
+import {
+  LIVENESS_FORMAT,
+  type OpenFolder,
+  openFolder,
+  readIdentity,
+  safetyFolderIn,
+} from "../engine/checkpoint/checkpoint-folder.ts"
 import { ResumableSearch } from "../engine/checkpoint/resumable-search.ts"
 import { modelUnder } from "../engine/checkpoint/stored-rules.ts"
 import { ClusterSearch } from "../engine/cluster/cluster-search.ts"
@@ -46,11 +52,18 @@ export const searchOf = (phase: Phase, requested: CheckOptions, onAudited?: () =
   if (on.has("reduce")) return new DeadMessageSearch(model, options)
   if (on.has("obsolete")) return new ObsoleteSearch(model, options)
 
-  const checkpoint = requested.checkpoint && {
-    folder: name === "safety" ? safetyFolderIn(requested.checkpoint.folder) : requested.checkpoint.folder,
+  const root = requested.checkpoint?.folder
+  const folder = root !== undefined && name === "safety" ? safetyFolderIn(root) : root
+  const checkpoint = folder === undefined ? undefined : {
+    folder,
     // `touchstone resume` plans again from the stored options, so these are the requested ones.
     // The identity has the source text of the user's actions, which earlier settings would hide in wrappers.
-    identity: storedIdentityOf(phase.model, engineOptions(requested), requested.checkpoint.given),
+    identity: storedIdentityOf(
+      phase.model,
+      engineOptions(requested),
+      requested.checkpoint?.given,
+      readIdentity(folder),
+    ),
   }
   if (on.has("cluster")) return new ClusterSearch(model, options, { runners: requested.cluster!, checkpoint })
   if (checkpoint === undefined && !on.has("threads")) return new ExplicitSearch(model, options)

@@ -11,6 +11,7 @@
 import type { Found } from "../check/checks.ts"
 import type { SafetyResults } from "../explore/search.ts"
 import type { Counts } from "../transfer/partial-report.ts"
+import { inThisRealm } from "../transfer/portable.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
 import { CheckpointFailed, DifferentSearch } from "./checkpoint-failed.ts"
 
@@ -301,7 +302,7 @@ class InputFile {
   *values(): Generator<unknown> {
     for (let at = 0; at < this.size - CHECKSUM_BYTES;) {
       const [length = 0] = new Float64Array(this.at(at, LENGTH_BYTES).buffer)
-      yield node().v8.deserialize(this.at(at + LENGTH_BYTES, length))
+      yield inThisRealm(node().v8.deserialize(this.at(at + LENGTH_BYTES, length)))
       at += LENGTH_BYTES + length
     }
   }

@@ -15,6 +15,7 @@ import type { Progress } from "../report.ts"
 import { countsOf, type PartialReport, partialReportOf } from "../transfer/partial-report.ts"
 import { PartitionedTraceStore } from "../transfer/partitioned-trace-store.ts"
 import { type PortableTrace, portableTraceTo } from "../transfer/portable-trace.ts"
+import { inThisRealm } from "../transfer/portable.ts"
 import type { StateTransfer } from "../transfer/state-transfer.ts"
 import { LevelBarrier } from "./level-barrier.ts"
 import { type SearchTree, searchTreeOf } from "./search-tree.ts"
@@ -235,5 +236,6 @@ const send = ({ transfers }: SharedMemory, thread: number, transfer: StateTransf
 const receive = ({ transfers }: SharedMemory, thread: number): StateTransfer | undefined => {
   const buffer = transfers[thread]
   const [length = 0] = new Float64Array(buffer.buffer, 0, 1)
-  return length === 0 ? undefined : v8().deserialize(buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length)) as StateTransfer
+  if (length === 0) return undefined
+  return inThisRealm(v8().deserialize(buffer.slice(LENGTH_BYTES, LENGTH_BYTES + length))) as StateTransfer
 }

@@ -9,6 +9,7 @@ import type { VaryingLocations } from "../state/varying-locations.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 import type { PartialReport } from "../transfer/partial-report.ts"
 import type { PortableTrace } from "../transfer/portable-trace.ts"
+import { inThisRealm } from "../transfer/portable.ts"
 import type { SearchTree } from "./search-tree.ts"
 import type { SharedMemory } from "./shared-memory.ts"
 
@@ -116,7 +117,7 @@ export class Threads {
 
   #receive(thread: number): WorkerResponse | undefined {
     const { port } = this.#threads[thread - 1]
-    return (node().receiveMessageOnPort(port) as { readonly message: WorkerResponse } | undefined)?.message
+    return inThisRealm(node().receiveMessageOnPort(port)?.message) as WorkerResponse | undefined
   }
 
   /** Whether a worker has died, for example because its heap was full. */

@@ -48,8 +48,10 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     session.post(method, parameters, (_, result) => response = result)
     return response
   }
+  // The inspector evaluates in the main context, whereas Jest runs this module in another.
+  const main: object = globalThis.process.getBuiltinModule("node:vm").runInThisContext("this")
   const isBuiltIn = (candidate: Function): boolean => {
-    Reflect.set(globalThis, HANDLE, candidate)
+    Reflect.set(main, HANDLE, candidate)
     const { objectId } = post("Runtime.evaluate", { expression: HANDLE }).result
     const { internalProperties = [] } = post("Runtime.getProperties", { objectId, ownProperties: true })
     const location = internalProperties.find(({ name }: { name: string }) => name === "[[FunctionLocation]]")
@@ -68,7 +70,7 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params.url))
     return new Set([...new Set(functions)].filter(isBuiltIn))
   } finally {
-    Reflect.deleteProperty(globalThis, HANDLE)
+    Reflect.deleteProperty(main, HANDLE)
     session.disconnect()
   }
 }

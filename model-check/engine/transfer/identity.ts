@@ -170,15 +170,25 @@ export const identityOf = (model: AnyModel, options: SearchOptions, given: Searc
 /**
  * The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so that a checkpoint stays
  * valid after an upgrade.
+ *
+ * @param stored - the identity of the checkpoint to resume, if any. Up to 0.9.0, one written under Jest has digests of
+ *   Touchstone's source text. Those that match today's text are adopted.
  */
 export const storedIdentityOf = (
   model: AnyModel,
   options: SearchOptions,
   given: SearchIdentity = {},
+  stored?: SearchIdentity,
 ): SearchIdentity => {
   const parts = [...Object.values<Action<any>>(model.actions), ...Object.values(model.properties)]
   const functions = [...parts.flatMap(Object.values), model.constraint, ...innerFunctions(model).map(([, one]) => one)]
-  return identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
+  const now = identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
+  // Format 2, which has a version, is migrated by `fromFormat2`.
+  if (stored === undefined || VERSION in stored) return now
+  const adopted = Object.entries(identity(model, options, given, new Set())).filter(([name, text]) =>
+    stored[name] === text
+  )
+  return { ...now, ...Object.fromEntries(adopted) }
 }
 
 /**

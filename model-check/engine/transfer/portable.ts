@@ -75,3 +75,26 @@ export const revived = (value: unknown, codec: InstanceCodec): unknown => {
   const of = Array.isArray(value) ? nameOf(value[0]) : undefined
   return of === undefined ? mapChildren(value, part) : codec.revival(of)?.(part((value as ReadonlyArray<unknown>)[1]))
 }
+
+/**
+ * Deserialised data, with the prototypes of this realm. Under Jest, Node creates it in another, where it would not count
+ * as plain data. Typed arrays and class tags work in any realm.
+ */
+export const inThisRealm = (value: unknown): unknown => {
+  if (typeof value !== "object" || value instanceof Object) return value
+  const items = () => Array.from(value as Iterable<unknown>, inThisRealm)
+  switch (Object.prototype.toString.call(value)) {
+    case "[object Array]":
+      return items()
+    case "[object Set]":
+      return new Set(items())
+    case "[object Map]":
+      return new Map(items() as Array<[unknown, unknown]>)
+    case "[object Date]":
+      return new Date(value as unknown as Date)
+    case "[object Object]":
+      return Object.fromEntries(Object.entries(value!).map(([key, item]) => [key, inThisRealm(item)]))
+    default:
+      return value
+  }
+}
