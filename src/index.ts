@@ -38,7 +38,7 @@ export * from "./model/variables/domain.ts"
 export { sampled } from "./model/variables/sampled.ts"
 export * from "./model/variables/variable.ts"
 export { variant } from "./model/variant.ts"
-export { type Named, named, type Processes, type SystemDefinition } from "./system/blueprint.ts"
+export { type Named, named, type Processes, type ProcessNamed, type SystemDefinition } from "./system/blueprint.ts"
 export {
   type ComposedProcess,
   composedProcess,

@@ -54,6 +54,12 @@ const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
 /** A deprecated member of a type literal, with its comment. */
 const DEPRECATED_MEMBER = /^ *\/\*\* @deprecated .*\*\/\n.*[^{(\n]\n/gm
 
+/** Whether a name refers to an interface that its module does not export. */
+const isLocalInterface = (name: ts.Node, checker: ts.TypeChecker): boolean =>
+  checker.getSymbolAtLocation(name)?.declarations?.every((node) =>
+    ts.isInterfaceDeclaration(node) && node.modifiers === undefined && ts.isExternalModule(node.getSourceFile())
+  ) === true
+
 /** A declaration's source without its body, its `export` and its indentation. */
 export const signatureOf = (node: ts.Node, checker: ts.TypeChecker): string => {
   const source = node.getSourceFile()
@@ -68,9 +74,13 @@ export const signatureOf = (node: ts.Node, checker: ts.TypeChecker): string => {
     declaration.type !== undefined || ts.isConstructorDeclaration(declaration)
       ? ""
       : `: ${typeText(checker.getSignatureFromDeclaration(declaration)!.getReturnType(), checker)}`
-  if (ts.isInterfaceDeclaration(node) || ts.isClassDeclaration(node)) {
-    // A class's heritage can be long: its fields are listed as members.
-    return ts.isClassDeclaration(node) ? `class ${node.name?.text}` : until(node.members.pos - 1)
+  // A class's heritage can be long: its fields are listed as members.
+  if (ts.isClassDeclaration(node)) return `class ${node.name?.text}`
+  if (ts.isInterfaceDeclaration(node)) {
+    // So are the fields of bases that only their own module can name.
+    const [heritage] = node.heritageClauses ?? []
+    const isPrivate = heritage?.types.every(({ expression }) => isLocalInterface(expression, checker))
+    return until(isPrivate ? heritage.pos : node.members.pos - 1)
   }
   if (ts.isFunctionLike(node) && "body" in node && node.body !== undefined) {
     return until(node.body.getStart()) + returned(node)

@@ -249,7 +249,10 @@ export class InputMutated extends Data.TaggedError("InputMutated")<FailedCall & 
  * @category Errors
  */
 export class ImpureFunction extends Data.TaggedError("ImpureFunction")<
-  FailedCall & { readonly first: string; readonly second: string }
+  FailedCall & {
+    readonly first: string
+    readonly second: string
+  }
 > {
   override get message(): string {
     return `${describeCall(this.asked)} is not a pure function: for the same state it returned ${this.first}, ` +

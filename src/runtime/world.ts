@@ -5,6 +5,7 @@
  */
 import { type Clock, Deferred, Effect, FiberMap } from "effect"
 import { deepCopy } from "../model/values/copy.ts"
+import type { SendReply } from "../system/process/process.ts"
 import type { Callbacks } from "./callbacks.ts"
 import type { Instances, World } from "./instances.ts"
 import { attempt, logDropped, type NodeParts } from "./node-parts.ts"
@@ -24,72 +25,30 @@ interface Services {
 
 const alarmOf = (instance: string, timer: string) => JSON.stringify([instance, timer])
 
-/** Runs each timer on a fiber of its own, which queues its event. */
-const timersOf = (
-  { journal, queue }: NodeParts,
+/**
+ * The world in which the instances of a node run.
+ *
+ * @param instances - returns them. They are created with this world.
+ */
+export const worldOf = (
+  node: NodeParts,
   instances: () => Instances,
-  { alarms, clock, timing }: Services,
-): Pick<World, "set" | "deadline" | "cancel"> => ({
-  set: (instance, timer, alarm, ticks) => {
-    const fires = Effect.gen(function*() {
-      yield* Effect.sleep(yield* timing.wait(timer, ticks))
-      yield* queue.offer(() => instances().fire(instance, timer, alarm))
-    })
-    // Many steps of a batch may reset the same timer, and only the last needs a fiber.
-    const start = () =>
-      instances().isSet(instance, timer, alarm) ? FiberMap.run(alarms, alarmOf(instance, timer), fires) : Effect.void
-    journal.afterwards(Effect.suspend(start))
-  },
-  deadline: (timer) => {
-    const milliseconds = timing.deadlines.get(timer)
-    if (milliseconds === undefined) return undefined
-    const setAt = clock.monotonicTimeNanosUnsafe()
-    return () => clock.monotonicTimeNanosUnsafe() - setAt >= milliseconds * 1e6
-  },
-  cancel: (instance, timer) => journal.afterwards(FiberMap.remove(alarms, alarmOf(instance, timer))),
-})
+  { alarms, callbacks, clock, environment, timing }: Services,
+): World => {
+  const { channels, isTraced, journal, lost, name, queue, tolerance, waiters } = node
+  const startedAt = clock.monotonicTimeNanosUnsafe()
 
-/** Calls the application, and completes its pending calls of `request`. */
-const applicationOf = (
-  { journal, name, queue, waiters }: NodeParts,
-  instances: () => Instances,
-  { callbacks, environment }: Services,
-): Pick<World, "reply" | "changed" | "requestInput" | "forgotten"> => ({
-  reply: (instance, { request, value }) =>
-    journal.afterwards(Effect.suspend(() => {
+  /** A reply goes to the `request` that is waiting for it, or else to the environment. */
+  const routeReply = (instance: string, { request, value }: SendReply) =>
+    Effect.suspend(() => {
       const waiter = waiters.answered(instance, request)
       // The value may be part of the state.
       const copy = deepCopy(value)
       return waiter === undefined
         ? callbacks.notify(environment.reply(instance, copy))
         : Deferred.succeed(waiter.done, copy)
-    })),
-  changed: (instance, state) => journal.afterwards(callbacks.notify(environment.changed(instance, state))),
-  requestInput: (instance, input, state) =>
-    journal.afterwards(callbacks.request(Effect.gen(function*() {
-      const chosen = yield* environment.choose(input, instance, deepCopy(state))
-      const args = yield* attempt()(() => instances().argumentsOf(input, chosen))
-      yield* queue.offer(() => instances().choose(instance, input, args))
-    }))),
-  // No reply can follow those of the current batch, so the remaining waiters fail.
-  forgotten: (instance) =>
-    journal.afterwards(
-      Effect.suspend(() =>
-        Effect.forEach(waiters.take(instance), ({ done, input }) =>
-          Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
-      ),
-    ),
-})
+    })
 
-/**
- * The world in which the instances of a node run.
- *
- * @param instances - returns them. They are created with this world.
- */
-export const worldOf = (node: NodeParts, instances: () => Instances, services: Services): World => {
-  const { channels, isTraced, journal, lost, tolerance } = node
-  const { clock, timing } = services
-  const startedAt = clock.monotonicTimeNanosUnsafe()
   return {
     now: () => timing.ticks(clock.currentTimeMillisUnsafe()),
     replacedAt: journal.replacedAt,
@@ -105,8 +64,43 @@ export const worldOf = (node: NodeParts, instances: () => Instances, services: S
     },
     send: (instance, envelope) => channels.send(instance, envelope),
     tooLarge: (instance, envelope) => channels.tooLarge(instance, envelope),
-    ...timersOf(node, instances, services),
-    ...applicationOf(node, instances, services),
+    set: (instance, timer, alarm, ticks) => {
+      const fires = Effect.gen(function*() {
+        yield* Effect.sleep(yield* timing.wait(timer, ticks))
+        yield* queue.offer(() => instances().fire(instance, timer, alarm))
+      })
+      // Many steps of a batch may reset the same timer, and only the last needs a fiber.
+      journal.afterwards(
+        Effect.suspend(() =>
+          instances().isSet(instance, timer, alarm)
+            ? FiberMap.run(alarms, alarmOf(instance, timer), fires)
+            : Effect.void
+        ),
+      )
+    },
+    deadline: (timer) => {
+      const milliseconds = timing.deadlines.get(timer)
+      if (milliseconds === undefined) return undefined
+      const setAt = clock.monotonicTimeNanosUnsafe()
+      return () => clock.monotonicTimeNanosUnsafe() - setAt >= milliseconds * 1e6
+    },
+    cancel: (instance, timer) => journal.afterwards(FiberMap.remove(alarms, alarmOf(instance, timer))),
+    reply: (instance, reply) => journal.afterwards(routeReply(instance, reply)),
+    changed: (instance, state) => journal.afterwards(callbacks.notify(environment.changed(instance, state))),
+    requestInput: (instance, input, state) =>
+      journal.afterwards(callbacks.request(Effect.gen(function*() {
+        const chosen = yield* environment.choose(input, instance, deepCopy(state))
+        const args = yield* attempt()(() => instances().argumentsOf(input, chosen))
+        yield* queue.offer(() => instances().choose(instance, input, args))
+      }))),
+    // No reply can follow those of the current batch, so the remaining waiters fail.
+    forgotten: (instance) =>
+      journal.afterwards(
+        Effect.suspend(() =>
+          Effect.forEach(waiters.take(instance), ({ done, input }) =>
+            Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
+        ),
+      ),
     dropped: (from, cause) => logDropped(node, from, cause),
   }
 }

@@ -62,7 +62,11 @@ export const named = <const N extends string, P extends AnyProcess>(name: N, pro
  */
 export type Processes = ReadonlyArray<Named<string, AnyProcess>>
 
-/** The process of a system that has this name. */
+/**
+ * The type of the process that is named `N` among the processes `L`.
+ *
+ * @category Type helpers
+ */
 export type ProcessNamed<L extends Processes, N extends string> = L[number] extends infer E
   ? E extends Named<infer M, infer P> ? N extends M ? P : never : never
   : never

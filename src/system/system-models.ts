@@ -115,9 +115,9 @@ export class SystemModels {
         ...(settingsIn(definition.processes).length > 0 && { shipped }),
         ...(definition.options !== undefined && { options: definition.options }),
       },
-      // A model that is built again would lose replaced actions, so these return nothing for a variant.
-      legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       withProperties: (properties) => this.model(properties, constraint, isPatient),
+      // Building the model again would lose the replaced actions of a variant, so the next two return nothing for one.
+      legacy: (current) => current === actions ? legacy?.applyTo(own) : undefined,
       ...(plan.clock !== undefined && {
         withLoggedClocks: (current) => current === actions ? this.#clocked ??= this.#withLoggedClocks() : undefined,
       }),

@@ -26,14 +26,17 @@ const FILES = {
       sampled?: true
       count: number
     }
-    export interface Options {
+    interface Limits {
+      min: number
+    }
+    export interface Options extends Limits {
       max: number
       /** @deprecated Use max. */
       most: number
     }`,
 }
 
-it("the API has inferred return types and expanded spreads, and nothing deprecated", async () => {
+it("the API has inferred return types and expanded spreads, and nothing deprecated or private", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-api-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text)
@@ -43,7 +46,7 @@ it("the API has inferred return types and expanded spreads, and nothing deprecat
     Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
     twice: ["const twice = (count: number): number"],
     Result: ["type Result = {\n  count: number\n}"],
-    Options: ["interface Options", "max: number"],
+    Options: ["interface Options", "max: number", "min: number"],
   })
   expect(module.reexports).toEqual([])
 })

@@ -34,7 +34,7 @@ export const distinctNames = (
   names: ReadonlyArray<string>,
 ): ReadonlyArray<string> => {
   const duplicate = firstDuplicate(names)
-  if (duplicate !== undefined) throw new InvalidDefinition({ reason: `two ${named} are named ${duplicate}; ${remedy}` })
+  if (duplicate !== undefined) throw invalid(`two ${named} are named ${duplicate}; ${remedy}`)
   return names
 }
 
@@ -50,11 +50,11 @@ export const withKnownKeys = <A extends object>(
   known: ReadonlyArray<keyof A & string>,
 ): A => {
   if (!isRecord(definition)) {
-    throw new InvalidDefinition({ reason: `${of} is ${show(definition)}; expected an object with ${known.join(", ")}` })
+    throw invalid(`${of} is ${show(definition)}; expected an object with ${known.join(", ")}`)
   }
   const unknown = Object.keys(definition).find((key) => !known.some((name) => name === key))
   if (unknown === undefined) return definition
-  throw new InvalidDefinition({ reason: `unknown key ${unknown} in ${of}; expected one of: ${known.join(", ")}` })
+  throw invalid(`unknown key ${unknown} in ${of}; expected one of: ${known.join(", ")}`)
 }
 
 /**
@@ -65,5 +65,5 @@ export const withKnownKeys = <A extends object>(
  */
 export const oneOf = <A extends string>(what: string, name: A, known: ReadonlyArray<A>): A => {
   if (known.includes(name)) return name
-  throw new InvalidDefinition({ reason: `unknown ${what} ${show(name)}; expected one of: ${known.join(", ")}` })
+  throw invalid(`unknown ${what} ${show(name)}; expected one of: ${known.join(", ")}`)
 }

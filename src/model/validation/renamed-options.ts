@@ -11,8 +11,8 @@ type Renames = { readonly [deprecated: string]: string }
 type Renamed<A, R extends Renames> = { [K in keyof A as K extends keyof R ? R[K] : K]: A[K] }
 
 /**
- * Unlike `isSameValue`, it looks only into arrays, and so keeps the encoder and Effect's Schema out of the bundle of every
- * protocol.
+ * Compares arrays by their items, and anything else by identity. `isSameValue` would bring the encoder, and with it
+ * Effect's Schema, into the bundle of every protocol.
  */
 const isSame = (one: unknown, other: unknown): boolean =>
   Array.isArray(one) && Array.isArray(other)

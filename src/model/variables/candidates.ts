@@ -22,14 +22,19 @@ export const tooLarge = (size: number, maxSize: number): string | undefined =>
     ? `it has ${size} values, more than the limit of ${maxSize}; raise the limit with { maxSize: ${size} }`
     : undefined
 
-/** All lists, or the first reason among them. */
-const all = <A>(parts: Iterable<Listed<A>>): Listed<ReadonlyArray<A>> => {
-  const lists: Array<ReadonlyArray<A>> = []
+/** The candidates of each part. It stops at the first reason, or a recursive Schema would take exponential time. */
+const all = (
+  parts: ReadonlyArray<SchemaAST.AST>,
+  maxSize: number,
+  unfolded: number,
+): Listed<ReadonlyArray<unknown>> => {
+  const domains: Array<ReadonlyArray<unknown>> = []
   for (const part of parts) {
-    if (typeof part === "string") return part
-    lists.push(part)
+    const domain = candidates(part, maxSize, unfolded)
+    if (typeof domain === "string") return domain
+    domains.push(domain)
   }
-  return lists
+  return domains
 }
 
 /** The Cartesian product, in lexicographic order. */
@@ -39,15 +44,6 @@ export const product = <A>(factors: ReadonlyArray<ReadonlyArray<A>>, maxSize: nu
       (tuples, factor) => tuples.flatMap((tuple) => factor.map((value) => [...tuple, value])),
       [[]],
     )
-
-/** Continues with a list, or passes a reason on. */
-const andThen = <A, B>(listed: Listed<A>, then: (values: ReadonlyArray<A>) => Listed<B>): Listed<B> =>
-  typeof listed === "string" ? listed : then(listed)
-
-/** The candidates of each part. It is lazy, or a recursive Schema would take exponential time to be rejected. */
-function* candidatesOfEach(parts: ReadonlyArray<SchemaAST.AST>, maxSize: number, unfolded: number): Iterable<Listed> {
-  for (const part of parts) yield candidates(part, maxSize, unfolded)
-}
 
 /** The constraints that checks declare, including those of nested groups. */
 const constraintsOf = (checks: ReadonlyArray<SchemaAST.Check<never>>): ReadonlyArray<Record<string, unknown>> =>
@@ -85,27 +81,29 @@ const instances = (ast: SchemaAST.Declaration, maxSize: number, unfolded: number
 
 const tuples = ({ elements, rest }: SchemaAST.Arrays, maxSize: number, unfolded: number): Listed => {
   if (rest.length > 0) return "an array has no maximum length"
+  const domains = all(elements, maxSize, unfolded)
+  if (typeof domains === "string") return domains
   // If an optional element is absent, so are all later ones.
   const required = elements.filter((element) => !SchemaAST.isOptional(element)).length
-  const lengths = Array.from({ length: elements.length - required + 1 }, (_, optional) => required + optional)
-  const byLength = andThen(
-    all(candidatesOfEach(elements, maxSize, unfolded)),
-    (domains) => all(lengths.map((length) => product(domains.slice(0, length), maxSize))),
-  )
-  return andThen(andThen(byLength, (lists) => lists.flat()), (rows) => tooLarge(rows.length, maxSize) ?? rows)
+  let rows: ReadonlyArray<unknown> = []
+  for (let length = required; length <= elements.length; length++) {
+    const more = product(domains.slice(0, length), maxSize)
+    if (typeof more === "string") return more
+    rows = rows.concat(more)
+  }
+  return tooLarge(rows.length, maxSize) ?? rows
 }
 
 const structs = (ast: SchemaAST.Objects, maxSize: number, unfolded: number): Listed => {
   if (ast.indexSignatures.length > 0) return "a record has an unbounded set of keys"
   const fields = ast.propertySignatures
-  const rows = andThen(
-    all(candidatesOfEach(fields.map(({ type }) => type), maxSize, unfolded)),
-    (domains) =>
-      product(domains.map((one, at) => SchemaAST.isOptional(fields[at].type) ? [ABSENT, ...one] : one), maxSize),
-  )
+  const domains = all(fields.map(({ type }) => type), maxSize, unfolded)
+  if (typeof domains === "string") return domains
+  const withAbsent = domains.map((one, at) => SchemaAST.isOptional(fields[at].type) ? [ABSENT, ...one] : one)
+  const rows = product(withAbsent, maxSize)
   const struct = (row: ReadonlyArray<unknown>) =>
     Object.fromEntries(fields.flatMap(({ name }, at) => row[at] === ABSENT ? [] : [[name, row[at]]]))
-  return andThen(rows, (rows) => rows.map(struct))
+  return typeof rows === "string" ? rows : rows.map(struct)
 }
 
 /** Whether a template literal part is numeric, and so has many spellings: `1`, `01`, `1e0`. */
@@ -116,8 +114,9 @@ const isNumeric = (part: SchemaAST.AST): boolean =>
 
 const strings = (ast: SchemaAST.TemplateLiteral, maxSize: number, unfolded: number): Listed => {
   if (isNumeric(ast)) return "a number in a template literal has many spellings"
-  const rows = andThen(all(candidatesOfEach(ast.parts, maxSize, unfolded)), (domains) => product(domains, maxSize))
-  return andThen(rows, (rows) => rows.map((row) => row.join("")))
+  const domains = all(ast.parts, maxSize, unfolded)
+  const rows = typeof domains === "string" ? domains : product(domains, maxSize)
+  return typeof rows === "string" ? rows : rows.map((row) => row.join(""))
 }
 
 /**
@@ -143,8 +142,10 @@ export const candidates = (ast: SchemaAST.AST, maxSize: number, unfolded = 0): L
       return ast.enums.map(([, value]) => value)
     case "Number":
       return integers(ast, maxSize)
-    case "Union":
-      return andThen(all(candidatesOfEach(ast.types, maxSize, unfolded)), (members) => members.flat())
+    case "Union": {
+      const members = all(ast.types, maxSize, unfolded)
+      return typeof members === "string" ? members : members.flat()
+    }
     case "Suspend": {
       if (unfolded === MAX_SUSPEND_DEPTH) return "it is recursive, or nested too deeply"
       const inner = ast.thunk()

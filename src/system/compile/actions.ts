@@ -220,7 +220,7 @@ export class SystemActions {
       const taken = stays
         ? (this.#steps.deliveries?.delivered(s, envelope) ?? {})
         : this.#steps.withoutMessage(s, envelope)
-      // An ignored message is only consumed. If it stays in flight too, there is no step; nor can a crash tear one.
+      // An ignored message is only consumed, so there is no step if it stays in flight, and none for a crash to tear.
       if (reaction._tag === "Ignored") return crash === undefined && Object.keys(taken).length > 0 && taken
       return this.#steps.step(s, to, event, reaction, [{ _tag: "Delivered", from, to, message }], taken, crash)
     }

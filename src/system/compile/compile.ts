@@ -32,7 +32,7 @@ export const compile = (plan: Blueprint) => {
   const language = languageOf<any>(variables)
   const own = system.all(language as SystemLanguage)
   const actions = redirection?.actions(own) ?? own
-  // A dead message can only make `canDeliver` true, so its negation is the absence test.
+  // One more message in flight can only turn `canDeliver` true, so its negation is a test for absence.
   const canDeliver = (s: AnyState) => !absenceTest("undeliverable", s, () => !steps.guards.canDeliver(s))
   const obsolete = obsolescenceOf(plan, actions)
   const initial = initialOf(plan, variables)

@@ -168,7 +168,7 @@ class SystemFairness {
   #isPostponed(s: AnyState, timer: Timer): boolean {
     const { clock } = this.#plan
     const { process } = timer
-    // Without a clock nothing is overdue. A pause, a skew or a jump lets time pass although a timer is.
+    // Without a clock, no timer is overdue. With a pause, a skew or a jump, time can pass although one is overdue.
     if (clock === undefined || this.#pausing.includes(process) || clock.skew > 0 || clock.jumps.total !== 0) return true
     return !this.#guards.isOverdue(s, timer) ||
       !s.timers.where({ process, timer: timer.timer }).some((before: Timer) => this.#guards.isOverdue(s, before))

@@ -157,7 +157,7 @@ export class SystemGuards {
     )
   }
 
-  /** Whether a message of a certain age is next, and nothing but the minimum delay can keep it from being delivered. */
+  /** Whether some message whose age passes a test could be delivered now, if there were no minimum delay. */
   hasDeliverable(s: AnyState, isOfAge: (age: number) => boolean): boolean {
     return this.nextMessages(s).some((envelope) =>
       isOfAge(ageOf(envelope)) && this.reception(s, envelope) !== undefined

@@ -1,8 +1,7 @@
 /**
  * Computes the updates of a system's steps: process reactions and faults. `guards.ts` says which steps are enabled.
  *
- * Each function reads as little of the state as it can, which keeps the engine's read sets small. The order of the
- * reads and writes determines how a search numbers values, and so is part of stored checkpoints.
+ * Each function reads as little of the state as it can, which keeps the engine's read sets small.
  *
  * @module
  */
@@ -45,7 +44,7 @@ export class SystemSteps {
     this.#blueprint = blueprint
     this.#isConnected = definition.network.order === "connections"
     this.#mayCrash = { crashRecovery: affectedBy(faults, "crashRecovery"), crashStop: affectedBy(faults, "crashStop") }
-    // After any other fault, nobody reads the disk again.
+    // Only a process that recovers reads its disk again.
     this.mayLoseWrites = new Set(
       [...this.#mayCrash.crashRecovery].filter((name) => writesUnforced(processes.get(name)!)),
     )

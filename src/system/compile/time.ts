@@ -93,7 +93,7 @@ export class TimeActions {
 
   #clocks(s: AnyState, { horizon, late }: PlannedClock, elapsed: Elapsed): Update {
     if (horizon === undefined) {
-      // A paused process's timer stops at `-late`, or the states would be infinite. `-late` itself may be -0.
+      // The timer of a paused process stops counting down here, which keeps the states finite. `-late` could be -0.
       const earliest = 0 - late
       const sooner = (timer: Timer): Timer => ({
         ...timer,

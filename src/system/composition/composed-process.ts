@@ -215,7 +215,7 @@ const startOf = (all: RoleEntries, wired: ReadonlyArray<Wired>): Next<LocalState
     start.commands.map((command): Command => {
       if (command._tag === "Send") return command
       if (command._tag !== "SendReply") return { ...command, timer: `${role}.${command.timer}` }
-      const [[target] = []] = triggeredInputs(wired, role, command.value, initial)
+      const target = triggeredInputs(wired, role, command.value, initial).at(0)?.[0]
       if (target === undefined) return command
       throw invalid(
         `the role ${role} replies on start, and a wire leads from that reply to ${target}; ` +

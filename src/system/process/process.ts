@@ -278,7 +278,7 @@ export interface Process<
 
 /** The fields of a process that only the runtime reads. */
 interface DeploymentFields<S> {
-  /** The substitute that the runtime sends to this process for a message above `messageBytes`. */
+  /** The substitute that the runtime sends to this process for a message above `messageBytes`. Models ignore it. */
   readonly whenTooLarge?: (message: Tagged, reason: string) => Tagged
   /**
    * The message that an input causes later, if its step sends nothing. The runtime checks that it can be sent.
