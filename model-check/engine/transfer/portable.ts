@@ -5,7 +5,7 @@
  * @module
  */
 import { UnencodableValue } from "../../../src/model/errors.ts"
-import { isPlain } from "../../../src/model/values/plain.ts"
+import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { define } from "../state/snapshot.ts"
 
@@ -81,7 +81,7 @@ export const revived = (value: unknown, codec: InstanceCodec): unknown => {
  * as plain data. Typed arrays and class tags work in any realm.
  */
 export const inThisRealm = (value: unknown): unknown => {
-  if (typeof value !== "object" || value instanceof Object) return value
+  if (!isObject(value) || value instanceof Object) return value
   const items = () => Array.from(value as Iterable<unknown>, inThisRealm)
   switch (Object.prototype.toString.call(value)) {
     case "[object Array]":
@@ -91,9 +91,9 @@ export const inThisRealm = (value: unknown): unknown => {
     case "[object Map]":
       return new Map(items() as Array<[unknown, unknown]>)
     case "[object Date]":
-      return new Date(value as unknown as Date)
+      return new Date(Number(value))
     case "[object Object]":
-      return Object.fromEntries(Object.entries(value!).map(([key, item]) => [key, inThisRealm(item)]))
+      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, inThisRealm(item)]))
     default:
       return value
   }
