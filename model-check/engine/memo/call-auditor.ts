@@ -152,8 +152,8 @@ export class CallAuditor {
   isRepetitionDue({ isDerived, stats }: MemoizedCall): boolean {
     if (this.isNovel) return true
     if (!this.#orders.isOn) return false
-    if (this.#isInSample(++stats.computed) || this.isSampled || callbackCalls() > this.#callbacks) return true
-    if (!this.isReproduced && !this.#orders.isReview && isDerived !== true) stats.skipped.purity++
+    if (this.#isInSample(++stats.computed) || callbackCalls() > this.#callbacks) return true
+    if (!this.isSampled && !this.isReproduced && !this.#orders.isReview && isDerived !== true) stats.skipped.purity++
     return false
   }
 

@@ -303,7 +303,11 @@ export class CallCache {
       const result = this.#evaluateAndLearn(memoized)
       // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
       if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
-      if (!auditor.isRepetitionDue(memoized)) return result
+      if (!auditor.isRepetitionDue(memoized)) {
+        // A call that has joined the sample late needs a second watched run, which reveals the constants that it writes.
+        if (auditor.isSampled && !auditor.isReproduced) this.#repeatUncounted(memoized, result)
+        return result
+      }
       // A review (`check/order-review.ts`) reruns a search that has already repeated this call. A repetition that is
       // skipped still counts, since a review measures its progress through the original search by the number of calls.
       if (auditor.isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
@@ -352,8 +356,15 @@ export class CallCache {
 
   /** Passes a call that has just run to the audits: see {@link CallAuditor.audit}. */
   #audited(memoized: MemoizedCall, result: number): number {
-    if (this.auditor.samplesLate(memoized, result)) this.#assertRepeats(memoized, result, this.prover)
+    if (this.auditor.samplesLate(memoized, result)) this.#repeatUncounted(memoized, result, this.prover)
     return this.auditor.audit(memoized, result)
+  }
+
+  /** Repeats a call that has joined the sample late. A review does not, so the repetition is left out of `userCalls`. */
+  #repeatUncounted(memoized: MemoizedCall, result: number, prover?: Prover): void {
+    const { userCalls } = this
+    this.#assertRepeats(memoized, result, prover)
+    this.userCalls = userCalls
   }
 
   /**

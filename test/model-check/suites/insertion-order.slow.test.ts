@@ -1,5 +1,5 @@
 /**
- * The shipped configurations are exempt from the order audit (`model-check/suites/index.ts`), so it runs on them here:
+ * The shipped configurations are exempt from the audits (`model-check/suites/audit-exemption.ts`), so these run here:
  * on a sample, or with `TOUCHSTONE_ALL=true` on all of them.
  */
 import { Effect } from "effect"

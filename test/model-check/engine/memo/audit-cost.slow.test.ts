@@ -23,7 +23,7 @@ const costly = reportOf(joining(12, appended))
 
 it("names the variable and the remedies", () => {
   expect(costly.auditCost).toEqual({
-    trials: expect.toSatisfy((n) => 2 * n > costly.userCalls),
+    trials: expect.toSatisfy((n) => n > costly.userCalls),
     variables: ["members"],
   })
   expect(costly.remarks).toContainEqual(

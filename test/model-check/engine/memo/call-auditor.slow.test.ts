@@ -138,6 +138,16 @@ describe("the sample", () => {
     expect(checked(small)).not.toHaveProperty("remarks")
   })
 
+  it("leaves its spare calls out of userCalls, by which a review measures its progress", () => {
+    const writing = (job: (n: number) => { size: number } | null) =>
+      model({
+        name: "writing",
+        initial: { n: 0, job: null },
+        actions: { tick: action(({ n }) => n < 2_500 && { n: n + 1, job: job(n) }) },
+      })
+    expect(checked(writing((size) => ({ size }))).userCalls).toBe(checked(writing(() => null)).userCalls)
+  })
+
   it("is no limit once a search on plain objects has confirmed the verdict", () => {
     const suspected = model({
       name: "suspected",
