@@ -9,7 +9,7 @@ import { callOnList, rewriteOf } from "./list-methods.ts"
 import { concatenate, partsOf } from "./list.ts"
 import { alternatives, currentTracking, memoized, oneOf } from "./nondeterminism.ts"
 import { extreme } from "./order.ts"
-import { fail, isSymbolic } from "./paths.ts"
+import { DIVERGENCE, fail, isSymbolic } from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import { ASSIGNMENT_MARK, DEFAULT_MARK, FUNCTION_MARK } from "./rewriter.ts"
 import { arbitrary, isArbitrary, requireKnown, resolved, UNTRACKED } from "./value.ts"
@@ -96,7 +96,9 @@ const callRewritten = (callee: Function, args: Args, self: unknown): unknown => 
   if (currentTracking() === undefined) return run()
   const source = sourceOf(callee)
   if (source.includes(DEFAULT_MARK)) refuse("with a focus, a default value that calls a function or assigns", "use ??")
-  return oneOf(memoized(() => joined(alternatives(run, !source.includes(ASSIGNMENT_MARK)))))
+  const results = memoized(() => joined(alternatives(run, !source.includes(ASSIGNMENT_MARK))))
+  if (results.length === 0) throw DIVERGENCE
+  return oneOf(results)
 }
 
 const callBuiltin = (callee: Function, args: Args, self: unknown): unknown => {

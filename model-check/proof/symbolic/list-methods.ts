@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { FALSE } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { isEqual, isTruthy } from "./comparison.ts"
 import {
@@ -121,11 +122,16 @@ export const withElement = (parts: Parts, index: unknown, value: unknown): objec
 }
 
 /** `new Set(elements)`. */
-export const setOf = (elements: unknown): object =>
-  symbolicSet(Array.from(membersOfAll(partsOf(elements), false).values(), ({ contains, template }): Part => {
+export const setOf = (elements: unknown): object => {
+  const members = [...membersOfAll(partsOf(elements), false).values()]
+  const sorts = members.flatMap(({ template }) => holesOf(template))
+  return symbolicSet(members.map(({ contains, template }): Part => {
     if (template.kind === "struct") rejectObjectInSet()
+    // This throws for a string that could be one of the unknown names, and so be in two parts.
+    if (template.kind === "constant") { for (const sort of sorts) isEqual(term(sort, FALSE), template.value) }
     return { sorts: holesOf(template), pick: (tuple) => branch(contains(tuple)) ? instanceOf(template, tuple) : ABSENT }
   }))
+}
 
 /** A mutating method, as a pure function: returns the changed collection, and the result of the call. */
 export const mutated = (

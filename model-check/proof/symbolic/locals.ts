@@ -20,18 +20,12 @@ export const CREATORS: ReadonlySet<unknown> = new Set(
 /** The advice for a mutation of shared data. */
 export const COPY_FIRST = "change a copy in a local variable, such as const copy = [...list], before you pass it on"
 
-/** The methods that cannot return a reference to their receiver, and the mutators that do. */
-const READERS: ReadonlySet<unknown> = new Set([
-  "includes",
-  "has",
-  "indexOf",
-  "at",
-  "slice",
-  "some",
-  "every",
-  "find",
-  "filter",
-])
+/** The built-in methods that cannot return their receiver. The runtime checks a user's method of such a name. */
+export const READERS: ReadonlySet<unknown> = new Set(
+  ["includes", "has", "indexOf", "at", "slice", "some", "every", "find", "filter"],
+)
+
+/** The mutators that return their receiver. */
 const CHAINABLE: ReadonlySet<unknown> = new Set(["sort", "add"])
 
 /** The name of the method that a node calls. */
@@ -203,14 +197,11 @@ export class Locals {
     const leaks = (change: AnyNode): boolean =>
       CHAINABLE.has(methodOf(change)) && this.#isResultUsed(change) &&
       (change.end < end || this.ancestors(change).some((outer) => isLoop(outer) || changes.includes(outer)))
-    // The methods of an object are the user's, whatever their names, and can pass `this` on.
-    const init = unwrapped(declaration.init)
-    const hasBuiltinMethods = init.type !== "ObjectExpression" && methodOf(init) !== "fromEntries"
     const isRead = (use: AnyNode): boolean => {
       const [parent, outer] = this.ancestors(use) as readonly [AnyNode, AnyNode]
       const isCall = outer.type === "CallExpression" && outer.callee === parent
       const reads = parent.type === "MemberExpression"
-        ? outer.type !== "ParenthesizedExpression" && (!isCall || (hasBuiltinMethods && READERS.has(methodOf(outer))))
+        ? outer.type !== "ParenthesizedExpression" && (!isCall || READERS.has(methodOf(outer)))
         : parent.type === "SpreadElement" || parent.type === "BinaryExpression"
       // In `list.includes(list.pop())` the receiver is evaluated before the change, and would miss it.
       return reads && !changes.some((change) => contains(isCall ? outer : parent, change))

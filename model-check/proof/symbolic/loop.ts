@@ -4,13 +4,23 @@
  *
  * @module
  */
-import { truth } from "../logic/formula.ts"
+import { type Formula, truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { isLess } from "./comparison.ts"
 import { concatenate, filter, flat, gatherFrom, interval, isEmpty, lengthOf, list, map, partsOf, some } from "./list.ts"
 import { operate } from "./operators.ts"
 import { elementAtEnd } from "./order.ts"
-import { assign, attempt, boundVariables, deferred, Failure, type Local } from "./paths.ts"
+import {
+  assign,
+  attempt,
+  boundVariables,
+  branch,
+  deferred,
+  DIVERGENCE,
+  Failure,
+  type Local,
+  quantify,
+} from "./paths.ts"
 import { refuse } from "./refusal.ts"
 import { ABSENT, integerOf, isPrimitive, type Part, term } from "./value.ts"
 import { witness } from "./witness.ts"
@@ -112,16 +122,17 @@ export const loopOver = (
   return exit
 }
 
-/** `while (test()) counter++`. If the loop does not end, the handler takes no step, so it may be assumed to. */
+/** `while (test()) counter++`. */
 export const countUp = (counter: Local, test: () => boolean): void => {
   if (boundVariables().length > 0) refuse("a while loop inside a callback on a list", "use find")
   const iterate = iterationOf(() => test() ? undefined : {}, [counter])
   const stopsAt = (value: unknown): boolean => iterate([value], undefined).exit !== undefined
   const start = term(INT, integerOf(counter.get()))
   // The smallest value from the start on at which the loop stops.
-  const [end] = witness([INT], ([value]) => {
+  const isEnd = ([value]: ReadonlyArray<Formula>): Formula => {
     const end = term(INT, value)
     return truth(!isLess(end, start) && stopsAt(end) && !some(partsOf(interval(start, end)), stopsAt))
-  })
-  assign(counter, term(INT, end))
+  }
+  if (!branch(quantify([INT], isEnd))) throw DIVERGENCE
+  assign(counter, term(INT, witness([INT], isEnd)[0]))
 }

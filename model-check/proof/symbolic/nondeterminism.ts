@@ -5,7 +5,7 @@
  * @module
  */
 import { assertInvariant } from "../../engine/assert-invariant.ts"
-import { activeRun, currentRun, type Knowledge } from "./paths.ts"
+import { activeRun, currentRun, DIVERGENCE, type Knowledge } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
 
 /** The parts of a system that a proof tracks, as far as symbolic execution needs to know. */
@@ -70,7 +70,7 @@ export const oneOf = <A>(options: ReadonlyArray<A>): A => {
 }
 
 /**
- * The results of `body` for all guesses. It must have no side effects.
+ * The results of `body` for all guesses with which it ends. It must have no side effects.
  *
  * @param isMemoized - whether it may reuse the results of earlier executions' calls. These may be closures over the
  *   variables of an earlier execution, so it must not assign to these.
@@ -84,9 +84,12 @@ export const alternatives = <A>(body: () => A, isMemoized = false): ReadonlyArra
     frame = { run, guesses: [], used: 0, calls: isMemoized ? [] : undefined, called: 0 }
     for (;;) {
       const { calls, guesses }: Frame = frame
-      if (results.push(body()) > MAX_ALTERNATIVES) {
-        refuse("a function with this many tests of untracked values", "split it")
+      try {
+        results.push(body())
+      } catch (error) {
+        if (error !== DIVERGENCE) throw error
       }
+      if (results.length > MAX_ALTERNATIVES) refuse("a function with this many tests of untracked values", "split it")
       learned = learned === known ? run.known : new Map([...learned, ...run.known])
       // Depth first: the next execution repeats the guesses before the last `true`, and negates that one.
       const last = guesses.lastIndexOf(true)

@@ -104,7 +104,8 @@ const sortKeyOf = (parts: Parts, compare: Callback): (element: unknown) => unkno
         }))
     ).every(({ text }) => text === FALSE.text)
   )
-  return (element) => sign && operate("*", sign, term(INT, keyOf(element)))
+  // JavaScript puts `undefined` last, whatever the comparator would say.
+  return (element) => element === undefined ? undefined : sign && operate("*", sign, term(INT, keyOf(element)))
 }
 
 /** `toSorted`, which is stable. Without a comparator it compares strings, so the order of numbers stays unknown. */

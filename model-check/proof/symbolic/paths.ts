@@ -45,7 +45,7 @@ interface Run {
   /** The defining properties of the witnesses that this run has used. */
   readonly assumptions: Array<Formula>
   /** The assignments so far, including those of the enclosing runs. */
-  readonly assignments: Array<{ readonly variable: Local; readonly old: unknown }>
+  readonly assignments: Array<{ readonly variable: Local; readonly old: unknown; readonly calledAt: number }>
 }
 
 /** Access to a local variable of rewritten code. */
@@ -60,6 +60,9 @@ let nestedPaths = 0
 /** The bound variables in scope. Naming them by their depth makes a repeated run produce the same texts. */
 let bound: ReadonlyArray<Variable> = []
 let facts: Map<string, Formula> | undefined
+/** The number of deferred callbacks so far, and its value when the innermost running one was called. */
+let deferrals = 0
+let calledAt = 0
 
 /** Whether code is being run symbolically. Otherwise rewritten code behaves as it was written. */
 export const isSymbolic = (): boolean => run !== undefined
@@ -176,6 +179,12 @@ export const unreachable = (): never => {
   throw UNREACHABLE
 }
 
+/**
+ * The end of an execution in a loop that never stops, so that the handler takes no step. Unlike `unreachable` it
+ * assumes nothing: the real code may not run the loop, if a guess leads to it or an earlier element ends a `some`.
+ */
+export const DIVERGENCE = new Failure("it does not end")
+
 /** Runs `body`, and returns the failure of this path if it has one. Refusals pass through. */
 export const attempt = <A>(body: () => A): A | Failure => {
   try {
@@ -227,6 +236,8 @@ export const merge = (sorts: ReadonlyArray<Sort>, test: Predicate): readonly [Re
       const result = attempt(() => test(termsOf(variables)))
       if (!(result instanceof Failure)) return [result, FALSE, assumed()]
       if (result === UNREACHABLE) return [FALSE, FALSE, FALSE]
+      // Either the real code stops before this element, or it never uses the result.
+      if (result === DIVERGENCE) return [FALSE, FALSE, assumed()]
       failure ??= result
       return [FALSE, TRUE, assumed()]
     }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index])))
@@ -243,7 +254,7 @@ export const quantify = (sorts: ReadonlyArray<Sort>, test: Predicate): Formula =
 
 /** Assigns to a local variable, and returns the value. */
 export const assign = (variable: Local, value: unknown): unknown => {
-  run?.assignments.push({ variable, old: variable.get() })
+  run?.assignments.push({ variable, old: variable.get(), calledAt })
   variable.set(value)
   return value
 }
@@ -256,14 +267,18 @@ export const deferred = <Args extends ReadonlyArray<unknown>, A>(
   const values = (): ReadonlyArray<unknown> => assignments.map(({ variable }) => variable.get())
   const restore = (saved: ReadonlyArray<unknown>): void =>
     saved.forEach((value, index) => assignments[index].variable.set(value))
-  const captured = values()
+  const [captured, createdAt] = [values(), ++deferrals]
   return (...args) => {
-    const current = values()
-    for (const { old, variable } of assignments.slice(captured.length).toReversed()) variable.set(old)
+    const [current, outer] = [values(), calledAt]
+    // A deferred call made since then may have built this one's argument, so its variables keep their final values.
+    const later = assignments.slice(captured.length).filter((assignment) => assignment.calledAt < createdAt)
+    for (const { old, variable } of later.toReversed()) variable.set(old)
     restore(captured)
+    calledAt = deferrals
     try {
       return callback(...args)
     } finally {
+      calledAt = outer
       restore(current)
     }
   }

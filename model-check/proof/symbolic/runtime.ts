@@ -12,7 +12,7 @@ import { isTruthy } from "./comparison.ts"
 import { effectFunction, effectMethod } from "./effect.ts"
 import { indexed, mutated, rewriteOf, setOf, withElement } from "./list-methods.ts"
 import { type Callback, concatenate, includes, isList, partsOf } from "./list.ts"
-import { COPY_FIRST, CREATORS } from "./locals.ts"
+import { COPY_FIRST, CREATORS, READERS } from "./locals.ts"
 import { type Body, countUp, type Exit, loopOver, type LoopVariable } from "./loop.ts"
 import { currentTracking } from "./nondeterminism.ts"
 import { isRecord, objectLiteral, propertyOf, singleton, without } from "./object.ts"
@@ -28,6 +28,7 @@ import {
   requireKnown,
   resolved,
   symbolicOf,
+  termOf,
   UNTRACKED,
 } from "./value.ts"
 
@@ -47,11 +48,10 @@ const memberOf = (object: any, key: any): unknown => {
   return isRecord(object) ? propertyOf(object, key) : object[key]
 }
 
-/** The results of users' methods that have the name of a built-in one, and so were wrongly taken for new collections. */
-const shared = new WeakSet<object>()
+/** The objects that `Locals` wrongly takes for unshared, because a user's method has the name of a built-in one. */
+const shared = new WeakMap<object, string>()
 
-const owned = ({ get }: Local): any =>
-  shared.has(get()) ? refuse("changing the result of this method", COPY_FIRST) : get()
+const owned = ({ get }: Local): any => shared.has(get()) ? refuse(`changing ${shared.get(get())}`, COPY_FIRST) : get()
 
 /** The methods of arbitrary values, which may not exist. */
 const uncertainMethods = new WeakSet<object>()
@@ -71,14 +71,16 @@ const boundMethod = (self: any, key: any): unknown => {
   if (isNullish(method)) return method
   return (...args: Args) => {
     const result = call(effectFunction(method) ?? method, args, self)
-    if (CREATORS.has(key) && !isPrimitive(result) && !isArbitrary(result) && isUserDefined(self)) {
-      shared.add(result as object)
-    }
+    if (isPrimitive(result) || termOf(result) || isArbitrary(result) || !isUserDefined(self)) return result
+    if (CREATORS.has(key)) shared.set(result as object, "the result of this method")
+    // A method cannot assign to its caller's variables, so only its result can hold on to `this`.
+    if (READERS.has(key) && /\bthis\b/.test(String(method))) shared.set(self, "an object whose method may return this")
     return result
   }
 }
 
-const isUserDefined = (self: unknown): boolean => !Array.isArray(self) && self !== Object && self !== Array
+const isUserDefined = (self: unknown): boolean =>
+  !isPrimitive(self) && !Array.isArray(self) && self !== Object && self !== Array
 
 /** A mutating method of the collection in a variable. A symbolic run assigns a changed copy instead. */
 const mutator = (variable: Local, method: string) => (...args: Args): unknown => {
@@ -194,8 +196,9 @@ export const runtime = {
     return isUnchanged ? old : store(place, value())
   },
   increment: (place: Target, operator: string, isPrefix: boolean): unknown => {
-    const given = place.get()
-    const old = isPrimitive(given) && typeof given !== "bigint" ? Number(given) : given
+    const given = resolved(place.get())
+    const isNumeric = isArbitrary(given) || ["number", "bigint"].includes(runtime.typeOf(given))
+    const old = isNumeric ? given : call(Number, [given])
     const updated = store(place, operate(operator, old, typeof old === "bigint" ? 1n : 1))
     return isPrefix ? updated : old
   },

@@ -8,7 +8,7 @@ import { cases, FALSE, type Formula, type Variable } from "../logic/formula.ts"
 import type { Environment, Tuple } from "../logic/structure.ts"
 import type { Occurrence } from "../result.ts"
 import { alternatives } from "../symbolic/nondeterminism.ts"
-import { assumed, attempt, explore, Failure, withFacts } from "../symbolic/paths.ts"
+import { assumed, attempt, DIVERGENCE, explore, Failure, withFacts } from "../symbolic/paths.ts"
 import type { Template } from "../symbolic/template.ts"
 import type { Cell } from "./layout.ts"
 import type { Role } from "./role.ts"
@@ -43,7 +43,7 @@ export interface Transition {
   readonly guard: Formula
   /** True statements about the uninterpreted arithmetic that the paths use. */
   readonly facts: ReadonlyArray<Formula>
-  /** Their conditions are exhaustive. Without a focus they exclude each other. */
+  /** Their conditions cover every execution that ends. Without a focus they exclude each other. */
   readonly paths: ReadonlyArray<Path>
   /** The step for some values of the parameters. */
   readonly occurrence: (parameters: Environment, load: Load) => Occurrence
@@ -67,7 +67,7 @@ export const pathsOf = (run: () => Outcome): Pick<Transition, "facts" | "paths">
       () => {
         // The alternatives share one run. Each may assume what the others do, since an assumption holds on its whole
         // path.
-        const outcomes = alternatives(() => attempt(run))
+        const outcomes = alternatives(() => attempt(run)).filter((result) => result !== DIVERGENCE)
           .map((result) => result instanceof Failure ? { ...NO_EFFECT, failure: result } : result)
         return new Map(outcomes.map((outcome) => [signatureOf(outcome), { ...outcome, when: assumed() }]))
       },

@@ -45,7 +45,11 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       block("const X = [1, 2]; X[Math.abs(s.n % 3)] = $int; return X[0] + X.at(-1)"),
       block("let X = $int; X ||= 3; X &&= X + 1; return X"),
       block("const X = { ...s }; X.n += $int; return X.n - s.n"),
+      block("const X = { n: 1, has(Y) { return this.n < Y } }; if (X.has($int)) X.n = 5; return X.n"),
+      block("const X = { n: 1, find: (n) => ({ n }) }; const Y = X.find($int); X.n++; return X.n + Y.n"),
+      "all.map(() => { let X = 9; X = $int; return () => X }).map((Y) => Y())[0]",
     ],
+    bool: ["Object.keys(s.g).some((X) => typeof X++ === 'number' && X > $int)"],
     list: [
       block("let X = $name; const Y = all.filter((y) => y !== X); X = $name; return Y"),
       block("let X = self; X = $name; const Y = all.filter((y) => y < X); X = $name; return [...Y, X]"),
@@ -77,7 +81,11 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       block("const X = []; for (const { w } of s.es) for (const Y of all) if (Y < w) X.push(Y); return X"),
     ],
     handlers: {
-      int: [block("let X = m.a; while (s.es.some(({ a }) => a === X)) X++; return X")],
+      int: [
+        block("let X = m.a; while (s.es.some(({ a }) => a === X)) X++; return X"),
+        // The loop ends only if the code gets to it.
+        block("let X = m.a; if (X <= s.n) while (X !== s.n) X++; return X"),
+      ],
       name: [
         block("for (const X of s.xs) if (X !== $name) return X; return self"),
         block("let X = self; for (const Y of all) if (Y > $name) { X = Y; break } return X"),
@@ -172,6 +180,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
         "Math.max($int, ...s.es.map(({ a }) => a + 1))",
         "Math.min(9, ...Object.values($record))",
         "(s.es.find(({ w }) => w !== $name)?.a ?? 9)",
+        "([s.n, m.c ? undefined : k].toSorted((X, Y) => (X ?? s.n - 1) - (Y ?? s.n - 1))[0] ?? 9)",
       ],
       name: [
         ...[

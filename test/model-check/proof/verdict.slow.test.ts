@@ -269,6 +269,22 @@ describe("the model check before the verdict proved", () => {
 
 describe("a violation that is too deep for the model check", () => {
   const afterLookUp = (element: string): string => `(list.map((_, i) => ${element})[1000 - s.n], s.n > 1001)`
+  /** The loop would not end beyond `last`, but `test` keeps the real code from running it. */
+  const skippedLoop = (test: string): string =>
+    `{ let i = s.n; if (${test}) while (i !== s.last) i++; return s.n > s.last }`
+  const deep = (isBad: string, options = ""): string => `
+    const durable = { n: Schema.Int, bad: Schema.Boolean, off: Schema.Boolean, last: Schema.Int }
+    const { input, next, process } = machine({ durable, messages: Schema.Never })
+    const isBad = (s, list, ps) => ${isBad}
+    export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+      const k = any.integer("k", 1), ps = ${isBad.includes("ps.") && "any.names('p')"}
+      const up = input((s) => next({ ...s, n: s.n + 1, bad: isBad(s, range(0, k), ps) }))
+      const a = process({ initial: { n: 0, bad: false, off: false, last: 1000 }, inputs: { up } })
+      const { always } = any.system({ processes: [named("a", a)], ${options} })
+      return { claim: always("", (v) => !v.state("a").bad) }
+    })`
+  const focus = "focus: { fields: ['n', 'bad', 'last'], messages: [] }"
+
   it.each([
     [afterLookUp("7 % (i + 1)"), "not-inductive"],
     [afterLookUp("Math.ceil(7 / (i + 1)) * (i + 1)"), "not-inductive"],
@@ -277,16 +293,28 @@ describe("a violation that is too deep for the model check", () => {
     ["s.n > 1001 && isSameValue(NaN, NaN)", "not-inductive"],
     ["s.n > 1001 && Map.groupBy([1], () => NaN).has(NaN)", "not-inductive"],
     ["{ const o = { b: false, at() { return this } }, alias = o.at(); o.b = s.n > 1001; return alias.b }", "refused"],
+    ["list.map(() => { let n = 0; n = s.n; return () => n }).map((get) => get())[0] > 1001", "not-inductive"],
+    ["s.n > 1001 && Object.keys({ [s.n]: 1 }).every((key) => typeof key++ === 'number')", "not-inductive"],
+    ["s.n > 1001 && ps.some((p) => new Set(['p1', p]).size === 1)", "refused"],
+    ["s.n > 1001 && [undefined, s.n].toSorted((a, b) => (a ?? s.n) - (b ?? s.n))[0] > 0", "not-inductive"],
+    [
+      `([false, true].slice(s.n - s.n).some((on) => (() => ${skippedLoop("on")})() || true), s.n > s.last)`,
+      "not-inductive",
+    ],
   ])("is not proved away: %s", async (isBad, verdict) => {
-    const text = `
-      const { input, next, process } = machine({ durable: { n: Schema.Int, bad: Schema.Boolean }, messages: Schema.Never })
-      const isBad = (s, list) => ${isBad}
-      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
-        const k = any.integer("k", 1), up = input((s) => next({ n: s.n + 1, bad: isBad(s, range(0, k)) }))
-        const { always } = any.system({ processes: [named("a", process({ initial: { n: 0, bad: false }, inputs: { up } }))] })
-        return { claim: always("", (v) => !v.state("a").bad) }
-      })`
-    expect(await resultFor(text)).toMatchObject({ verdict })
+    expect(await resultFor(deep(isBad))).toMatchObject({ verdict })
+  })
+
+  it.each([
+    skippedLoop("s.off"),
+    `((s.off ? [s.n] : []).filter(() => s.off).map(() => ${skippedLoop("true")}), s.n > s.last)`,
+  ])("is not proved away by a loop that depends on untracked values: %s", async (isBad) => {
+    expect(await resultFor(deep(isBad, focus))).toMatchObject({ verdict: "not-inductive" })
+  })
+
+  it.each(["", focus])("is impossible after a loop that does not end, with the options %j", async (options) => {
+    const result = await resultFor(deep(skippedLoop("s.n > s.last"), options))
+    expect(result).toMatchObject({ verdict: "proved" })
   })
 })
 
