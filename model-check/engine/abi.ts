@@ -27,46 +27,38 @@ export const DISABLED = 0
 export const TRUE = 1
 /** The result of a refinement's decision tree if the abstract model allows the concrete step. */
 export const ALLOWED = 0
-/**
- * Stored in place of the address of an `AbstractStep` struct if the step writes nothing that the refinement mapping
- * reads.
- */
+/** Marks a step that writes nothing that the refinement mapping reads. It replaces an `AbstractStep` address. */
 export const INVISIBLE_STEP = 1
 
 /** The kind of a step that changes nothing. Each step kind is one bit, so that kinds can be combined with OR. */
 export const STUTTER = 1
 /** The kind of a step that changes the state. */
 export const CHANGE = 2
-/**
- * Shifting the step kind `STUTTER` or `CHANGE` left by this many bits gives the same kind for a step that is a fault.
- */
+/** Faults have their own step kinds: `STUTTER << FAULTY` and `CHANGE << FAULTY`. */
 export const FAULTY = 2
 /** The kind of a step that changes something, is not a fault, and belongs to a fair action. */
 export const FAIR_STEP = 16
-/**
- * Stored in place of the bit set of a state's step kinds if the state violates the model's constraint, and so was not
- * expanded.
- */
+/** Marks a state that was not expanded because it violates the model's constraint. It replaces the step kinds. */
 export const UNEXPANDED = -1
 
-/** The offset, in a decision tree's node, of the field that the node reads. */
+/** The offset at which a decision tree node stores the field that it reads. */
 export const FIELD = 0
-/** The offset, in a decision tree's node, of the number of children that are stored inline. */
+/** The offset at which a decision tree node stores how many inline children it has. */
 export const ARITY = 1
-/** The offset, in a decision tree's node, of the first inline child. */
+/** The offset at which a decision tree node's inline children start. */
 export const CHILDREN = 2
 
 /**
- * A *joint tree* merges the decision trees of many action instances (`step/joint-trees.ts`). This is the offset, in one
- * of its nodes, of the number of steps that are known to be enabled at that node.
+ * The offset at which a joint tree node stores how many steps are known to be enabled there. A *joint tree* merges the
+ * decision trees of many action instances (`step/joint-trees.ts`).
  */
 export const JOINT_STEPS = 0
 /**
- * The offset, in a joint tree's node, of the number of *direct* action instances. These have no decision tree, so their
- * function must be called in each state.
+ * The offset at which a joint tree node stores how many *direct* action instances it has. These have no decision tree,
+ * so their function must be called in each state.
  */
 export const JOINT_DIRECT = 1
-/** The offset, in a joint tree's node, of the number of branches. */
+/** The offset at which a joint tree node stores how many branches it has. */
 export const JOINT_BRANCHES = 2
 /**
  * The size in words of a joint node's header. The steps, the action instances without a decision tree, and the branches
@@ -76,83 +68,76 @@ export const JOINT_HEADER = 3
 /** The joint tree node that stands for "no action instance is enabled". */
 export const NOTHING = 1
 
-/** The offset, in a transition table's successor list, of the number of times that the list has been looked up. */
+/** The offset at which a successor list counts how often it has been looked up. */
 export const VISITS = 0
-/** The offset, in a successor list, of the number of enabled action instances. */
+/** The offset at which a successor list stores how many action instances are enabled. */
 export const ENABLED = 1
-/** The offset, in a successor list, of the number of enabled action instances that change the state. */
+/** The offset at which a successor list stores how many of its steps change the state. */
 export const CHANGING = 2
-/** The offset, in a successor list, of the union of the kinds of its steps. */
+/** The offset at which a successor list stores the kinds of all its steps, combined with OR. */
 export const KINDS = 3
 /** The offset of the first successor in a successor list. */
 export const FIRST = 4
-/** The empty successor list. All entries of a transition table in which no action instance is enabled share it. */
+/** The empty successor list. Transition tables use it wherever no action instance is enabled. */
 export const EMPTY = 1
 /** The offset of the action instance in an entry of a successor list. */
 export const LISTED_INSTANCE = 0
 /** The offset of the step's outcome (its interned writes) in an entry of a successor list. */
 export const LISTED_OUTCOME = 1
 /**
- * The offset, in an entry of a successor list, of the step's change to the low half of the fingerprint. XORing it with
- * the parent's low half gives the successor's.
+ * The offset at which a successor list entry stores the low half of its fingerprint delta. The successor's fingerprint
+ * is the parent's fingerprint XOR that delta.
  */
 export const LISTED_LO = 2
 /**
- * The offset, in an entry of a successor list, of the step's change to the high half of the fingerprint. XORing it with
- * the parent's high half gives the successor's.
+ * The offset at which a successor list entry stores the high half of its fingerprint delta. The successor's fingerprint
+ * is the parent's fingerprint XOR that delta.
  */
 export const LISTED_HI = 3
 /** The size in words of an entry of a successor list. */
 export const LISTED = 4
 
 /**
- * The kernel's `relist` lists the steps of expanded states again for the liveness check, and outputs the stuttering
- * steps separately. This is the size in words of one stuttering step in that output.
+ * The size in words of a stuttering step in the output of `relist`. That kernel function recomputes the steps of
+ * expanded states for the liveness check, and outputs the stuttering steps separately.
  */
 export const RELISTED = 3
 
-/** The offset, in a stuttering step that `relist` outputs, of the source state's index in the frontier page. */
+/** Where a stuttering step from `relist` stores its source state, as an index into the frontier page. */
 export const RELISTED_RECORD = 0
-/** The offset of the action instance in a stuttering step that `relist` outputs. */
+/** Where a stuttering step from `relist` stores its action instance. */
 export const RELISTED_INSTANCE = 1
-/** The offset of the outcome (the interned writes) in a stuttering step that `relist` outputs. */
+/** Where a stuttering step from `relist` stores its outcome. */
 export const RELISTED_OUTCOME = 2
 
 /**
- * A *run* describes adjacent bits of a state vector that are copied into a table index (`step/gather.ts`). This is the
- * offset, in a run, of the index of the vector word that holds the bits.
+ * A table index is assembled from *runs*: ranges of adjacent bits in the state vector (`step/gather.ts`). Each run
+ * contributes `((vector[word] >>> shift) & mask) << position`. This is the offset of `word` in a run's descriptor.
  */
 export const RUN_WORD = 0
-/**
- * The offset, in a run of bits (see {@link RUN_WORD}), of the position of its lowest bit in the state vector's word.
- */
+/** The offset of `shift` in a run's descriptor: how far to shift the vector word right. See {@link RUN_WORD}. */
 export const RUN_SHIFT = 1
-/** The offset, in a run of bits (see {@link RUN_WORD}), of the mask that selects the bits after the right shift. */
+/** The offset of `mask` in a run's descriptor. The mask selects the run's bits from the shifted word. */
 export const RUN_MASK = 2
-/** The offset, in a run of bits (see {@link RUN_WORD}), of the position that its lowest bit gets in the table index. */
+/** The offset of `position` in a run's descriptor: the bit of the table index at which the run starts. */
 export const RUN_POSITION = 3
-/** The size in words of the description of one run of bits (see {@link RUN_WORD}). */
+/** The size in words of a run's descriptor. See {@link RUN_WORD}. */
 export const RUN = 4
 
 /**
- * The removal of dead messages summarises each outcome (a step's interned writes) in a *footprint*. This is the offset,
- * in a footprint, of the process whose local state the step writes. The entry is -1 if there is no such process.
+ * A *footprint* summarises a step's writes for the removal of dead messages. The word at this offset names the process
+ * whose local state the step writes, or is -1 if there is none.
  */
 export const FOOTPRINT_PROCESS = 0
-/** The offset, in a footprint, of the flag that is 1 if the outcome is a fault. */
+/** The offset of a footprint's fault flag. The flag is 1 if the step is a fault. */
 export const FOOTPRINT_FAULT = 1
-/**
- * All footprints are packed into one array. This is the offset, in a footprint, of the array index at which it ends.
- */
+/** The offset at which a footprint stores where it ends, as an index into the array that holds all footprints. */
 export const FOOTPRINT_END = 2
 /**
  * The size in words of a footprint's header. It is followed by the outcome's writes to the fields that hold messages.
  */
 export const FOOTPRINT_HEADER = 3
-/**
- * A footprint has one entry for each write to a field that holds messages. This is the offset of the field in such an
- * entry.
- */
+/** A footprint has one entry for each message field that the step writes. The word at this offset names the field. */
 export const MESSAGE_WRITE_FIELD = 0
 /** The offset of the written number in a footprint's entry for a message field. */
 export const MESSAGE_WRITE_NUMBER = 1
@@ -182,9 +167,9 @@ export const STRUCTS = {
     /** An output for the liveness check: for each record, the kinds of its steps. */
     kinds: "Words",
     /**
-     * An input from the liveness check: one class number for each frontier record. States with equal liveness labels
-     * have the same class. The kernel's `dropRecent` mixes a state's class into the fingerprints that it caches for the
-     * state's successors.
+     * For each frontier record: an ID for the state's combination of liveness labels. The kernel's `dropRecent` mixes
+     * this ID into the cached fingerprints of the state's successors. So steps from differently labelled states are not
+     * dropped as duplicates.
      */
     classes: "Words",
     /** This field and the following ones are the parallel arrays of the batch in `step/successors.ts`. */
@@ -197,24 +182,21 @@ export const STRUCTS = {
   },
   /** The results of a kernel call, besides its return value. This struct lies at address 0 of the heap. */
   Results: {
-    /**
-     * The outcome (a step's interned writes) whose data the kernel needed but did not find in the heap, which stopped
-     * the call. It is 0 if the call did not stop for that reason.
-     */
+    /** If the call stopped because an outcome's data was missing from the heap, this is that outcome. Otherwise 0. */
     wanted: "i32",
     /** The number of successors in the batch or, after `build`, the number of states that were built. */
     count: "i32",
     /** The number of steps out of the states that the call has expanded. */
     generated: "i32",
-    /** The number of states expanded by the call that have enabled steps, none of which changes the state. */
+    /** Counts the expanded states in which some steps are enabled, but all of them stutter. */
     stuttering: "i32",
     /** The number of frontier states that the call has found to violate the model's constraint. */
     outside: "i32",
     /** The number of words that `relist` has written to its buffer of stuttering steps. */
     stutters: "i32",
     /**
-     * Lets the removal of dead messages continue in the middle of a state's successors. It holds the step kinds found
-     * so far for the parent of the first unprocessed successor.
+     * The step kinds found so far for the state whose successors are being processed. With them, the removal of dead
+     * messages can resume in the middle of that state.
      */
     kinds: "i32",
   },
@@ -233,20 +215,23 @@ export const STRUCTS = {
   TransitionTable: {
     clusters: "List<Cluster>",
     /**
-     * The merged decision trees of the action instances that are neither in one of the `clusters` nor behind one of the
-     * `gates`. Null if there is no such instance.
+     * The merged decision trees of all action instances that `clusters` and `gates` do not cover. Null if there are
+     * none.
      */
     joint: "JointTrees",
     /**
-     * The gates, which skip an action instance if the set element that it takes as an argument is absent from the
-     * state. Null if no instance has a gate.
+     * Skips an action instance if its argument is a set element that the state lacks. Null if no instance has such a
+     * gate.
      */
     gates: "Gates",
     /** The tabulated results of the action instances that are behind `gates`. Null if no instance has a gate. */
     outcomes: "OutcomeTables",
     /** For each action instance: the root of its decision tree. */
     roots: "Words",
-    /** For each action instance: how often the kernel has found it enabled, not counting look-ups in `clusters`. */
+    /**
+     * Counts how often the kernel has found each action instance enabled. Instances in `clusters` are counted in their
+     * successor lists instead (`VISITS`).
+     */
     enabled: "Words",
     /** Scratch space for the steps of the action instances outside `clusters`: pairs of instance and outcome. */
     steps: "Words",
@@ -261,7 +246,8 @@ export const STRUCTS = {
    */
   JointTrees: { pool: "Words", fields: "Words", children: "Children", waiting: "Words" },
   /**
-   * Selects the action instances whose argument, an element of a set or bag, is present in a state (`step/gates.ts`).
+   * Some action instances take an element of a set or bag as an argument. This struct selects those whose element is
+   * present in a state (`step/gates.ts`).
    */
   Gates: { masks: "List<i32>", fields: "Words", behind: "List<List<i32>>" },
   /** The results of many action instances' decision trees, with a column per instance (`step/outcome-tables.ts`). */
@@ -298,9 +284,9 @@ export const STRUCTS = {
   /** The cache of the steps that are known to satisfy all step predicates (`check/step-table.ts`). */
   StepTable: { groups: "List<List<i32>>", cellIndices: "Words" },
   /**
-   * A class of concrete steps: those that make the same writes to the fields that a refinement mapping reads
-   * (`check/refinement.ts`). The look-up table `cells` is indexed by the source state. If a cell has the mask `bit`
-   * set, the abstract model is known to allow these steps. `bit` is 0 if the class has no table.
+   * A class of concrete steps that look the same to a refinement mapping, because they make the same writes to the
+   * fields that it reads (`check/refinement.ts`). `cells` is a look-up table indexed by the source state. If `cell &
+   * bit` is non-zero, the abstract model is known to allow these steps. `bit` is 0 if the class has no table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
   /**
@@ -312,22 +298,25 @@ export const STRUCTS = {
     processes: "List<List<i32>>",
     footprints: "Footprints",
     messageFields: "MessageMasks",
-    /** A trie that maps the keys of a process's fields to the ID of its local state, plus 1. */
+    /**
+     * A trie that finds the ID of a process's local state from the keys of its fields. It stores ID + 1, because 0
+     * means a miss.
+     */
     ids: "Children",
     /**
-     * Maps a step's outcome (its interned writes) and the ID of a local state to the ID of the next local state, plus
-     * 1.
+     * Caches local transitions: maps an outcome and a local state to the next local state. It stores that state's ID +
+     * 1, because 0 means a miss.
      */
     edges: "Children",
     /**
-     * The first of two look-ups that remove the dead messages from a message field. It maps the receiver's local state
-     * (plus 1) and the message field's key to a node for the second look-up, in `cleaned`. The result is `ALL_LIVE`
-     * instead if no message is dead.
+     * Removing the dead messages from a field takes two look-ups, and this table serves the first. It maps the
+     * receiver's local state and the field's key to a node in `cleaned`, or to `ALL_LIVE` if no message is dead. The
+     * local state is given as its ID + 1, because 0 marks an empty slot.
      */
     received: "Children",
     /**
-     * The second look-up, after `received`. It maps the node found there and the sender's local state to `n + 1`, where
-     * `n` is the number that the field holds once its dead messages are removed.
+     * Gives a message field's number after its dead messages are removed. It is keyed by a node from `received` and the
+     * sender's local state. It stores the number + 1, because 0 means a miss.
      */
     cleaned: "Children",
     /**
@@ -336,7 +325,7 @@ export const STRUCTS = {
     extended: "Children",
     /** Scratch space for the local state of each process. */
     locals: "Words",
-    /** Scratch space for the new keys of the fields from which dead messages have been removed. */
+    /** Scratch space for the new key of each field that has lost dead messages. */
     removals: "Words",
     maxRemovals: "i32",
   },

@@ -1,5 +1,5 @@
 /**
- * A cache of the states in which the abstract model of a refinement is known to allow a step.
+ * Speeds up refinement checks. For each step, it caches the states in which the abstract model is known to allow it.
  *
  * Steps that depend on the same fields share a table, with one bit per step in each cell. So one memory access suffices
  * for all these steps from a state.

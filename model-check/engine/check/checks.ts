@@ -26,8 +26,8 @@ export interface CheckOptions {
   readonly keepGoing?: boolean
   readonly seed?: number
   /**
-   * Whether to keep evaluating a property after it is decided. A search needs this if it {@link Checks.forget | resets}
-   * its verdicts.
+   * Whether to keep evaluating a property after it is decided. Set it if the search resets its verdicts with
+   * {@link Checks.forget}.
    */
   readonly repeats?: boolean
 }
@@ -51,8 +51,8 @@ export interface Lasso {
 export interface Found {
   readonly parameters: { readonly [name: string]: unknown }
   /**
-   * Set if the property is decided not by `state` itself but by a symmetric state. This permutation of names turns
-   * `state` into that state.
+   * Set if the witness is a symmetric variant of `state`. Applying this permutation of names to `state` gives the
+   * witness.
    */
   readonly renaming?: ReadonlyArray<number>
   readonly state: number
@@ -65,11 +65,11 @@ export interface Found {
 /** A fast path for checking a batch of steps. It skips the steps that are already known to satisfy the properties. */
 export interface StepScanner {
   /**
-   * The first step at or after `from` that is not cached as satisfying the step predicates; `undefined` if the fast
-   * path is unavailable.
+   * Returns the index of the first step at or after `from` that still needs checking against the step predicates.
+   * Returns `undefined` if the fast path is unavailable.
    */
   firstUnknownStep(table: StepTable, from: number): number | undefined
-  /** Like {@link Refinement.firstUnknown}; `undefined` if the fast path is unavailable. */
+  /** Returns the index of the next step that needs a refinement check, or `undefined` without the fast path. */
   firstUnknownRefined(refinement: Refinement, from: number): number | undefined
 }
 
@@ -115,9 +115,9 @@ export class Checks {
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * The witnesses that symmetry reduction found in a permutation of the checked state. Decision trees do not cache such
-   * witnesses, so this map does, for one unit of work (the check of one state). A unit restarts if the time slice ends
-   * within it. Without this map it would repeat the same work, and might never finish.
+   * Caches the witnesses that were found in a permutation of the current state, because decision trees do not. An entry
+   * lasts until that state has been checked. The check restarts whenever a time slice ends, so without this cache it
+   * might never finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -221,9 +221,9 @@ export class Checks {
   }
 
   /**
-   * Evaluates all predicates on a state that another search has found and checked, so that the decision trees learn
-   * what each predicate reads in it. The check of its successors needs these read sets, because it skips the predicates
-   * that read none of the written fields.
+   * Teaches the decision trees which fields each predicate reads in a state. Use it for a state that another search has
+   * found and checked. The state's successors need these read sets: a predicate is skipped if the step writes none of
+   * the fields it reads.
    */
   learnReads(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
@@ -231,8 +231,7 @@ export class Checks {
       const at = passed === undefined ? 0 : passed.at(words, base)
       if (passed?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Cache these field values as checked even if a predicate fails. The search that found the state reports the
-      // violation.
+      // Mark the cell as passed even if a predicate fails. The search that found the state reports that violation.
       if (passed !== undefined) passed.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.learnReads(words, base)
@@ -271,8 +270,8 @@ export class Checks {
     let decides = false
     for (const predicate of this.predicates.ends) {
       if ((kinds & predicate.progressKinds) !== 0) continue
-      // A deadlock is noticed only when its state is expanded, which is one level after the state's invariants are
-      // checked. So it counts as one level deeper.
+      // Count a deadlock as one level deeper than its state. It is noticed when the state is expanded, one level after
+      // the state's invariants are checked.
       const depth = current.words[at + DEPTH] + 1
       if (this.#check(predicate, current.words, at + HEADER, number, depth)) decides = true
     }
@@ -394,9 +393,9 @@ export class Checks {
   }
 
   /**
-   * Records the witness of a property. The first state or step that decides the property is kept, since no later path
-   * is shorter. If that state or step decides it for several argument bindings, the binding with the smallest encoding
-   * is kept, so that the result does not depend on the order of evaluation.
+   * Records the witness of a property. The first deciding state or step wins, since no later path is shorter. It may
+   * decide the property for several argument bindings. The smallest encoding then wins, so that the result does not
+   * depend on the order of evaluation.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },

@@ -47,14 +47,14 @@ type Substitutes = Map<number | string, unknown>
 /** The result of a call that has thrown. */
 const FAILED = -1
 
-/** Thrown when the search cannot continue for a reason other than a function's dependence on object identity. */
+/** Thrown when the search has to give up. It does not mean that a function depends on object identity. */
 export class Abandoned extends Error {}
 
 /** The search of one model. A replay (`check/plain-replay.ts`) takes single steps instead of calling `next`. */
 export class PlainSearch {
   /** The properties that a state or step has decided, each with the trace to that state. */
   readonly decided = new Map<string, () => Trace>()
-  /** The first call whose result differs from its result on the checker's copies. */
+  /** The error for the first call that gave different results on plain objects and on interned copies. */
   divergence: IdentityDependent | undefined
   /** The number of states that have been checked. */
   states = 0
@@ -69,13 +69,13 @@ export class PlainSearch {
   readonly #values: PlainValues
   readonly #serialisation: SystemParts["serialisation"]
   /**
-   * The variables that copy one property of another variable, such as an observed field of a process's state. Each
-   * `field` mirrors the property `key` of the value in the field `of`.
+   * The variables that mirror one property of another variable, for example of a process's state. In each entry,
+   * `field` holds a copy of `state[of][key]`.
    */
   readonly #observed: ReadonlyArray<{ readonly field: number; readonly of: number; readonly key: string }>
   readonly #queue: Array<Node> = []
   readonly #visited = new Set<string>()
-  /** The original values that the latest call has written, keyed by their slot and their interned number. */
+  /** The values that the latest call wrote, as they were before interning. The key is the slot and the value's ID. */
   #written = new Map<string, unknown>()
   /** The original objects that the running call receives in place of the interned copies. */
   #substitutes: Substitutes | undefined
@@ -98,8 +98,8 @@ export class PlainSearch {
     })
     layout.onWrite = (slot, number, value) => {
       this.#written.set(`${slot} ${number}`, value)
-      // If the action returns a sequence of updates, the later updates must receive this original value, so it is added
-      // to the substitutes below.
+      // Add the original value to the substitutes. An action may return a sequence of updates, and the later ones must
+      // see this object.
       const field = layout.valueField[slot]
       // A newly discovered element has no field until this callback returns. It will get the number `fieldCount`.
       const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
@@ -163,7 +163,7 @@ export class PlainSearch {
     for (const predicate of this.#predicates.states) this.#check(predicate, node, substitutes)
   }
 
-  /** Compares the labels of a state with those of the checker's copies. */
+  /** Checks that each label of a state is the same on plain objects as on interned copies. */
   checkLabels(node: Node, substitutes = this.#load(node)): void {
     for (const label of this.#labels) this.#evaluate(label, node, substitutes)
   }
@@ -174,7 +174,7 @@ export class PlainSearch {
     return constraint === undefined || this.#evaluate(constraint, node, substitutes) === TRUE
   }
 
-  /** Makes a state the one that functions read, and returns its original objects. */
+  /** Loads a state for the model's functions to read, and returns its original objects. */
   #load(node: Node): Substitutes {
     if (!this.#values.isIntact(node.values, node.state)) throw new Abandoned()
     this.#calls.recorder.load(0, this.#compiled.pack(node.state), 0)
@@ -237,10 +237,9 @@ export class PlainSearch {
     }
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
-      // A step property may use `before.x === after.x` to test whether the contents have changed, as in a normal check.
-      // To support that, equal values are passed as one object: in `first` the source state's, in `second` the target
-      // state's. If the two runs disagree, the predicate makes some other comparison by reference. Each state must then
-      // keep its own object.
+      // Pass equal values as one object, so that `before.x === after.x` compares contents, as in a normal check. Try
+      // both choices: `first` uses the source state's objects, and `second` the target state's. If the results differ,
+      // the predicate makes some other comparison by reference, so each state keeps its own objects.
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -270,13 +269,14 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // After a crash the process reads its state from disk, so the step is repeated on serialised copies. That is
-      // wrong for a handler that runs in the same step before the crash, which would really receive the originals. So
-      // the search gives up if the step writes something else when it runs on the copies.
+      // Repeat the step on serialised copies, because a crashed process reads its state back from disk. A handler may
+      // also run in this step before the crash, and should really receive the originals. So give up if the copies
+      // change what the step writes.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
-    // Run the call again. An object that both runs write was not allocated by the call, so it keeps its identity.
+    // Run the call again to find the objects that existed before it. Both runs write those, and they keep their
+    // identity.
     this.#run(call, substitutes)
     // Adding an element to a set that already has an equal one keeps the old object.
     const isPresent = (field: number) => !this.#layout.isValue(field) && node.state[field] > 0
@@ -346,7 +346,7 @@ export class PlainSearch {
     return substitutes
   }
 
-  /** Runs a call on plain objects, and compares it with a run on the checker's copies. */
+  /** Runs a call on plain objects, and compares the result with a run on interned copies. */
   #evaluate(
     call: MemoizedCall,
     node: Node,
@@ -354,8 +354,8 @@ export class PlainSearch {
     effectOf: (result: number) => unknown = (result) => result,
   ): number {
     const expected = this.divergence === undefined ? this.#run(call) : undefined
-    // The call fails even on interned copies. The normal check did not report this error, so it must have ended before
-    // it reached this state.
+    // Give up if the call fails even on interned copies. The normal check did not report this error, so it cannot have
+    // reached this state.
     if (expected === FAILED) throw new Abandoned()
     let result = this.#run(call, substitutes)
     if (expected !== undefined && result !== expected && effectOf(result) !== effectOf(expected)) {
@@ -404,8 +404,8 @@ export class PlainSearch {
     const fieldOf = (key: number | string) => typeof key === "number" ? key >> 1 : 0
     const copied = (copy: (value: unknown, field: number) => unknown) =>
       this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key))])), {})
-    // Run the call on two sets of fresh copies, of which only the first keeps `-0`. Neither set has shared objects or
-    // constants, so the results can differ only because of the sign of a zero.
+    // Test whether `-0` is the cause: run the call on fresh copies, once with `-0` and once with `0` in its place. The
+    // copies share no objects or constants, so only the sign of a zero can change the result.
     const withSigns = copied((value, field) => serialised(value, this.#values.locationOf(field)))
     const withoutSigns = copied((value, field) =>
       snapshot(serialised(value, this.#values.locationOf(field)), this.#slotOf(field).instances)

@@ -9,10 +9,10 @@ import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
-/** Maps a field to its value, or to its element if it belongs to a set or bag. Only objects and `-0` are included. */
+/** Maps each field to its original value, or to its element for a set or bag. Only objects and `-0` are kept. */
 export type Values = ReadonlyMap<number, unknown>
 
-/** A copy that shares nothing with its original, and keeps `-0`, as after a round trip through the wire or the disk. */
+/** Deep-copies a value as if it had been sent over the network or written to disk. The copy keeps `-0`. */
 export const serialised = (value: unknown, at: Location): unknown =>
   isObject(value) ? mapParts(value, at, serialised, { copies: true }) : value
 
@@ -29,8 +29,8 @@ const sortedParts = (value: object, { owner: { encode } }: Location): ReadonlyAr
 export class PlainValues {
   readonly #layout: Layout
   /**
-   * Assigns a number to each *constant*: an object that the model's code keeps between calls, and so can compare with a
-   * state's values by reference.
+   * Gives an ID to each *constant*: an object that the model's code keeps between calls. Constants matter because the
+   * code can compare them by reference with the values in a state.
    */
   readonly #constants = new Map<object, number>()
 
@@ -44,8 +44,8 @@ export class PlainValues {
   }
 
   /**
-   * Prepares the values that a call wrote for storage. A newly created object may be a proxy for the state that is
-   * currently loaded, so it is copied. Objects that existed before the call keep their identity.
+   * Takes the values that a call wrote, and makes them safe to store. New objects are copied, because they may be
+   * proxies for the currently loaded state. Objects that existed before the call keep their identity.
    *
    * @param again - the values that a second run of the call wrote. An object that both runs wrote is not new.
    * @param received - the objects in the state on which the call ran.

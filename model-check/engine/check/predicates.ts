@@ -1,8 +1,8 @@
 /**
  * Predicates: the properties of a single state (invariants) or a single step.
  *
- * A step cannot change the value of a predicate that reads none of the fields it writes, so only the other predicates
- * are evaluated in a new state.
+ * In a new state, a predicate is evaluated only if the step wrote a field that it reads. No other predicate can have
+ * changed its value.
  *
  * @module
  */
@@ -31,8 +31,8 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 /** The bytes charged to the memory limit for a group of predicates, in addition to its look-up table. */
 const GROUP_BYTES = 500
 /**
- * A marker in the set `#changed`, which otherwise holds the numbers of changed decision trees. It forces the predicates
- * to be re-indexed for another reason, for example because a property has been decided.
+ * A placeholder for a tree ID in `#changed`. It forces the predicates to be re-indexed although no state predicate's
+ * tree has changed, for example after a property has been decided.
  */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
@@ -42,8 +42,8 @@ interface PredicateOptions {
   /** Whether the predicate takes a step instead of a state. */
   readonly steps?: boolean
   /**
-   * The fields of the set elements that the predicate's arguments are bound to. The predicate runs only in states that
-   * contain all these elements.
+   * If the predicate takes set elements as arguments, these are the elements' fields. The predicate runs only in states
+   * that contain all these elements.
    */
   readonly elementFields?: ReadonlyArray<number>
   /** The predicate's result in a state that lacks one of the set elements in `elementFields`. */
@@ -98,8 +98,8 @@ export const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
   /**
-   * A table indexed by the values of the fields that the group reads. A cell is 1 if these values are known to decide
-   * none of the group's properties. Absent if the predicates cannot be tabulated, for example because they read too
+   * Caches the states that pass the group, indexed by the fields that it reads. A cell is 1 if no predicate decides its
+   * property for those field values. Absent if the predicates cannot be tabulated, for example because they read too
    * many bits.
    */
   readonly passed: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
@@ -131,8 +131,8 @@ export class Predicates implements OutcomeMarshaller {
   /** The undecided state predicates, by tree. */
   readonly #byTree = new Map<number, Predicate>()
   /**
-   * The decision trees of the state predicates whose read sets have changed since the predicates were last indexed. The
-   * set contains {@link OTHER} if something else requires re-indexing.
+   * The state predicates that must be indexed again because their read sets have changed, as tree IDs. The entry
+   * {@link OTHER} requests re-indexing for any other reason.
    */
   readonly #changed = new Set([OTHER])
   /**
@@ -287,7 +287,7 @@ export class Predicates implements OutcomeMarshaller {
     return this.#changed.size > 0 || this.#calls.states >= this.#groupAt
   }
 
-  /** The groups of state predicates whose value may be changed by a step with this outcome (its interned writes). */
+  /** Returns the groups of state predicates that must be evaluated after a step with this outcome. */
   affected(outcome: number): ReadonlyArray<PredicateGroup> {
     if (this.stale) this.#index()
     return this.#affected.get(outcome) ?? this.#find(outcome, this.#outcomes[outcome])
@@ -314,8 +314,8 @@ export class Predicates implements OutcomeMarshaller {
   }
 
   /**
-   * Writes the predicates that are evaluated when a state is expanded to the kernel's heap, and returns their address.
-   * These are the constraint and the predicates of terminal states.
+   * Writes the constraint and the predicates of terminal states to the kernel's heap, and returns their address. The
+   * kernel evaluates them when it expands a state.
    */
   marshalEnds(heap: Heap): Address {
     const { trees } = this.#calls
@@ -332,8 +332,8 @@ export class Predicates implements OutcomeMarshaller {
   }
 
   #find(outcome: number, writes: Written): ReadonlyArray<PredicateGroup> {
-    // There may be as many outcomes (distinct lists of writes) as states, but they write few distinct sets of fields.
-    // So the groups are cached by the set of written fields.
+    // Cache the groups by the set of written fields. There are few such sets, whereas there may be as many outcomes as
+    // states.
     let written = ""
     for (let at = 0; at < writes.length; at += 2) if (this.#dependents[writes[at]]) written += `${writes[at]},`
     const known = this.#groupsByFields.get(written)
@@ -355,10 +355,7 @@ export class Predicates implements OutcomeMarshaller {
     return this.#affected.set(outcome, groups)
   }
 
-  /**
-   * Packs predicates into groups that read few enough bits for a table. Each predicate joins the first group that it
-   * fits.
-   */
+  /** Packs predicates into groups, first fit. Each group reads few enough bits to index a table. */
   #group(found: Iterable<number>): ReadonlyArray<PredicateGroup> {
     const { layout, trees } = this.#calls
     const groups: Array<{ readonly fields: Set<number>; readonly predicates: Array<Predicate> }> = []

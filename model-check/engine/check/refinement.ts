@@ -1,10 +1,10 @@
 /**
  * Refinement checking: under a mapping, every step of a model must be a step or a stutter of a more abstract model.
  *
- * Whether a step with given writes is allowed is a function of its source state, so it is memoised in a decision tree
- * like any other function. The mapping is evaluated for one *part* of the abstract state at a time (a value, or a whole
- * set), and the abstract actions for one instance at a time. Each part and each instance has its own decision tree,
- * which gives its read set.
+ * For fixed writes, the source state alone determines whether a step is allowed. So the answer is memoised in a
+ * decision tree, like any other function. The mapping is evaluated for one *part* of the abstract state at a time (a
+ * value, or a whole set), and the abstract actions for one instance at a time. Each part and each instance has its own
+ * decision tree, which gives its read set.
  *
  * A path in a step's tree consists of the reads that showed the step to be allowed:
  * - the reads of the parts that the step may change, both before and after it;
@@ -46,14 +46,14 @@ import {
 } from "../thresholds.ts"
 import { type Allowed, AllowedSteps } from "./allowed-steps.ts"
 
-/** A part of the abstract state: a value, or a set as a whole. */
+/** A part of the abstract state that is mapped separately. It is a single value or a whole set. */
 interface Part {
   readonly call: MemoizedCall
   /** For each result of the call: the fields and values to write into an abstract vector. */
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
 
-/** A class of concrete steps: those that make the same writes to the fields that the mapping reads. */
+/** A class of concrete steps that look the same to the mapping: they make the same writes to the fields it reads. */
 interface AbstractStep {
   readonly writes: ReadonlyMap<number, number>
   /** The parts of the abstract state that these steps may change. */
@@ -61,19 +61,19 @@ interface AbstractStep {
   /** A decision tree over the source state. It caches the states in which these steps are known to be allowed. */
   readonly tree: number
   /**
-   * The abstract instances that have matched a step of this class, in the order in which they are tried. A path in the
-   * tree ends at the first match, so appending an instance does not invalidate existing paths.
+   * The abstract action instances that have matched a step of this class. They are tried in this order. A path in
+   * `tree` ends at the first match, so appending an instance keeps the existing paths valid.
    */
   readonly allowing: Array<number>
   /** A look-up table that is faster than `tree`. It exists only if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
   /**
-   * The trees' version number (`DecisionTrees.readSetVersion`) when the table `allowed` was last compared with the read
-   * set of `tree`. If the version has changed since, the table may be out of date.
+   * Detects when the table `allowed` may be out of date. It holds `DecisionTrees.readSetVersion` as of the last time
+   * that the table was compared with the read set of `tree`.
    */
   readSetVersion: number
   /**
-   * The number of further misses in `tree` that add no path to it. It is positive only after a long path, because long
+   * How many of the next misses in `tree` are not to be cached. Caching pauses only after a long path, because long
    * paths rarely recur.
    */
   unlearned: number
@@ -92,8 +92,8 @@ interface Mapped {
   /** For each part of the abstract state: the result of the call that maps it. */
   readonly parts: Array<number>
   /**
-   * For each part of the abstract state: the unit of work (see `slice.ts`) in which it was computed. If that unit
-   * restarts after a pause, it reuses the part.
+   * Records which unit of work (see `slice.ts`) computed each entry of `parts`. If that unit restarts after a pause, it
+   * reuses the entry.
    */
   readonly units: Array<number>
   /** The abstract state as a packed vector, which `#pack` builds from `parts`. */
@@ -116,15 +116,9 @@ export class Refinement implements OutcomeMarshaller {
   readonly #trees: DecisionTrees
   readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
-  /**
-   * Maps an outcome (a step's interned writes) to its class of steps, or to null if it writes nothing that the mapping
-   * reads.
-   */
+  /** Maps a step's outcome to its step class. Null means that the mapping reads none of the written fields. */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
-  /**
-   * The version number (`DecisionTrees.readSetVersion`) of the concrete model's trees at the last call of
-   * `#revalidate`.
-   */
+  /** The `readSetVersion` of the concrete model's trees when `#revalidate` last ran. */
   #readSetVersion = -1
   /** The total size of the refinement mapping's read sets at the last call of `#revalidate`. */
   #reads = 0
@@ -150,9 +144,9 @@ export class Refinement implements OutcomeMarshaller {
     const prover = symmetric && equivarianceProver(symmetric)
     this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // The call cache abandons a decision tree that misses too often for the number of states. The abstract model is
-    // evaluated only after a miss in a step's tree, so its trees are bound to miss often. Setting the number of states
-    // to infinity keeps them.
+    // Keep the abstract model's decision trees by pretending that there are infinitely many states. The call cache
+    // abandons a tree that misses too often per state. These trees are bound to miss often, because they are used only
+    // after a miss in a step's tree.
     abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
@@ -164,8 +158,8 @@ export class Refinement implements OutcomeMarshaller {
     }
     this.#parts = layout.slots.map((slot, index) => this.#part(layout, slot, index, mapping))
     this.#allParts = [...this.#parts.keys()]
-    // The trees that cache allowed steps get a store of their own. In the concrete model's store, each new read by one
-    // of them would invalidate that model's tables.
+    // Keep the trees that cache allowed steps apart from the concrete model's trees. Otherwise the concrete model's
+    // tables would be invalidated whenever one of these trees reads a new field.
     this.#trees = new DecisionTrees(calls.layout, calls.recorder)
     this.#allowed = new AllowedSteps(calls.layout)
   }
@@ -211,10 +205,12 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * The first step at or after `from` that is not cached as an abstract step or stutter, or the end of the batch.
+   * Skips the steps that are already known to be abstract steps or stutters, starting at `from`. Returns the index of
+   * the first other step, or the size of the batch.
    *
-   * Every reached state must have passed through this method, {@link allows} or {@link learnReads}. The parts' trees
-   * then cover all reached states, so a step that writes nothing in a part's read set cannot change that part.
+   * A step is assumed to leave the abstract state unchanged if it writes nothing that the mapping has read. That is
+   * sound only if the mapping's trees cover all reached states. So every reached state must have passed through this
+   * method, {@link allows} or {@link learnReads}.
    */
   firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
     this.#revalidate()
@@ -246,8 +242,8 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Whether the step's decision tree has cached that the step is allowed in this state. If so, the result is also
-   * stored in the step's look-up table.
+   * Looks up the state in the step's decision tree, and returns whether the step is known to be allowed there. A hit is
+   * copied to the step's look-up table.
    */
   #knows(step: AbstractStep, words: Int32Array, base: number): boolean {
     if (step.readSetVersion !== this.#trees.readSetVersion) this.#tabulate(step)
@@ -318,15 +314,15 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Forgets which class each step belongs to if the mapping's read set has grown. The classes are defined by the writes
-   * to that read set.
+   * Discards the cached step classes if the mapping has read new fields. A step's class depends on its writes to the
+   * fields that the mapping reads.
    */
   #revalidate(): void {
     const { trees } = this.#calls
     if (this.#readSetVersion !== trees.readSetVersion) {
       this.#readSetVersion = trees.readSetVersion
-      // The trees' version usually changes because an action's read set has grown, which does not matter here. Read
-      // sets never shrink, so the mapping's read sets have grown exactly if their total size has changed.
+      // Check whether the mapping has read new fields. Usually an action has instead, which does not matter here. Read
+      // sets never shrink, so it is enough to compare their total size.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -424,10 +420,9 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Whether a path for this step would lack the reads of the symmetry check (`equivariance.ts`). That check reads
-   * additional fields, which only decision trees record. So the reads are missing under symmetry reduction if the
-   * mapping or an abstract action is evaluated without a tree. Such a path must not be learned, because it would also
-   * match states in which the function is not symmetric.
+   * Whether caching this step would be unsound under symmetry reduction. The symmetry check (`equivariance.ts`) reads
+   * extra fields, and only decision trees record those reads. If the mapping or an abstract action has no tree, the
+   * cached path would lack them. It would then also match states in which the function is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -447,8 +442,8 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Adds a path to the step's tree, made of the reads that proved the step allowed. `tried` is the number of abstract
-   * instances that were tried.
+   * Caches that the step is allowed, by adding a path to its tree. The path consists of the reads on which that answer
+   * depends. `tried` is the number of abstract instances that were tried.
    */
   #learn(step: AbstractStep, tried: number): void {
     const { allowing, parts, tree, writes } = step
@@ -497,8 +492,8 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Finds the parts of the abstract state that an abstract instance reads or writes, and logs the concrete fields that
-   * the mapping reads to compute these parts.
+   * Logs the concrete fields on which an abstract action instance depends. For each abstract part that the instance
+   * reads or writes, it logs the reads of the mapping.
    *
    * @param seen - the parts that have been read already.
    */
@@ -560,8 +555,8 @@ export class Refinement implements OutcomeMarshaller {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { call } = this.#parts[part]
-      // A call without a decision tree caches its last result until the current step has been checked. That check maps
-      // both the source and the target state, so the cached result may belong to the other one.
+      // Discard the last result, which a call without a decision tree keeps while one step is checked. Both states of
+      // the step are mapped, so that result may belong to the other state.
       this.#calls.forgetLastResult(call)
       state.parts[part] = this.#calls.evaluate(call, state.vector, 0)
       state.units[part] = this.#calls.slice.unit

@@ -17,7 +17,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { STEP_BITS } from "../thresholds.ts"
 import type { Predicate } from "./predicates.ts"
 
-/** The bytes charged to the memory limit for each pair of an outcome (a step's writes) and a group of predicates. */
+/** The bytes charged to the memory limit for each outcome, per group of predicates. */
 const LOOK_UP_BYTES = 500
 
 /** A table, with 1 where a step is known to satisfy the predicates. */
@@ -38,9 +38,7 @@ interface Group {
 interface OutcomeSteps {
   /** The table for each group of predicates. */
   readonly tables: ReadonlyArray<Table>
-  /**
-   * Whether the outcome writes a field that a *wide* predicate reads. Such a predicate reads too many bits for a table.
-   */
+  /** Whether these steps write a field that is read by a predicate too large for a table (see `#wide`). */
   readonly touches: boolean
 }
 
@@ -76,9 +74,8 @@ export class StepTable implements OutcomeMarshaller {
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /**
-   * A one-entry cache for the predicates that are too wide for a table. It holds the last state that had a step which
-   * satisfied them and wrote none of their fields. Any other step from that state that writes none of their fields
-   * satisfies them too.
+   * A one-entry cache for the predicates that read too many bits for a table. Steps from the same state give the same
+   * result if they write none of these predicates' fields. This is the last state in which such a step satisfied them.
    */
   #wideCheckedState = -1
 
@@ -91,7 +88,8 @@ export class StepTable implements OutcomeMarshaller {
   }
 
   /**
-   * Whether the step with this outcome from the state at `words[base]` is cached as satisfying the predicates.
+   * Returns true if a step is already known to satisfy the predicates. The step applies `outcome` to the state at
+   * `words[base]`.
    *
    * @param state - the number of that state.
    */
@@ -119,7 +117,7 @@ export class StepTable implements OutcomeMarshaller {
 
   /** Records that the step just passed to {@link knows} satisfies the predicates. */
   learn(predicates: ReadonlyArray<Predicate>, outcome: number, words: Int32Array, base: number, state: number): void {
-    // Evaluating the predicates may have extended their read sets or moved their fields.
+    // Skip stale tables: evaluating the predicates may have extended their read sets or moved their fields.
     if (this.#isStale(predicates) || this.#direct) return
     const { tables, touches } = this.#ofOutcome.get(outcome) as OutcomeSteps
     this.#gather(words, base, this.#indices)
@@ -142,10 +140,7 @@ export class StepTable implements OutcomeMarshaller {
     return heap.struct("StepTable", { groups: heap.list(groups), cellIndices: heap.allocate(groups.length) })
   }
 
-  /**
-   * Moves the tables for the steps with this outcome (their interned writes) to the kernel's heap. Returns the address
-   * of an array of their addresses.
-   */
+  /** Moves an outcome's tables to the kernel's heap. Returns a pointer to an array with the address of each table. */
   marshalOutcome(heap: Heap, outcome: number): Address {
     const { tables } = this.#ofOutcome.get(outcome) ?? this.#find(outcome)
     return heap.copy(tables.map((table) => (table.cells = heap.adopt(table.cells)).byteOffset))

@@ -59,8 +59,8 @@ const changedCount = (exploration: Exploration, samples: ReadonlyArray<AuditSamp
 }
 
 /**
- * Replaces the stored findings with the audit's, since another state or step at the same depth may now decide a
- * property.
+ * Replaces the checkpoint's counterexamples and examples with those that the audit found. A property may now be decided
+ * by another state or step at the same depth.
  */
 const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler: Sampler): void => {
   const { exploration, exploration: { checks: { found }, transitions: { instances } } } = sampler.search
@@ -75,8 +75,8 @@ const adoptFindings = ({ exploration: audited, reached }: SampleSearch, sampler:
 }
 
 /**
- * Replaces the checkpoint's data for vacuity detection (the milestones reached and the properties exercised) with the
- * audit's data. The two are not compared, because releases of Touchstone differ in their milestones.
+ * Copies the audit's vacuity data to the resumed search: the milestones reached and the properties exercised. The
+ * stored data is overwritten without a comparison, because milestones differ between releases of Touchstone.
  */
 const adoptExercised = (
   from: Exploration,
@@ -121,8 +121,8 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // In a cluster, only one runner detects that an unexpected successor is new. An extra, empty look-up lets all runners
-  // learn of that runner's failure, so that they report the same reason.
+  // In a cluster, add an empty look-up to spread the news of a failure. Only one runner notices an unexpected new
+  // successor, but all must report the same reason.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

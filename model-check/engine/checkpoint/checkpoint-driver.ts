@@ -31,8 +31,8 @@ interface Driven {
     readonly audit?: number | undefined
   }
   /**
-   * Returns the search. It is a function because the search is created after the driver: the search needs the visited
-   * set that the driver wraps.
+   * Returns the search. The search does not exist yet when the driver is created, because it needs the driver's wrapper
+   * around the visited set.
    */
   readonly search: () => CheckpointedSearch
 }

@@ -18,7 +18,7 @@ import { pack, type StateTransfer } from "../transfer/state-transfer.ts"
 import { CheckpointFailed } from "./checkpoint-failed.ts"
 import { Journal, type PartHeader, RECORD, type RunFolder, Stored } from "./checkpoint.ts"
 
-/** The error text for a class without a Schema, whose instances could not be reconstructed. */
+/** The error text for class instances that have no Schema. They could not be rebuilt from a checkpoint. */
 const WITHOUT_SCHEMA = "cannot store class instances that are not described by a Schema of the model's variables"
 
 /** The search whose checkpoints are written. */
@@ -31,7 +31,7 @@ export interface CheckpointedSearch {
 
 /** The header fields that identify a checkpoint. */
 export type CheckpointId = Pick<PartHeader, "helpers" | "liveness" | "number" | "session"> & {
-  /** Whether the checkpoint may be in the middle of a level: some thread may have expanded a part of that level. */
+  /** Whether some thread may already have expanded part of the current level. */
   readonly isMidLevel?: boolean
 }
 

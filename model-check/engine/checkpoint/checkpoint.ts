@@ -20,7 +20,7 @@ export const RECORD = 4
 /** The offsets of the words in a record. They are part of the file format. */
 export const Stored = { lo: 0, hi: 1, parent: 2, instance: 3 } as const
 
-/** The error for a checkpoint that was written for a different model than the one that tries to resume from it. */
+/** The error for an attempt to resume from another model's checkpoint. */
 export const differentSearch = (folder: string, reason: string): CheckpointFailed =>
   new DifferentSearch(folder, `belongs to a different search: ${reason}; delete it to start over`)
 
@@ -395,9 +395,9 @@ export const latestCheckpoint = (runFolder: RunFolder): ReadonlyArray<Part> | un
 }
 
 /**
- * Whether a run has ever completed a checkpoint, even if that checkpoint is no longer readable. The answer is no in two
- * cases. Either thread 0 has written no part, or its only part belongs to the first checkpoint, which the other threads
- * may not have finished. An unreadable part is never due to a crash, because parts are renamed into place.
+ * Whether a run has ever completed a checkpoint, even one that is now unreadable. Returns false if thread 0 has written
+ * no part, or only its part of the first checkpoint. The other threads may not have finished that one. An unreadable
+ * part counts as completed: parts are renamed into place, so a crash cannot corrupt them.
  */
 export const hadCheckpoint = (runFolder: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(runFolder, 0, parity)))

@@ -88,7 +88,7 @@ export class ResumableSearch implements LivenessSearch {
   /** Whether the search has found the initial states, and has started to load its checkpoint, if any. */
   #hasStarted = false
   #suspension: Suspension | undefined
-  /** How many decided properties have had their paths replayed. */
+  /** How many counterexamples and examples `#replayFound` has replayed. */
   #replayed = 0
 
   /** @throws a ModelError. */
@@ -105,8 +105,8 @@ export class ResumableSearch implements LivenessSearch {
     checkpoints.interval = sizes.rest
     const onReceived: StateVisitor = (words, base, state) =>
       this.#search.exploration.checks.learnReads(words, base, state)
-    // Withhold the depth limit and the state limit from the exploration, which would enforce them by dropping states or
-    // stopping within a page. Instead, `#mayTake` suspends the search between two pages.
+    // Do not pass the depth and state limits to the exploration. It would enforce them by dropping states or stopping
+    // within a page. Instead, `#mayTake` suspends the search between two pages.
     const { maxDepth: _, maxStates: __, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
       memory,
@@ -213,16 +213,15 @@ export class ResumableSearch implements LivenessSearch {
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // The call cache and the kernel depend on the count of expanded states. If it stayed at 0, the cache would abandon
-    // its decision trees, and the kernel would never start. With an empty frontier only the cycle check is left, which
-    // does not advance the count. So restore the count from the checkpoint.
+    // Restore the count of expanded states if only the cycle check is left, because that check does not advance it. At
+    // a count of 0, the call cache would abandon its decision trees, and the kernel would never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }
 
   /**
-   * Replays the paths to new counterexamples and examples, so that the state layout has enough bits for the values
-   * along them. If an earlier process explored such a path, this process may never have seen those values.
+   * Replays the path to each new counterexample or example, so that the state layout has bits for all its values. This
+   * process may never have seen those values if an earlier process explored the path.
    */
   #replayFound(): void {
     const { exploration } = this.#search

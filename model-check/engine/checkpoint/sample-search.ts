@@ -26,7 +26,7 @@ export const batchOf = (lo: ReadonlyArray<number>, hi: ReadonlyArray<number>): B
   found: new Int32Array(lo.length),
 })
 
-/** A frontier that drops the states which the checkpointed search had not expanded yet. */
+/** A frontier that keeps a state only if the checkpointed search had already expanded it. */
 class FilteredFrontier extends PagedFrontier {
   readonly #isExpanded: (state: number) => boolean
 

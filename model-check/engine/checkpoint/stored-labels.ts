@@ -21,8 +21,8 @@ import { behavesDifferently, differentSearch, type Part, type StoredLiveness } f
 const CHUNK = 2 ** 16
 
 /**
- * A string that identifies the liveness predicates and their order, and so what a stored label means. A resumed search
- * must compute the same string.
+ * Describes what the stored labels mean, by listing the liveness predicates in order. A resumed search must compute the
+ * same string.
  */
 const meaningOf = ({ memoizedCalls, countsStutters }: LivenessChecker): string =>
   encode([countsStutters, memoizedCalls.map(({ callee: { kind, name, parameters } }) => [kind, name, parameters])])

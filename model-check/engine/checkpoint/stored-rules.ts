@@ -1,7 +1,7 @@
 /**
- * Records which version of the protocols that ship with Touchstone a checkpoint was explored with. The search identity
- * in `search.json` has two entries for this, {@link RULES} and {@link RELEASE}. Release 0.6.0 wrote only `RULES`, and
- * only for replicated services. Earlier releases wrote neither.
+ * Records which version of Touchstone's built-in protocols a checkpoint used. The search identity in `search.json` has
+ * two entries for this, {@link RULES} and {@link RELEASE}. Release 0.6.0 wrote only `RULES`, and only for replicated
+ * services. Earlier releases wrote neither.
  *
  * @module
  */
@@ -38,8 +38,8 @@ export const LATEST_RELEASE = "0.7.0"
 export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] === undefined
 
 /**
- * Returns the model with the earlier protocol settings that `rules`, a value of {@link RULES}, names. If it names none,
- * the model is unchanged.
+ * Applies an earlier release's protocol settings to a model. `rules` is the stored value of {@link RULES}. If it names
+ * no earlier settings, the model is returned unchanged.
  */
 export const modelUnder = (model: AnyModel, rules: string | undefined): AnyModel =>
   systemPartsOf(model).shipped?.earlier.find(({ id }) => id === rules)?.applyTo(model) ?? model

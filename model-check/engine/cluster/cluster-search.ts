@@ -202,9 +202,8 @@ export class ClusterSearch implements Search {
       "the depth limit": String(maxDepth),
       "the state limit": String(maxStates),
       "the checkpoint folder": checkpoint === undefined ? "not given" : "given",
-      // Each runner takes the settings of the shipped protocols from its own checkpoint folder, so they may differ. The
-      // short trial search (`probe`, below) may reach no state in which that difference shows. So the settings are
-      // compared explicitly.
+      // Compare the settings of the built-in protocols explicitly. Each runner reads them from its own checkpoint
+      // folder, so they may differ. The short trial search (`probe`, below) might not reveal the difference.
       "the release of the checkpoint's settings": systemPartsOf(this.#model).shipped?.release ?? "current",
     })
     const searched = { ...identity, ...probe(this.#model, this.#options, this.#cluster.sizes.probe) }

@@ -55,7 +55,7 @@ class RunnerFrontier extends LevelFrontier {
    * exceeded. The frontier then hands out no more pages.
    */
   isHeld = false
-  /** The depth limit. The runner suspends the search there, because the exploration would drop the states beyond it. */
+  /** The depth limit. The runner enforces it by suspending the search; the exploration would drop deeper states. */
   suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */

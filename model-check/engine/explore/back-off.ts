@@ -1,13 +1,13 @@
 /**
- * Back-off from the WebAssembly kernel. The kernel returns whenever a state needs a call of a model function, so it
- * makes no progress while nearly every state needs one. Each futile attempt costs as much as a few steps in JavaScript,
- * so attempts are skipped after repeated failures.
+ * Skips calls of the WebAssembly kernel after several of them have made no progress. The kernel cannot call the model's
+ * functions, so it returns whenever a state needs one. At times nearly every state does, and each futile attempt costs
+ * as much as a few steps in JavaScript.
  *
  * @module
  */
 import { BACK_OFF_AFTER, MAX_BACK_OFF } from "../thresholds.ts"
 
-/** Decides whether to attempt a kernel call, from the success of earlier attempts. */
+/** Decides whether to call the kernel, based on whether earlier calls made progress. */
 export class BackOff {
   #futile = 0
   #skipped = 0

@@ -105,8 +105,8 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
   const covered = new Coverage(transitions)
 
   const graphProperties = new GraphProperties(model, transitions)
-  // A walk takes only one step per state, and does not know which other steps are enabled. The liveness checker would
-  // conclude that a fair behaviour may end in any state, so it gets the model without its liveness properties.
+  // Hide the liveness properties from a walk. A walk takes one step per state, and does not know which others are
+  // enabled. The liveness checker would conclude that a fair behaviour may end in any state.
   const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
   const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)
@@ -132,7 +132,7 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
     parts.inspect !== undefined
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
   const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: isWalk })
-  // The kernel lists all steps of a state, and notifies no observer except the liveness checker.
+  // Some searches cannot use the kernel: it always lists all steps, and notifies only the liveness checker.
   const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || isWalk
   const labeller = isLive ? liveness : undefined
   const accelerator = isObserved

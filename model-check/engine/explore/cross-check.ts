@@ -26,8 +26,8 @@ export class CrossCheck {
   }
 
   /**
-   * Calls the function whose turn it is on the state at index `record` of the frontier's page, and compares with the
-   * cached result.
+   * Calls the next function in the rotation, and compares the result with the cached one. `record` is the index of the
+   * input state in the frontier's current page.
    */
   run(record: number): void {
     const { checks, frontier: { current, stride }, successors, transitions: { instances, calls } } = this.#components

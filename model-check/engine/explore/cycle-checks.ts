@@ -21,9 +21,9 @@ import type { CycleSchedule } from "./parts.ts"
 /** After the memory limit has stopped the search, the final cycle check may use this many additional bytes. */
 const ALLOWANCE = 2 ** 22
 
-/** The limits after which there is still time and memory to check the whole partial graph. */
+/** After one of these limits stops a search, there is still time and memory to check all of the explored graph. */
 const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
-/** The limits that leave little time or memory, so that the last check may cover only a part of the graph. */
+/** After one of these limits, time or memory is short. The last cycle check may then cover only part of the graph. */
 const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 
 /** A search for fair cycles, which yields whenever its time slice may end. */
@@ -39,7 +39,7 @@ export class CycleChecks {
   readonly #expanders: Expanders
   readonly #schedule: CycleSchedule
   readonly #keepsGoing: boolean
-  /** The number of expanded states that the last periodic check has seen. */
+  /** How many expanded states the last periodic check covered. */
   #checked = 0
   #deadline = Infinity
   #isHurried = false
@@ -54,16 +54,16 @@ export class CycleChecks {
   }
 
   /**
-   * The depth at which a breadth-first search pauses for the next check, before it expands any state of that depth. It
-   * is infinite until the state with the number `next` has been found.
+   * The depth at which the next check is due in a breadth-first search. The check runs before any state at that depth
+   * is expanded. The depth is `Infinity` until state number `next` has been found.
    */
   get depth(): number {
     return this.#liveness.depthOf(this.next) + 1
   }
 
   /**
-   * Whether the final cycle check of a stopped search has started in its limited form, which checks growing prefixes of
-   * the graph until time or memory runs out.
+   * Whether a best-effort final cycle check has started. Such a check covers growing prefixes of the graph until time
+   * or memory runs out.
    */
   get isHurried(): boolean {
     return this.#isHurried
@@ -126,14 +126,14 @@ export class CycleChecks {
   }
 
   /**
-   * Checks the first n states in the order of their discovery, for increasing n, until a lasso is found or time or
-   * memory runs out.
+   * Checks ever larger prefixes of the states, in order of discovery. It stops at a lasso, or when time or memory runs
+   * out.
    */
   *#prefixes(lacksMemory: boolean): CycleCheck {
     const { findings, frontier, memory } = this.#components
     if (lacksMemory) {
       const limit = Math.min(memory.limit, memory.held) + ALLOWANCE
-      // The waiting states will never be expanded, and the check can use their pages' memory.
+      // Empty the frontier to free memory for the check. Its states will never be expanded.
       while (frontier.take());
       memory.lift()
       memory.limit = limit

@@ -17,9 +17,9 @@ import type { Reducible, Reduction } from "./parts.ts"
 
 /** The settings of the reduction. */
 interface Settings {
-  /** Whether the network stores its messages in a set, so that sending a message that is in flight changes nothing. */
+  /** Whether the network is a set of messages. If so, resending a message that is still in flight changes nothing. */
   readonly isSet: boolean
-  /** Whether the search compares whole states, and so must not drop a successor for its fingerprint alone. */
+  /** Whether the search compares whole states. If so, a matching fingerprint is not enough to drop a successor. */
   readonly isExact: boolean
   readonly afterBatch: () => void
 }
@@ -37,8 +37,8 @@ export class DeadMessageReduction implements Reduction {
   readonly #removal: MessageRemoval
   readonly #settings: Settings
   /**
-   * The fingerprints of recent successors, both with and without their dead messages. Most successors are duplicates,
-   * and this cache lets them be dropped without the cost of removing their dead messages.
+   * Caches the fingerprints of recent successors, before and after their dead messages are removed. Most successors are
+   * duplicates, and a hit drops them before the costly removal.
    */
   readonly #recent: Recent
   readonly #backOff = new BackOff()
@@ -69,8 +69,8 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // A step that only sends a dead message normally counts as changing the state. In a set network it may not: the
-    // unreduced state may still hold that message. Such a step must not hide a deadlock.
+    // Normally, assume that a step changes the state even if it only sends a dead message. If the network is a set, the
+    // unreduced state may already hold that message. The assumption could then hide a deadlock, so drop it.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }
@@ -84,7 +84,7 @@ export class DeadMessageReduction implements Reduction {
     transitions.layout.settle()
   }
 
-  /** Lets the kernel process successors up to its first table miss. */
+  /** Lets the kernel remove dead messages from the successors, until one of its table look-ups misses. */
   #reduceKnown(accelerator: Accelerator, task: RemovalTask, before: Reduced): Reduced {
     if (this.#backOff.skips()) return before
     const reduced = accelerator.run((kernel) => kernel.removeDead(task, before)) ?? before

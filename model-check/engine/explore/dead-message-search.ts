@@ -48,7 +48,7 @@ export const deadMessageObstacle = (model: AnyModel): string | undefined => {
  */
 const REVIEW_GROWTH = 1.125
 
-/** @throws Fallback if the list is not empty, that is, if the result of some function may depend on a dead message. */
+/** @throws Fallback if there are any `dependences`. Each means that a function may depend on a dead message. */
 const assertNone = (dependences: ReadonlyArray<Dependence>): void => {
   if (dependences.length === 0) return
   const general = dependences.find(({ property }) => property === undefined)
@@ -59,7 +59,7 @@ const assertNone = (dependences: ReadonlyArray<Dependence>): void => {
 
 const isCounterexample = ({ trace, verdict }: PropertyResult): boolean => verdict === "violated" && trace !== undefined
 
-/** One search of a model for which {@link deadMessageObstacle} finds nothing. */
+/** A search that removes dead messages. Use it only if {@link deadMessageObstacle} returns `undefined`. */
 export class DeadMessageSearch implements Search {
   readonly #model: AnyModel
   readonly #messaging: Messaging<AnyModel>
@@ -71,8 +71,8 @@ export class DeadMessageSearch implements Search {
   #graphs!: LocalGraphs
   #reduction!: DeadMessageReduction
   /**
-   * The confirmed violations from earlier rounds, which were discarded because they removed a message that was not
-   * dead. These violations are reported if a limit stops the last round before it finds them again.
+   * The confirmed violations from earlier rounds. Those rounds were discarded for removing a message that was not dead.
+   * If a limit stops the last round before it finds a violation again, the stored one is reported.
    */
   readonly #violations = new Map<string, PropertyResult>()
   /**
@@ -119,11 +119,11 @@ export class DeadMessageSearch implements Search {
     try {
       return this.#runRounds(milliseconds)
     } catch (error) {
-      // Report an impure function immediately. It is a bug even in an unreachable state, and a second search might not
-      // notice it.
+      // Rethrow `ImpureFunction`. Impurity is a bug even in an unreachable state, and the unreduced search might miss
+      // it.
       if (!isModelError(error) || error instanceof ImpureFunction) throw error
-      // Any other error may come from an unreachable state. If it is real, the unreduced search finds it, with a real
-      // trace.
+      // Fall back to the unreduced search, because the error may come from an unreachable state. If it is real, that
+      // search finds it again, with a real trace.
       throw new Fallback({ feature: "reduce", text: `the reduced search failed with ${error._tag}` })
     }
   }

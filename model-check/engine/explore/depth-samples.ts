@@ -16,7 +16,7 @@ const SAMPLES_PER_PAGE = 4
 /** The ratio between successive sampled depths. */
 const DEPTH_GROWTH = 5 / 4
 
-/** For each variable and sampled level, this many of the most recently discovered values are reported. */
+/** How many of a variable's newest values are reported for each sampled level. */
 const NEWEST = 32
 
 /** The distinct values that a variable has taken up to some level. For a set or bag, these are its elements. */
@@ -42,7 +42,7 @@ export class DepthSamples {
   readonly #counts = new Map<number, ReadonlyArray<number>>()
   /** The depth of the deepest sampled level. */
   #depth = 0
-  /** The number of frontier pages of the deepest sampled level that have been seen so far. */
+  /** Counts the frontier pages seen so far in the deepest sampled level. */
   #pages = 0
 
   constructor(layout: Layout) {
@@ -57,7 +57,7 @@ export class DepthSamples {
     }, (stride) => 4 * this.#sampled.length * (stride - layout.stride))
   }
 
-  /** Called before a page is expanded; samples it if due. */
+  /** Samples a frontier page if a sample is due. Call it before the page is expanded. */
   see({ count, words }: Page, stride: number): void {
     const depth = words[DEPTH]
     if (depth === this.#depth) {

@@ -30,12 +30,12 @@ export class Depths {
     this.#states[depth] = this.#states[depth] + states
   }
 
-  /** The greatest minimum depth of any state. It can decrease as shorter paths are found. */
+  /** The depth of the deepest state, measured along its shortest known path. It can decrease as paths get shorter. */
   get greatest(): number {
     return this.#states.findLastIndex((states) => states > 0)
   }
 
-  /** Lowers the depth of a revisited state if this path is shorter, and returns whether it is. */
+  /** Records another path to a known state. Returns true if the path is shorter, and so has lowered the depth. */
   relax(state: number, depth: number): boolean {
     const minDepth = this.#minDepths[state]
     if (depth >= Math.abs(minDepth)) return false
@@ -46,8 +46,8 @@ export class Depths {
   }
 
   /**
-   * The weight with which an expansion at this depth is counted: 1 if the state is expanded for the first time, and 0
-   * otherwise. Returns -1 if the expansion can be skipped, because a shorter path to the state has been found.
+   * Says how to count the expansion of a state at this depth: 1 for its first expansion, and 0 for a repeat. Returns -1
+   * if the expansion can be skipped, because a shorter path to the state has been found.
    */
   weight(state: number, depth: number): -1 | 0 | 1 {
     const minDepth = this.#minDepths[state]

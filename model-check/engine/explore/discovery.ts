@@ -27,8 +27,8 @@ export class Discovery {
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
   #successor = -1
   /**
-   * Lets a paused check of the newest state resume without counting that state twice. It holds the state's depth from
-   * the moment the state is counted until its checks have finished. Otherwise it is 0.
+   * The depth of the new state that is being checked, or 0 if there is none. If the check pauses, a non-zero value
+   * prevents the state from being counted again.
    */
   #found = 0
   /** Scratch space for looking up one initial state. */

@@ -112,8 +112,8 @@ export class ExplicitSearch implements LivenessSearch {
     const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // A cycle check may pause only where it yields. So clear the deadline, which could throw `Paused` at any call.
-        // Then call `done`, which discards the last results that functions without a decision tree have cached.
+        // Clear the deadline, which could throw `Paused` in any call: a cycle check may pause only at a `yield`. Then
+        // call `done` to discard the cached results of functions that have no decision tree.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true

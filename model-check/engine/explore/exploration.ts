@@ -146,8 +146,7 @@ export class Exploration {
   }
 
   /**
-   * If a periodic cycle check is due after a call of {@link next}, the number of states that the check covers;
-   * otherwise `undefined`.
+   * How many states the periodic cycle check must cover, or `undefined` if no check is due. Read it after {@link next}.
    */
   get dueCheck(): number | undefined {
     const { cycles, liveness } = this
@@ -208,8 +207,8 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH]
-      // After a violation, stop before the next record at `stopDepth`. If a pause interrupted this record after its
-      // steps were listed, finish the record first.
+      // After a violation, stop at the first state that is as deep as `stopDepth`. But if a pause came after this
+      // state's steps were listed, finish the state first.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue
@@ -255,7 +254,8 @@ export class Exploration {
   #expand(record: number, weight: 0 | 1): void {
     const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {
-      // The constraint may have discovered a new set element. Its field needs a position before the tables index it.
+      // Settle the layout, because the constraint may have discovered a new set element. The element's field needs its
+      // bits before a table can use it as an index.
       if (!successors.isPaused) this.transitions.layout.settle()
       const enabled = successors.list(record, weight)
       counts.generated += enabled * weight
