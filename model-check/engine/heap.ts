@@ -90,7 +90,7 @@ export class Heap {
   }
 }
 
-/** Writes the kernel's data for an outcome (the interned writes of a step) to the heap. */
+/** Writes the data that the kernel needs about an outcome to the heap. */
 export interface OutcomeMarshaller {
   /** Increases whenever the data that was written to the heap becomes stale. */
   readonly version: number

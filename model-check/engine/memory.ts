@@ -52,7 +52,7 @@ export class Memory {
    */
   released = 0
 
-  /** The usage in bytes up to which this exploration may grow before it must check the memory pool again. */
+  /** The memory pool need not be checked again until the usage exceeds this many bytes. */
   #granted = 0
   readonly #maxEntries: number
   readonly #maxLength: number
@@ -79,8 +79,8 @@ export class Memory {
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
-    // The pool that is shared with other threads is checked here, but not in `fits`. So the memory use of other threads
-    // can stop this search, but cannot change a decision that is based on `fits`.
+    // Check the shared pool here, but not in `fits`. Other threads can then stop this search, but they cannot change a
+    // decision that it bases on `fits`.
     if (bytes + POOL_CHECK_BYTES > (Memory.pool?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
@@ -133,8 +133,8 @@ export class Memory {
    */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
-    // An array in the kernel's heap never has offset 0, which is reserved there. So offset 0 means that the array has a
-    // buffer of its own, which can be detached.
+    // Only an array at offset 0 has a buffer of its own. The kernel's heap reserves that offset, so no array there has
+    // it.
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }

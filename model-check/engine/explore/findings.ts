@@ -29,8 +29,8 @@ const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): Readonl
   milestones.union(new Set(systemPartsOf(model).warnings?.().map((text) => WARNING + text)))
 
 /**
- * The remarks and assumptions of a report: the search's `own` remarks, the model's remarks that a step has triggered,
- * and the model's warnings.
+ * Collects the remarks and assumptions for a report. The remarks are the search's `own`, the model's warnings, and
+ * those remarks of the model that some step has triggered.
  */
 export const remarksOn = (
   model: AnyModel,
@@ -43,8 +43,8 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // Here, an obligation is a separate check of another model, on which this model's verdict depends. The model also
-    // lists each obligation as a plain remark. The typed remark below replaces the plain one.
+    // Add a typed remark for each separate check of another model on which this verdict depends. These `obligations`
+    // are unrelated to fairness. The model also lists each as a plain remark, which the typed one replaces.
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -55,10 +55,10 @@ export const remarksOn = (
 }
 
 /**
- * Lists the milestones that a complete search has reached, and the properties, actions and milestones that it never
- * exercised.
+ * Reports the coverage of a complete search. It lists the milestones that were reached, and the properties, actions and
+ * milestones that were never exercised.
  *
- * @param vacuity - returns the reason why a property is vacuous, if it is.
+ * @param vacuity - explains why a property is vacuous, if it is.
  * @param anonymize - replaces symmetric names with a common placeholder.
  */
 export const exercised = (
@@ -101,7 +101,7 @@ export const exercised = (
   }
 }
 
-/** The verdict on a property for which a complete search has, or has not, found the example or counterexample. */
+/** Returns a property's verdict after a complete search. `isFound` says whether the search found what was `sought`. */
 export const verdictOn = (sought: Property["sought"], isFound: boolean): Verdict =>
   isFound === (sought === "example") ? "holds" : "violated"
 
@@ -119,8 +119,8 @@ export interface Tracer {
 }
 
 /**
- * How much of a search has finished. It is `partial` while the exploration of the states is unfinished, `explored` once
- * that has finished, and `complete` once the search for fair cycles has finished too.
+ * How far a search has got. It is `partial` until all states are explored, and then `explored`. It is `complete` once
+ * the search for fair cycles has finished too.
  */
 export type Extent = "partial" | "explored" | "complete"
 
@@ -136,10 +136,7 @@ export class Findings {
   /** The lassos, by property. Checkpoints do not store them, because the last cycle check finds them again. */
   readonly #lassos = new Map<string, Found>()
   #isSafetyChecked = false
-  /**
-   * The liveness properties that a bound of the model leaves undecided, each with the state at which the bound cuts a
-   * behaviour off.
-   */
+  /** The liveness properties that a bound of the model leaves undecided. Each maps to a state at that bound. */
   readonly #undecided = new Map<string, CutOff>()
   /** The traces that have been rebuilt so far, keyed by the finding that each leads to. */
   readonly #traces = new Map<Found, Trace>()
@@ -166,10 +163,10 @@ export class Findings {
   }
 
   /**
-   * The verdict on each property, and on the model.
+   * Returns the verdict on each property, and on the model.
    *
-   * @param outside - the number of states outside the constraint. If there are any, a property that has found no
-   * example is `incomplete`, since an example may lie beyond them.
+   * @param outside - the number of states outside the constraint. An example may lie beyond them, so they make a search
+   * for an example `incomplete` rather than `violated`.
    */
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {
@@ -209,16 +206,16 @@ export class Findings {
   }
 
   /**
-   * Returns the milestones together with the model's warnings. Milestones are passed between threads and stored in
-   * checkpoints, so the warnings need no transport of their own.
+   * Adds the model's warnings to a set of milestones. Milestones already travel between threads and into checkpoints,
+   * so the warnings can travel with them.
    */
   withWarnings(milestones: ReadonlySet<string>): ReadonlySet<string> {
     return withWarnings(this.#model, milestones)
   }
 
   /**
-   * Lists the milestones that a complete exploration has reached, and the properties, actions and milestones that it
-   * never exercised.
+   * Reports the coverage of a complete exploration. It lists the milestones that were reached, and the properties,
+   * actions and milestones that were never exercised.
    */
   tested(
     coverage: ReadonlyArray<ActionCoverage>,
@@ -250,7 +247,7 @@ export class Findings {
     if (scope === undefined) return
     // Pause, so that the verdicts of the non-liveness properties can be reported before the cycle search starts.
     yield
-    // Properties that have a lasso from a partial graph are checked again, because the whole graph may have a shorter
+    // Check a property again even if a partial graph already gave a lasso for it. The whole graph may have a shorter
     // one.
     const isWanted = (property: string) => !this.#checks.found.has(property)
     yield* this.#liveness.check(scope, isWanted, (violation) => this.#record(violation))

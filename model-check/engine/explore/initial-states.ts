@@ -15,7 +15,7 @@ import type { Transitions } from "../step/transitions.ts"
 export class InitialStates {
   readonly #model: AnyModel
   readonly #transitions: Transitions
-  /** All vectors in one array. A separate typed array for each would take many times their size. */
+  /** Holds all vectors in one array, because a typed array per vector would need many times as much memory. */
   #words: Int32Array<ArrayBuffer>
   #stride: number
   #count = 0
@@ -87,8 +87,8 @@ export class InitialStates {
   }
 
   /**
-   * The state at the end of a path from an initial state. This may widen fields, and so repack all stored vectors, if
-   * the path has values that this thread has not seen, as after resuming from a checkpoint.
+   * Replays a path from an initial state, and returns its last state. The path may have values that this thread has not
+   * seen, for example after resuming from a checkpoint. Fields may then be widened, which repacks all stored vectors.
    */
   after(index: number, taken: ReadonlyArray<number>): Int32Array {
     const { layout } = this.#transitions

@@ -57,8 +57,8 @@ export class KernelDriver {
   }
 
   /**
-   * Lists the successors of already expanded states again, starting at index `from` of the page; `undefined` if it
-   * lists none.
+   * Lists the successors of expanded states again, from index `from` of the page. Returns `undefined` if the kernel
+   * made no progress.
    */
   relist(from: number, notesStutters: boolean): Relisted | undefined {
     const { batch, successors } = this.#components

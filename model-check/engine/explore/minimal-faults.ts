@@ -41,7 +41,7 @@ export const smallerBudgets = (faults: Faults): ReadonlyArray<Faults> =>
 const counterName = (variables: Variables, name = "faults"): string =>
   Object.hasOwn(variables, name) ? counterName(variables, `${name}'`) : name
 
-/** Compares two state views on these variables. Values are interned, so identity comparison suffices. */
+/** Returns a test of whether two states agree on these variables. Values are interned, so it compares identities. */
 const equalOn = (variables: Variables): (one: AnyState, other: AnyState) => boolean => {
   const parts = slots(variables).map((slot) => {
     const keys = pathInState(slot)
@@ -71,8 +71,9 @@ const ignoringCounter = (property: Property, variables: Variables): Property => 
 }
 
 /**
- * Restricts a model to one property and a fault budget. A fault that exceeds the budget is normally disabled. For a
- * deadlock property that could create new deadlocks, so there the fault stays enabled and leads outside the constraint.
+ * Restricts a model to one property and a fault budget. A fault that exceeds the budget is normally disabled. But
+ * disabling it could create a deadlock. So if the property is about deadlocks, the fault leads outside the constraint
+ * instead.
  */
 export const withFaults = (model: AnyModel, property: string, { count, inSteps }: Faults): AnyModel => {
   const counter = counterName(model.variables)

@@ -53,12 +53,12 @@ import { after, ByOutcome } from "../step/outcomes.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Reducible, Reduction } from "./parts.ts"
 
-/** The memory charged for a list of `LocalWrite`s, and again for each of its entries, in bytes. */
+/** The estimated size in bytes of one `LocalWrite`, and of an empty list of them. */
 const LOCAL_WRITE = 50
 
 /**
- * A step's write to the local state of a receiver. `after` is the written value. `before` is the value that the write
- * replaced most recently, which avoids recording the same edge twice in a row.
+ * A step's write to the local state of a receiver. `after` is the written value. `before` remembers the value that it
+ * last replaced, so that the same edge is not recorded twice in a row.
  */
 interface LocalWrite {
   readonly table: ObsoleteTable
@@ -84,7 +84,7 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // If a model function throws during the look-up, the error's trace must end with the step to that successor.
+    // Tell the look-up which step leads to each successor, so that an error in a model function gets the right trace.
     // Initial states arrive in another batch, and their traces are already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
@@ -110,8 +110,8 @@ export class ObsoleteReduction implements Reduction {
         hi[remaining] = hi[index]!
         parents[remaining++] = record
       }
-      // If a state's only steps consume obsolete messages, it is equivalent to the state without those messages. That
-      // state may be a deadlock, so check this one as a terminal state.
+      // Check the state as a terminal state if its steps only consume obsolete messages. It is equivalent to the state
+      // without those messages, which may be a deadlock.
       if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
     // Do not count the discarded steps. Their number depends on which of several equivalent states is found first.
@@ -120,7 +120,7 @@ export class ObsoleteReduction implements Reduction {
     this.#verify()
   }
 
-  /** The offset, in the current page, of the vector of the source state of the step at `index`. */
+  /** Returns where the vector of a step's source state starts in the current page. */
   #base(index: number): number {
     return this.#search.successors.parents[index] * this.#search.frontier.stride + HEADER
   }
@@ -142,10 +142,7 @@ export class ObsoleteReduction implements Reduction {
     return false
   }
 
-  /**
-   * For each receiver whose local state a step changes, records that change as an edge in the receiver's graph of local
-   * states.
-   */
+  /** Records how a step changes the local states of receivers. Each change is an edge in that receiver's graph. */
   #noteEdges(index: number): void {
     const { frontier, successors, transitions: { layout } } = this.#search
     const outcome = successors.outcomes[index]
@@ -168,7 +165,7 @@ export class ObsoleteReduction implements Reduction {
     return this.#localWrites.set(outcome, found)
   }
 
-  /** Whether a step changes more than obsolete messages. */
+  /** Whether a step changes anything other than obsolete messages. */
   #changesKey(index: number): boolean {
     const { frontier: { current: { words } }, successors, transitions: { layout, outcomes } } = this.#search
     const base = this.#base(index)

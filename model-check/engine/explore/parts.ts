@@ -49,7 +49,7 @@ export interface Reducible {
   readonly counts: Counts
 }
 
-/** A state-space reduction that treats some states as equivalent, and that is sound only if it sees every step. */
+/** A state-space reduction that merges equivalent states. To be sound, it must see every step. */
 export interface Reduction {
   /**
    * Called once per batch, after its steps are checked and before any is dropped. It may remove steps from the batch,
@@ -62,14 +62,11 @@ export interface Reduction {
   visited(set: VisitedSet): VisitedSet
 }
 
-/** The schedule on which the partly explored graph is searched for fair cycles: see `cycle-checks.ts`. */
+/** When to search the partly explored graph for fair cycles. See `cycle-checks.ts`. */
 export interface CycleSchedule {
-  /**
-   * The first cycle check runs after the breadth-first level that contains the state with this number. The number must
-   * be at least 1.
-   */
+  /** When to run the first cycle check: after the breadth-first level that contains this state number. At least 1. */
   readonly first?: number | undefined
-  /** Whether the depth bound belongs to one round of iterative deepening rather than to the whole search. */
+  /** True if the depth bound limits only one round of iterative deepening, and not the whole search. */
   readonly isDeepened?: boolean
   /** Called before a periodic check, and before the check of the complete graph. */
   readonly before?: () => void

@@ -22,7 +22,7 @@ export class Paths {
     this.#store = store
   }
 
-  /** The path to a state, extended by `instance` unless that is -1. */
+  /** Returns the path to a state. If `instance` is not -1, its step is appended. */
   #path(state: number, instance = -1): ReturnType<TraceStore["path"]> {
     const { initial, instances } = this.#store.path(state)
     return { initial, instances: instance < 0 ? instances : [...instances, instance] }
@@ -38,8 +38,8 @@ export class Paths {
   }
 
   /**
-   * The trace to a state, extended by a step of `instance` unless that is -1. If `state` is -1, `instance` is instead
-   * the index of an initial state, and the trace consists of that state.
+   * Returns the trace to a state. If `instance` is not -1, its step is appended. As a special case, `to(-1, i)` returns
+   * a trace that has only initial state `i`.
    */
   to(state: number, instance: number): Trace {
     if (state < 0) return this.#initial.path(instance, [])
@@ -54,7 +54,7 @@ export class Paths {
     return { steps, loop: instances.length + stem.length }
   }
 
-  /** The faults on the path to a state, extended by `instance` unless that is -1. */
+  /** Counts the faults on the path to a state. If `instance` is not -1, its step is counted too. */
   faults(state: number, instance: number): Faults {
     const { initial, instances } = this.#path(state, instance)
     const faults = this.#transitions.faultsOn(this.#initial.vector(initial), instances)

@@ -35,18 +35,18 @@ export interface SearchOptions {
   /** Continues after a violation, to explore the whole state space. */
   readonly keepGoing?: boolean
   /**
-   * Tests every call of a model function for purity, and for a dependence on insertion order or object identity. By
-   * default only a sample of the later calls is tested; see the report's `sampledAudits`. It can take many times as long.
+   * Tests every call of a model function for purity, and for a dependence on insertion order or object identity. This
+   * can make a search many times slower. By default, later calls are only sampled; see the report's `sampledAudits`.
    */
   readonly auditAll?: boolean
   /**
-   * Called before each call of a model function, so that a function that never returns can be identified. If the
-   * callback returns a function, that is called after the model function has returned or thrown.
+   * Called before each call of a model function, to help identify a function that never returns. The callback may
+   * return a function, which is called once the model function has returned or thrown.
    */
   readonly onCall?: (callee: ModelCall) => void
   /**
-   * The locations in the state at which equal values are known to occur with different insertion orders. The search
-   * adds the locations that it finds.
+   * The places in the state where the same keys have been seen in different insertion orders. The search adds the
+   * places that it finds.
    *
    * @internal
    */
@@ -59,7 +59,7 @@ export const validateLimit = (name: string, value: unknown): void => {
   throw new InvalidDefinition({ reason: `${name} must be a non-negative number, but is ${show(value)}` })
 }
 
-/** Validates the options at run time, for JavaScript callers and for numeric ranges that types cannot express. */
+/** Validates the options at run time, because JavaScript callers have no types, and types cannot express ranges. */
 export const validate = (options: SearchOptions): void => {
   const { search = "bfs" } = options
   if (search !== "bfs" && search !== "dfs") {

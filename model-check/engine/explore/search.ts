@@ -30,8 +30,8 @@ export interface Search {
   /** States sampled at several depths, from which the report infers which variables grow without bound. */
   samples(): ReadonlyArray<Sample>
   /**
-   * The faults in a property's trace. `check` uses them to look for a trace of the same length with fewer faults. A
-   * search that is not breadth-first reports none, so its traces stay as they are.
+   * Returns the faults in a property's trace. `check` then looks for an equally long trace with fewer faults. Only a
+   * breadth-first search reports faults, so the traces of other searches stay as they are.
    */
   faults(property: string): Faults
 }
@@ -45,8 +45,8 @@ export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" |
 /** A search with liveness properties, which can be interleaved with a safety phase. */
 export interface LivenessSearch extends Search {
   /**
-   * @param states - makes the method return early: as soon as it finishes a frontier page and has found this many
-   * states. The method also returns after each cycle check.
+   * @param states - return early once this many states are found and the current frontier page is finished. The method
+   * also returns after each cycle check.
    */
   run(milliseconds: number, states?: number): boolean
   /** Why the search ended early, if it did. */
@@ -55,9 +55,7 @@ export interface LivenessSearch extends Search {
   readonly reached: number
   /** The number of states at which the next cycle check is due. */
   readonly nextCheck: number
-  /**
-   * Adds the results of a completed safety phase (the separate search for safety properties) to all later checkpoints.
-   */
+  /** Saves the results of the separate search for safety properties in all later checkpoints. */
   store?(safety: Report): void
   /** The stored safety results, possibly from an earlier process. */
   readonly safety?: SafetyResults | undefined

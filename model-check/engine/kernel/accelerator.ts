@@ -11,13 +11,13 @@ import { HEAP_BYTES_PER_STATE, HEAP_SHARE, LARGEST_HEAP, SMALLEST_HEAP } from ".
 import { instantiate } from "./instance.ts"
 import { Kernel, type KernelContext } from "./kernel.ts"
 
-/** Owns the kernel of one search, and its successive replacements. */
+/** Owns the kernel of one search, and replaces it whenever its heap is full. */
 export class Accelerator implements StepScanner {
   readonly #context: KernelContext
   #kernel: Kernel | undefined
   /**
-   * A number of expanded states. While there is no kernel, it is the count at which the next kernel may start. While a
-   * kernel runs, it is the count at which that kernel started.
+   * How many states had been expanded when the running kernel started. If none is running, the next kernel may start
+   * once this many states have been expanded.
    */
   #from: number
   #bytes = SMALLEST_HEAP
@@ -41,7 +41,7 @@ export class Accelerator implements StepScanner {
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
       ? instantiate(this.#bytes)
       : undefined
-    // If no kernel can start, because of the limits or because WebAssembly is unavailable, it is not tried again.
+    // If the kernel could not start, never try again. The cause is a memory limit, or that WebAssembly is unavailable.
     this.#from = instance === undefined ? Infinity : states
     if (instance === undefined) return
     memory.take(this.#bytes)

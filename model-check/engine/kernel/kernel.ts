@@ -73,28 +73,28 @@ export interface RemovalTask {
   readonly removal: MessageRemoval
   readonly recent: Recent
   /**
-   * Only one in this many successors is kept; 1 keeps them all. Sampling is a cheap way to discover more local steps of
-   * the processes, from which dead messages are inferred. A successor that adds an entry to the tables of `removal` is
-   * always kept.
+   * Keeps only one in this many successors; 1 keeps them all. Dead messages are inferred from the local steps of the
+   * processes, and sampling is a cheap way to discover more of those. A successor is always kept if it adds an entry to
+   * the tables of `removal`.
    */
   readonly sample: number
   /**
-   * The step kinds that every state is assumed to have, as a bit mask. It is normally `CHANGE`, so that no state is
-   * checked for deadlock again. It is 0 if the network is a set and a property checks terminal states. In that case a
-   * step that only sends dead messages must not count as a way out of a deadlock.
+   * A bit mask of step kinds to assume for every state. It is normally `CHANGE`, which skips a second check for
+   * deadlock. It is 0 if the network is a set and a property checks terminal states. A state must then count as a
+   * deadlock if its steps only send dead messages.
    */
   readonly assumed: number
 }
 
-/** The part of a batch from which dead messages have been removed. */
+/** How far the removal of dead messages has progressed through a batch. */
 export interface Reduced {
   /** The batch index of the first unprocessed successor. */
   readonly end: number
   /** The number of processed successors that remain. They have moved to the start of the batch. */
   readonly remaining: number
   /**
-   * A bit mask of the step kinds (such as `CHANGE`) found so far for the parent of the successor at `end`. It includes
-   * `RemovalTask.assumed`.
+   * The kinds of steps found so far out of the state at which removal stopped. It is a bit mask of flags such as
+   * `CHANGE`, and includes `RemovalTask.assumed`.
    */
   readonly kinds: number
 }
@@ -125,7 +125,7 @@ export class Kernel implements StepScanner {
   #steps = new Int32Array(0)
   #kinds = new Int32Array(0)
   #classes = new Int32Array(0)
-  /** The roots of the decision trees that the liveness checker evaluates on every state, prefixed by their count. */
+  /** The decision trees that the liveness checker evaluates on every state: first their count, then their roots. */
   #roots = new Int32Array(0)
   #labelResults = new Int32Array(0)
   #stutters = new Int32Array(0)
@@ -179,17 +179,15 @@ export class Kernel implements StepScanner {
     const { joint, unclustered, version } = successors.table
     const results = this.#heap.words
     const search = this.#current()
-    // The table's copy in the heap holds the addresses of arrays. So that copy also becomes stale when an array is
-    // freed, which `released` counts.
+    // Copy the table again if any array has been freed (`released`), because the copy holds the addresses of arrays.
     const table = this.#table.at(version + transitions.layout.memory.released)
     const tables = [table, joint.root(unclustered), this.#ends.at(checks.predicates.version)]
     const outcomes = this.#addressesOf(transitions)
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
-    // The kernel stops at an outcome (the writes of a step) that is not in its heap yet. Copy that outcome and retry,
-    // but only if no record has been listed yet. Copying can throw `HeapFull`, which would lose the counts of the
-    // listed records.
+    // The kernel stops at an outcome that is not in its heap yet. Copy that outcome and retry, but only if no record
+    // has been listed yet. Copying can throw `HeapFull`, which would lose the counts of the listed records.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
@@ -257,7 +255,8 @@ export class Kernel implements StepScanner {
     const { frontier: { current, stride }, labeller, successors } = this.#context
     const search = this.#current()
     const { count, parents } = successors
-    // The successors are in the order of their parents, so this range covers the parents of the whole batch.
+    // Give the kernel the liveness labels of every parent in the batch. The batch is sorted by parent, so its first and
+    // last entries give the range.
     if (labeller !== undefined && count > 0) {
       for (let record = parents[0]; record <= parents[count - 1]; record++) {
         this.#classes[record] = labeller.classOf(current.words[record * stride + NUMBER])
@@ -303,7 +302,7 @@ export class Kernel implements StepScanner {
     return { end, count: results[RESULTS.count], records, steps, labelResults }
   }
 
-  /** The kernel checks no bounds, so a violation of these preconditions would silently corrupt the heap. */
+  /** Asserts the preconditions of listing. The kernel checks no bounds, so it would silently corrupt the heap. */
   #assertCanList(batchSize: number): void {
     const { successors, transitions: { instances, layout } } = this.#context
     assertInvariant(layout.isSettled, "every field has its position and width when the kernel lists successors")
@@ -326,10 +325,7 @@ export class Kernel implements StepScanner {
     return index
   }
 
-  /**
-   * If the kernel stopped because `addresses` has no entry for an outcome (the writes of a step), adds that entry.
-   * Returns false if the kernel reported no missing outcome.
-   */
+  /** If the kernel stopped at an unknown outcome, adds that outcome to `addresses` and returns true. */
   #addMissingOutcome(addresses: OutcomeAddresses): boolean {
     const wanted = this.#heap.words[RESULTS.wanted]
     if (wanted > 0) addresses.add(wanted)
@@ -355,7 +351,7 @@ export class Kernel implements StepScanner {
   #current(): Address {
     const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#context
     const search = this.#search.at(settled + memory.released)
-    // When the layout settles (assigns bits to new values), it may repack the page's vectors. The copy is then stale.
+    // Copy the page again if the layout has settled since the last copy, because settling may repack its vectors.
     if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
     this.#copied = settled
     return search

@@ -33,8 +33,8 @@ export class Marshalled {
 }
 
 /**
- * A table in the kernel's heap that maps each outcome (the interned writes of a step) to the address of the data that
- * the kernel needs for it. That data is written on demand. The kernel reads the table as a `ByOutcome`.
+ * Tells the kernel where to find its data for each outcome. The data is written to the heap on demand. The kernel reads
+ * this table as a `ByOutcome`.
  */
 export class OutcomeAddresses {
   readonly #heap: Heap
@@ -59,10 +59,7 @@ export class OutcomeAddresses {
     return this.#table.byteOffset
   }
 
-  /**
-   * Writes the kernel's data for an outcome to the heap and enters its address in the table, unless it is already
-   * there.
-   */
+  /** Writes the kernel's data for an outcome to the heap, and records its address. Known outcomes are skipped. */
   add(outcome: number): void {
     assertInvariant(outcome > 0, "only enabled outcomes have entries, since entry 0 holds the table's length")
     if (outcome >= this.#table.length) this.#grow(outcome)

@@ -1,9 +1,9 @@
 /**
- * The *account* of a path within a fair component records which fairness obligations the path has incurred, and which
- * it has met.
+ * Tracks whether a path within a fair component is fair so far. The path's *account* records which fairness obligations
+ * it has incurred, and which it has met.
  *
- * An account has two bits per obligation: the lower bit says that the obligation was incurred, and the upper bit that
- * it was met. A step only ever sets bits, so the effect of a step is a single mask.
+ * An account has two bits per obligation. The lower bit means "incurred", and the upper bit means "met". A step only
+ * ever sets bits, so the effect of a step is a single mask.
  *
  * @module
  */
@@ -12,24 +12,21 @@ import type { FairComponents } from "./fair-components.ts"
 import type { Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
-/** The two bits of an obligation that is not incurred yet. A strong obligation starts with this value. */
+/** Bit pattern 00: the obligation is not incurred yet. Strong obligations start this way. */
 const UNSEEN = 0n
 /**
- * The two bits of an obligation that is incurred but not met. A weak obligation starts with this value, and a strong
- * obligation gets it once its action is enabled.
+ * Bit pattern 01: the obligation is incurred but not met. Weak obligations start this way. A strong obligation gets
+ * this pattern once its action is enabled.
  */
 const OUTSTANDING = 1n
-/**
- * The two bits of an obligation that is met. Given a mask with the lower bit of some obligations, `MET * mask` marks
- * all of them as met.
- */
+/** Bit pattern 11: the obligation is met. Multiplying by `MET` turns each 01 of a mask into 11. */
 const MET = 3n
 
 const bitAt = (position: number): bigint => OUTSTANDING << BigInt(2 * position)
 
 /**
- * A step within the component. `step` is its index in the graph. `mask` is a bit mask of the fairness obligations that
- * a path incurs or meets by taking the step and arriving at `to`.
+ * A step within a fair component. `step` is its index in the graph. `mask` says which fairness obligations the step
+ * incurs or meets, including by arriving at `to`.
  */
 export interface Move {
   readonly step: number
@@ -49,10 +46,10 @@ export class Accounts {
   readonly #obligations: Obligations
   readonly #components: FairComponents
   readonly #visits: ReadonlyArray<(state: number) => boolean>
-  /** Maps each obligation to the mask of the lower of its two bits. */
+  /** Maps each obligation to its "incurred" bit. */
   readonly #bits = new Map<number, bigint>()
   readonly #empty: bigint
-  /** A mask that has the lower ("incurred") bit of each weak obligation. */
+  /** The "incurred" bits of all weak obligations. */
   readonly #weak: bigint
   readonly #moves = new Map<number, ReadonlyArray<Move>>()
   readonly #arrivals = new Map<number, bigint>()
@@ -92,7 +89,7 @@ export class Accounts {
     this.#weak = this.#mask(all.filter((obligation) => !isStrong(obligation)))
   }
 
-  /** The account (the obligations incurred and met) of a path that consists of one state. */
+  /** Returns the obligations that a path has incurred and met by starting in this state. */
   at(state: number): bigint {
     return this.#empty | this.#arrival(state)
   }
@@ -107,8 +104,8 @@ export class Accounts {
     const known = this.#moves.get(state)
     if (known !== undefined) return known
     const graph = this.#graph
-    // Without fairness rules or a view, a step counts as taking every action that connects the same two states, as in
-    // TLA+.
+    // As in TLA+, a step counts as taking every action that connects the same two states. This does not apply to a
+    // model with fairness rules or a view.
     const edgeOf = (step: number): number => this.#obligations.areStepsShared ? graph.to[step] : step
     const taken = new Map<number, bigint>()
     for (let step = graph.begin(state); step < graph.end(state); step++) {
@@ -130,8 +127,8 @@ export class Accounts {
   }
 
   /**
-   * The effect of arriving in a state. It meets the weak obligations that are disabled there, and incurs the strong
-   * ones that are enabled.
+   * Returns the bits that a path gains by arriving in a state. The path meets each weak obligation that is disabled
+   * there, and incurs each strong one that is enabled.
    */
   #arrival(state: number): bigint {
     const known = this.#arrivals.get(state)
@@ -147,7 +144,7 @@ export class Accounts {
     return this.#obligations.effects[this.#graph.effect(step)].needs
   }
 
-  /** A mask that has the lower ("incurred") bit of each of these obligations. */
+  /** Returns the "incurred" bits of these obligations. */
   #mask(obligations: Iterable<number>): bigint {
     let mask = 0n
     for (const obligation of obligations) mask |= this.#bits.get(obligation) ?? 0n

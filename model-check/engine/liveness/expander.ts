@@ -49,23 +49,22 @@ export interface ExpanderContext {
 }
 
 /**
- * Receives a step and the number of its `FairnessEffect`, and returns whether to expand the successor too. `to` is
- * {@link UNKNOWN} if the search has not found the successor. It is {@link NOWHERE} for a pseudo-step, which only lists
- * the pending obligations of `from`.
+ * Receives each recomputed step, and returns whether to expand its successor too. `effect` is an index into
+ * `Obligations.effects`. `to` is a state number, {@link UNKNOWN} or {@link NOWHERE}.
  */
 export type Follow = (from: number, effect: number, to: number) => boolean
 
 /**
- * The target of a pseudo-step. Such a step is not a step of the model: it only carries the obligations that are pending
- * in its source state although their actions are disabled.
+ * The target of a pseudo-step. An obligation can be pending in a state although its action is disabled. No real step
+ * carries such an obligation, so it is reported as a step to `NOWHERE`.
  */
 export const NOWHERE = -1
 /** A successor that is not among the known states. */
 export const UNKNOWN = -2
 
 /**
- * An entry of `#unbatched` describes a step that has no successor in the batch. This is the offset of the entry's batch
- * index: the step is reported just before the successor at that index.
+ * An entry of `#unbatched` describes a step that has no successor in the batch. Its first number is a batch index. The
+ * step is reported just before the successor at that index.
  */
 const UNBATCHED_INDEX = 0
 /** The offset of the step's source state in an entry of `#unbatched`. */
@@ -83,10 +82,7 @@ export class Expander {
   readonly #obligations: Obligations
   /** For each successor in the batch, the fairness effect of the step that leads to it. */
   readonly #effects: Array<number> = []
-  /**
-   * For each successor in the batch, the outcome (the interned writes) of the step that leads to it, before the view is
-   * applied.
-   */
+  /** The original outcome of each step in the batch, before the view is applied. */
   readonly #outcomes: Array<number> = []
   /** The steps that have no successor in the batch: stuttering steps, and pseudo-steps for pending obligations. */
   readonly #unbatched: Array<number> = []
@@ -142,8 +138,8 @@ export class Expander {
   }
 
   /**
-   * Computes the fairness effect of each step out of the records from `from` up to `end`. Also finds the obligations
-   * that are pending in each of these states. The records' successors start at batch index `first`.
+   * Computes the fairness effects of the steps out of records `from` to `end - 1`, and finds the pending obligations of
+   * these records. Their successors start at batch index `first`.
    */
   #assignEffects(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
@@ -172,8 +168,8 @@ export class Expander {
   }
 
   /**
-   * The fairness effect of the step at a batch index. Under a view, the successor may have been replaced by the
-   * representative of its class. The effect then also records which counters that replacement renumbered.
+   * Returns the fairness effect of a step in the batch. A view may have replaced the successor with an equivalent
+   * state. The effect then also says which counters the view renumbered.
    */
   #effectOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context

@@ -26,14 +26,14 @@ import type { FairnessEffect, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
 
 /**
- * The value of `#part` for a state that is a fair component by itself, because a behaviour may stop there. There may be
- * many such states, so they share this value and are not stored in `#fair`.
+ * Marks a state in `#part` as a fair component by itself, because a behaviour may stop there. There may be many such
+ * states, so they share this value and are not stored in `#fair`.
  */
 const SINGLETON = -1
 
 /**
- * An artificial weak obligation that is enabled in all states at a bound of the model, and is never fulfilled. It
- * prevents a behaviour from counting as fair if it stops in such a state.
+ * An artificial weak obligation that keeps a fair behaviour from stopping at a bound of the model. It is enabled in
+ * every state at a bound, and no step fulfils it.
  */
 const BEYOND = -2
 
@@ -42,8 +42,8 @@ export class FairComponents {
   readonly #graph: StepGraph
   readonly #obligations: Obligations
   /**
-   * For each state, the number of its *part*, or 0 if it is in no part. A part is a set of states that are decomposed
-   * into components together. Each component that is found becomes a new part.
+   * Maps each state to the ID of its *part*, or to 0 if it has none. A part is a set of states that one run of Tarjan's
+   * algorithm splits into components. Each of those components becomes a new part.
    */
   readonly #part: Int32Array<ArrayBuffer>
   /** The discovery index of each state in Tarjan's algorithm, counted from 1. It is 0 for an unvisited state. */
@@ -57,14 +57,14 @@ export class FairComponents {
   /** Tarjan's stack: the visited states whose component is not known yet. */
   readonly #open: Int32Array<ArrayBuffer>
   /**
-   * One bit per step. It is set if the step was removed, because it needs an obligation that its component does not
-   * fulfil.
+   * One bit per step, set if the step was removed. A step is removed if it needs an obligation that its component never
+   * fulfils.
    */
   readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory
   #isTruncated: (state: number) => boolean = () => false
   #countsPending = true
-  /** The fair components that were found, keyed by the number that their states have in `#part`. */
+  /** The fair components found so far, by their ID in `#part`. */
   readonly #fair = new Map<number, Int32Array>()
   #parts = 0
   #work = 0
@@ -89,10 +89,7 @@ export class FairComponents {
     }
   }
 
-  /**
-   * Whether two states have the same number in `#part`. After {@link find}, that means that they are in the same
-   * component.
-   */
+  /** Whether two states are in the same component. Call {@link find} first. */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
   }
@@ -112,8 +109,8 @@ export class FairComponents {
    * Finds the fair components among the given states.
    *
    * @param isVisited - a component counts only if one of its states satisfies this predicate.
-   * @param isTruncated - whether a state has successors beyond the model's bounds, so that no behaviour stops there.
-   * @param countsPending - whether an obligation counts as enabled while it is pending although its action is disabled.
+   * @param isTruncated - whether a state has successors beyond the model's bounds. No behaviour stops in such a state.
+   * @param countsPending - if true, a pending obligation counts as enabled even while its action is disabled.
    * @returns whether any fair component exists.
    */
   *find(
@@ -146,9 +143,9 @@ export class FairComponents {
   }
 
   /**
-   * Runs Tarjan's algorithm on `states`, which all have the number `part`. Returns the strongly connected components
-   * that have both a cycle and an `isVisited` state. A single `isVisited` state in which a behaviour may stop is not
-   * returned, but marked as `SINGLETON`.
+   * Runs Tarjan's algorithm on the states of one part. Returns the components that have both a cycle and an `isVisited`
+   * state. If a component is a single `isVisited` state and a behaviour may stop there, it is marked as `SINGLETON`
+   * instead.
    */
   *#components(
     states: Int32Array,
@@ -230,14 +227,14 @@ export class FairComponents {
   }
 
   /**
-   * Removes the states and steps of a component that a fair behaviour cannot repeat forever. These are the states that
-   * enable an unfulfilled strong obligation, and the steps that need an unfulfilled obligation. If a weak obligation is
-   * unfulfilled and enabled in all states, nothing remains.
+   * Removes from a component whatever a fair behaviour cannot repeat forever. A state is removed if it enables an
+   * unfulfilled strong obligation. A step is removed if it needs an unfulfilled obligation. All states are removed if
+   * an unfulfilled weak obligation is enabled in all of them.
    *
    * @returns the remaining states, or `undefined` if the component is already fair.
    */
   #pruneUnfair(component: Int32Array): Int32Array | undefined {
-    /** Maps each obligation to the number of the component's states in which it is enabled. */
+    /** For each obligation, counts the states of the component that enable it. */
     const enabled = new Map<number, number>()
     const effects = new Set<number>()
     const conditional: Array<number> = []
@@ -263,7 +260,7 @@ export class FairComponents {
       : component.filter((state) => !this.enabledIn(state).some((obligation) => unfulfilled.has(obligation)))
   }
 
-  /** The obligations enabled in a state, including by steps that leave its component or the model's bounds. */
+  /** Lists the obligations enabled in a state. Steps that leave the component or the model's bounds count too. */
   enabledIn(state: number): ReadonlyArray<number> {
     const enabled: Array<number> = this.#isTruncated(state) ? [BEYOND] : []
     for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {

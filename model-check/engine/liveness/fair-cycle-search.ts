@@ -15,21 +15,16 @@ import { Cycles } from "./lasso.ts"
 import type { FairnessEffect, Obligations } from "./obligations.ts"
 import { StepGraph } from "./step-graph.ts"
 
-/**
- * A state at which the constraint, or another bound of the model, cuts off a behaviour that might be a counterexample.
- */
+/** A state beyond which a counterexample might lie. The constraint or another bound stops the search there. */
 export interface CutOff {
   readonly state: number
   readonly isOutside: boolean
 }
 
-/** Distinguishes a lasso from a state at which a bound of the model may hide one. */
+/** Whether the search found a lasso, rather than a {@link CutOff}. */
 export const isLasso = (found: Lasso | CutOff): found is Lasso => "cycle" in found
 
-/**
- * The length of a lasso. A cut-off (a state at which a bound may hide a lasso) has infinite length, so that any lasso
- * is preferred to it.
- */
+/** Returns the length of a lasso. A {@link CutOff} counts as infinitely long, so that any lasso is preferred to it. */
 export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? found.length : Infinity
 
 /**
@@ -42,11 +37,11 @@ export interface ViolationPattern {
   readonly isEntry: (state: number) => boolean
   readonly isVisited: (state: number) => boolean
   /**
-   * Selects a second kind of state that the behaviour must visit infinitely often. If this predicate is given, only a
-   * lasso is a valid result. The caller must ignore a {@link CutOff} that the search returns.
+   * A second predicate that must also hold infinitely often. If it is given, only a lasso is a valid result, and the
+   * caller must ignore a {@link CutOff}.
    */
   readonly isAlsoVisited?: (state: number) => boolean
-  /** Whether a step may be taken only finitely often. Default: no step is restricted. */
+  /** Selects the steps that the behaviour may take only finitely often. Default: none. */
   readonly avoids?: (from: number, to: number) => boolean
 }
 
@@ -64,24 +59,24 @@ const NOT_REACHED = 0
 const ENTERED = -1
 
 /**
- * A breadth-first tree over the states in which a violating behaviour can stay. It gives the shortest *stem* to each
- * state. The stem is the part of a lasso before its cycle.
+ * A breadth-first tree that gives the shortest *stem* to each state. A stem is the part of a lasso before its cycle.
+ * The tree covers only the states in which a violating behaviour can stay.
  */
 interface StemTree {
   /** The states, sorted by their distance from an initial state. */
   readonly states: Int32Array
-  /** For each distance, the index in `states` after the last state at that distance. */
+  /** `ends[d]` is the index in `states` at which the states at distance `d` end. */
   readonly ends: ReadonlyArray<number>
   /**
-   * For each state, the index of the step that reaches it, plus 1. The value is `ENTERED` for a root of the tree, and
-   * `NOT_REACHED` for a state outside the tree.
+   * The index of the step that reaches each state. It is stored plus 1, because 0 means `NOT_REACHED`. A root of the
+   * tree has `ENTERED`.
    */
   readonly step: Int32Array<ArrayBuffer>
   /** The parent of each state in the tree. */
   readonly before: Int32Array<ArrayBuffer>
 }
 
-/** The states of a search that the fair-cycle search examines: all states, or those numbered below `states`. */
+/** The explored states among which to look for fair cycles. They are numbered from 0 to `states - 1`. */
 export interface Explored {
   readonly states: number
   /** An upper bound on the number of steps out of these states. */
@@ -97,9 +92,9 @@ export interface Explored {
    * Whether a state has no further steps only because a process has exhausted its budget, or because time has stopped.
    */
   readonly isSpent: (state: number) => boolean
-  /** The number of the first state at a zero-based depth; the state count if there is no such level. */
+  /** Returns the first state at a depth, counting depths from 0. Returns `states` if no state is that deep. */
   readonly level: (depth: number) => number
-  /** Whether time is up, so that the first lasso is reported without shortening it. */
+  /** Whether time is up. The first lasso found is then reported as it is, without looking for a shorter one. */
   readonly isOutOfTime: () => boolean
 }
 
@@ -115,7 +110,7 @@ export class FairCycleSearch {
   #subgraphs = 0
   /** The graph of all states. It is built and cached only after more than `MAX_SUBGRAPHS` subgraphs were requested. */
   #all: StepGraph | undefined
-  /** Whether the search had already found every successor that the expander has computed so far. */
+  /** Becomes false once a step leads to a state that the main search has not found. */
   #isWhole = true
 
   constructor(obligations: Obligations, transitions: Transitions, explored: Explored) {
@@ -146,8 +141,8 @@ export class FairCycleSearch {
       case "leadsTo": {
         const found = yield* this.#find({ isWithin: isMissing, isEntry: isTriggered, isVisited: always })
         if (found === undefined || !isLasso(found)) return found
-        // The first search put the trigger before the cycle. A lasso whose trigger lies within its cycle may be
-        // shorter.
+        // The lasso just found is triggered before its cycle. Also look for one that is triggered within its cycle,
+        // which may be shorter.
         const other = yield* this.#find({ isWithin: isMissing, isEntry: always, isVisited: isTriggered })
         return other !== undefined && lengthOf(other) < found.length ? other : found
       }
@@ -155,8 +150,8 @@ export class FairCycleSearch {
         const pattern = { isWithin: always, isEntry: isTriggered, isVisited: isMissing }
         const found = yield* this.#find(pattern)
         if (found === undefined || !isLasso(found)) return found
-        // The first search put the trigger before the cycle. A lasso whose trigger lies within its cycle may be
-        // shorter.
+        // The lasso just found is triggered before its cycle. Also look for one that is triggered within its cycle,
+        // which may be shorter.
         const inCycle = yield* this.#find({ ...pattern, isEntry: always, isAlsoVisited: isTriggered })
         return inCycle !== undefined && lengthOf(inCycle) < found.length ? inCycle : found
       }
@@ -174,8 +169,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds any state at which a bound of the model cuts behaviours off. If there is one, a property of the form
-   * "infinitely often" or "eventually always" is undecided, because it could fail beyond that state.
+   * Finds any state at which a bound of the model cuts behaviours off. Such a state leaves "infinitely often" and
+   * "eventually always" undecided, because they could fail beyond it.
    */
   cutOff(): CutOff | undefined {
     for (let state = 0; state < this.#explored.states; state++) {
@@ -188,7 +183,7 @@ export class FairCycleSearch {
     return { state, isOutside: !this.#explored.isExpanded(state) }
   }
 
-  /** If a step leads to a state that the search has not found, the property is undecided. It is reported at state 0. */
+  /** Returns a cut-off if some step led to an unknown state, which leaves the property undecided. It names state 0. */
   #unknownCutOff(): CutOff | undefined {
     return this.#isWhole ? undefined : { state: 0, isOutside: true }
   }
@@ -225,10 +220,10 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // In some states, a process has exhausted its budget or the clock has reached its horizon. These states leave the
-      // property undecided only if a behaviour can violate it by staying in them. This search ignores the obligations
-      // of disabled actions. Once time has stopped, those can never be fulfilled, so they would make every such
-      // behaviour unfair.
+      // Some states are "spent": a process has exhausted its budget, or the clock has reached its horizon. They leave
+      // the property undecided only if staying in them violates it. So look for fair components among them. Ignore the
+      // obligations of disabled actions here: once time has stopped they cannot be fulfilled, so every behaviour would
+      // count as unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)
@@ -247,8 +242,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * A graph that contains the pattern's states. After `MAX_SUBGRAPHS` requests, the whole graph is built once and
-   * reused, if it fits in memory.
+   * Returns a graph that covers the states of a pattern. The first `MAX_SUBGRAPHS` calls each build a subgraph. After
+   * that, the whole graph is built once and reused, if it fits in memory.
    */
   *#graph(pattern: ViolationPattern): Generator<undefined, StepGraph> {
     if (this.#all !== undefined) return this.#all
@@ -266,8 +261,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Builds the graph of the `isWithin` states that a violating behaviour can reach from an `isEntry` state. A step that
-   * leaves this graph is recorded only if it enables a fairness obligation.
+   * Builds the subgraph for a pattern. It starts at the `isEntry` states, and follows steps through `isWithin` states
+   * only. A step that leaves the subgraph is recorded only if it enables a fairness obligation.
    */
   *#explore({ isEntry, isWithin }: ViolationPattern): Generator<undefined, StepGraph> {
     const graph = new StepGraph(this.#transitions.layout.memory, this.#explored.states)
@@ -292,7 +287,7 @@ export class FairCycleSearch {
     return graph
   }
 
-  /** Breadth-first search for the shortest stem to each state in which a violating behaviour can stay. */
+  /** Finds the shortest path to each state at which a violating cycle could start, by breadth-first search. */
   *#stems({ isEntry, isWithin }: ViolationPattern, graph: StepGraph): Generator<undefined, StemTree> {
     const { memory } = this.#transitions.layout
     const queue = memory.words(graph.states)
@@ -300,8 +295,8 @@ export class FairCycleSearch {
     const ends: Array<number> = []
     let [count, at, entry] = [0, 0, 0]
     while (at < count || entry < graph.states) {
-      // An entry state joins the queue when the breadth-first search reaches the state's own depth. So all distances
-      // are measured from the initial states.
+      // Queue each entry state only when this search reaches that state's depth. This way, all distances count from the
+      // initial states.
       for (const end = graph.below(this.#explored.level(ends.length + 1)); entry < end; entry++) {
         const number = graph.number(entry)
         if (step[entry] !== NOT_REACHED || !isWithin(number) || !isEntry(number)) continue
@@ -328,8 +323,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds the shortest lasso that ends in a fair component. It passes a first lasso, which may be longer, to `onLasso`
-   * before it first yields. So the violation is not lost if a limit ends the search during a pause.
+   * Finds the shortest lasso that ends in a fair component. A limit may end the search at any `yield`. So some lasso is
+   * passed to `onLasso` before the first `yield`, even if it is not the shortest.
    */
   *#shortest(
     graph: StepGraph,

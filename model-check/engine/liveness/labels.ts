@@ -31,7 +31,7 @@ export class Labels {
   readonly #next: Int32Array
   /** The chunks, each of which is filled before the next one is made. */
   readonly #chunks: Array<Int32Array<ArrayBuffer>> = []
-  /** The numbers that {@link classOf} has given to combinations of labels. Used only if a state has several words. */
+  /** Numbers each combination of labels, for {@link classOf}. Used only if a state's labels need several words. */
   readonly #classes = new Map<string, number>()
 
   /** @param count - the number of labels per state. */
@@ -68,9 +68,7 @@ export class Labels {
     return this.#chunks.map((chunk, at) => chunk.subarray(0, (this.states - (at << LOG2)) * this.#width))
   }
 
-  /**
-   * Replaces the labels with the labels of `states` states from a checkpoint. Each call of `next` returns one chunk.
-   */
+  /** Restores the labels of `states` states from a checkpoint. Each call of `next` returns one chunk. */
   restore(states: number, next: () => Int32Array): void {
     for (let at = 0; at << LOG2 < states; at++) {
       ;(this.#chunks[at] ??= this.#memory.words(this.#width << LOG2)).set(next())
@@ -102,15 +100,12 @@ export class Labels {
     }
   }
 
-  /**
-   * Whether {@link addBackEdge} has recorded a step into this state such that the label at `position` is false at both
-   * ends of the step.
-   */
+  /** Whether some back edge enters this state with the given label false at both ends. See {@link addBackEdge}. */
   hasBackEdge(state: number, position: number): boolean {
     return this.#bit(state, position, LABELS_PER_WORD)
   }
 
-  /** A class number that two states share exactly if their labels are equal. */
+  /** Returns an ID that two states share exactly if their labels are equal. */
   classOf(state: number): number {
     const chunk = this.#chunks[state >> LOG2] as Int32Array
     const at = this.#at(state)

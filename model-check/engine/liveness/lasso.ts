@@ -58,12 +58,9 @@ export class Cycles {
   /** Caches, for each component, whether it has an `isAlsoVisited` state. */
   readonly #possible = new Map<Int32Array, boolean>()
   readonly #accounts = new Map<Int32Array, Accounts>()
-  /** The number of nodes that all shortest-cycle searches together have created. `LASSO_BUDGET` limits it. */
+  /** Counts the nodes created by all calls of {@link shortest}. `LASSO_BUDGET` limits this total. */
   #nodes = 0
-  /**
-   * The number of steps that all shortest-cycle searches together have examined. They yield after every `LASSO_WORK`
-   * steps.
-   */
+  /** Counts the steps examined by all calls of {@link shortest}, which yields every `LASSO_WORK` steps. */
   #work = 0
 
   /**
@@ -98,7 +95,8 @@ export class Cycles {
   }
 
   /**
-   * The step indices of a shortest fair cycle through a state; empty if a behaviour may stop there.
+   * Finds a shortest fair cycle through a state, and returns the indices of its steps. The cycle is empty if a
+   * behaviour may stop in that state.
    *
    * @returns `undefined` if the shortest cycle has `limit` steps or more, or if `LASSO_BUDGET` runs out.
    */
@@ -129,8 +127,8 @@ export class Cycles {
   }
 
   /**
-   * The steps of a fair cycle through a state, not necessarily a shortest one. It repeatedly takes the shortest path
-   * that meets another obligation.
+   * Finds a fair cycle through a state, not necessarily a shortest one, and returns its steps. It repeatedly takes the
+   * shortest path that meets another obligation.
    */
   greedy(state: number): ReadonlyArray<number> {
     const accounts = this.#accountsOf(state)

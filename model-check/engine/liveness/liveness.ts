@@ -34,9 +34,9 @@ interface BoundProperty {
   readonly name: string
   readonly kind: LivenessKind
   readonly parameters: { readonly [name: string]: unknown }
-  /** The position of the label (a bit stored for each state) that says whether the property's goal holds. */
+  /** The position of the label that says whether the property's goal holds in a state. */
   readonly holds: number
-  /** The position of the label (a bit stored for each state) for the property's trigger, or -1 if it has no trigger. */
+  /** The position of the label for the property's trigger, such as `p` in `leadsTo(p, q)`; -1 if there is none. */
   readonly after: number
 }
 
@@ -56,21 +56,21 @@ export interface Scope {
   readonly states: number
   /** Whether the scope is the complete graph: it has all reachable states, and the exploration is over. */
   readonly isWhole: boolean
-  /** Whether time is up, so that the first lasso is reported without shortening it. */
+  /** Whether time is up. The first lasso found is then reported as it is, without looking for a shorter one. */
   readonly isOutOfTime?: () => boolean
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/** The position, among a state's label bits, of a bit that is never set. */
+/** The position of a label that is false in every state. */
 const NEVER = 0
-/** The position, among a state's label bits, of the bit that is set once the state is expanded. */
+/** The position of the label "this state has been expanded". */
 const EXPANDED = 1
-/** The position, among a state's label bits, of the bit that is set if fairness forces a step out of the state. */
+/** The position of the label "fairness forces a step out of this state". */
 const MUST_LEAVE = 2
-/** The position, among a state's label bits, of the first bit that holds the value of one of the model's predicates. */
+/** The labels of the model's predicates start at this position. */
 const FIRST = 3
 
-/** The bytes needed to store the abstract state of one state under one refinement. */
+/** The memory that each refinement needs per state to store its abstract state, in bytes. */
 const ABSTRACT = 8
 
 const withoutRules = (model: AnyModel): AnyModel => {
@@ -89,16 +89,16 @@ export class LivenessChecker implements Observer, Labeller {
   /** The number of the first state of each level. */
   readonly #levels: Array<number> = [0]
   /**
-   * The position of the label that marks states with successors beyond the model's bounds, such as the clock's horizon.
-   * It is `NEVER` if the model has no such bound.
+   * The position of the label "this state has successors beyond a bound of the model", such as the clock's horizon. It
+   * is `NEVER` if the model has no such bound.
    */
   readonly #isTruncated: number
   /**
-   * The position of the label that marks states in which a behaviour ends only because of a bound, such as the clock's
-   * horizon or a process's budget.
+   * The position of the label "a behaviour ends here only because of a bound", such as the clock's horizon or a
+   * process's budget.
    */
   readonly #isBounded: number
-  /** The position of the label that marks states from which a bound hides some, but not all, behaviours. */
+  /** The position of the label "a bound hides some, but not all, of the behaviours from this state". */
   readonly #isPartial: number
   /** Whether stuttering steps can fulfil an obligation. */
   readonly countsStutters: boolean
@@ -136,7 +136,7 @@ export class LivenessChecker implements Observer, Labeller {
     const { boundOf, goesOn } = model
     this.#isTruncated = this.#addBoundLabel(model, goesOn)
     this.#isBounded = this.#addBoundLabel(model, boundOf && ((state) => boundOf(state) !== undefined))
-    // Without a liveness property, the model's fairness rules are not needed, and must not reject the model.
+    // Drop the fairness rules if the model has no liveness property. They are not needed, and could reject the model.
     const obligations = this.#obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
     const hiddenBy = obligations.rules?.hiddenBy
     this.#isPartial = this.#addBoundLabel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
@@ -201,8 +201,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Like {@link label}, for a new state on which the kernel has already evaluated {@link memoizedCalls}. Their results
-   * are in row `row` of `results`.
+   * Stores the labels and abstract states that the kernel has computed for a new state. Row `row` of `results` has one
+   * result for each of {@link memoizedCalls}.
    */
   labelled(results: Int32Array, row: number): void {
     const [labels, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
@@ -220,30 +220,31 @@ export class LivenessChecker implements Observer, Labeller {
   /** Records that a state was expanded, and the kinds of its steps. */
   hasSteps(state: number, kinds: number): void {
     this.#labels.set(state, EXPANDED)
-    // A behaviour may satisfy fairness without leaving this state in two ways. Under a view, a step may lead to an
-    // equivalent state. And the model's fairness rules may count a stuttering step as taking an action.
+    // Do not set `MUST_LEAVE` if a behaviour might satisfy fairness while it stays here. That can happen under a view,
+    // where a step may lead to an equivalent state. It can also happen if the fairness rules count a stuttering step as
+    // taking an action.
     const mayLoop = this.#transitions.hasView || (this.countsStutters && (kinds & (STUTTER | faulty(STUTTER))) !== 0)
     if ((kinds & FAIR_STEP) !== 0 && !mayLoop) this.#labels.set(state, MUST_LEAVE)
   }
 
   /**
-   * Records a step to a known state. The caller may omit the step if it has already reported another step to the same
-   * target, whose source has the same depth and the same {@link classOf}.
+   * Records a step to a known state. Two steps to the same state are interchangeable if their sources have the same
+   * depth and the same {@link classOf}. The caller needs to report only one of them.
    */
   addEdge(from: number, to: number): void {
-    // After the state limit is reached, the visited set contains states that the search has dropped, and that have no
-    // labels.
+    // Ignore a state without labels. Once the state limit is reached, the search drops new states, but they are still
+    // in the visited set.
     if (to >= this.#labels.states) return
     const last = this.#levels.at(-1) as number
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
   }
 
-  /** A number that two states share exactly if their labels are equal. See {@link addEdge} for its use. */
+  /** Returns an ID that two states share exactly if their labels are equal. See {@link addEdge} for its use. */
   classOf(state: number): number {
     return this.#labels.classOf(state)
   }
 
-  /** The reason why a property is vacuous, if it is; for example, the `p` of a `leadsTo(p, q)` was never true. */
+  /** Explains why a property is vacuous, if it is. For example, the `p` of a `leadsTo(p, q)` was never true. */
   vacuity(name: string): string | undefined {
     const of = this.#properties.filter((bound) => bound.name === name)
     if (of.length === 0) return "its parameters never had a value"
@@ -321,16 +322,16 @@ export class LivenessChecker implements Observer, Labeller {
   ): void {
     const labelled = this.states
     this.#labels.restore(states, () => chunks.next().value)
-    // Keep the old number of labelled states until the end of this method. If the rest of the method throws, a final
-    // cycle check must not see states that lack their levels or abstract states.
+    // Do not count the restored states until the end of this method. If the code below throws, a final cycle check must
+    // not see states that lack their levels or abstract states.
     this.#labels.states = labelled
     this.#levels.length = 0
     for (const first of levels) this.#levels.push(first)
     this.#transitions.layout.memory.take(ABSTRACT * this.#abstract.length * (states - labelled))
     this.#abstract.forEach(({ call }, refinement) => {
       const abstractStates = this.#abstractStates[refinement]
-      // Abstract states are numbered in the order of discovery, so the stored numbers may not be valid in this run.
-      // Translate each stored number by evaluating the mapping on the first state that has this number.
+      // The checkpoint's IDs of abstract states may not be valid in this run, because IDs are assigned in order of
+      // discovery. Translate each ID by evaluating the refinement mapping on the first state that has it.
       const numbers: Array<number> = []
       for (let state = 0; state < states;) {
         for (const stored of chunks.next().value as Int32Array) {
@@ -357,18 +358,18 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Compares this checker's labels with the labels of another search, which has explored some of the same states.
+   * Compares this checker's labels with those of another search, which has explored some of the same states.
    *
-   * @param numbers - for each state of the other search, its number here.
-   * @returns the first function whose result differs. The result is "steps" if the searches disagree on whether a state
-   * was expanded, or on whether it has a fair step.
+   * @param numbers - maps the other search's state numbers to this search's.
+   * @returns the first function whose result differs. Returns "steps" if the searches disagree on whether a state was
+   * expanded, or on whether it has a fair step.
    */
   firstDifference(other: LivenessChecker, numbers: ReadonlyArray<number>): ModelCall | "steps" | undefined {
     const differs = (position: number): boolean =>
       numbers.some((state, there) => this.#labels.is(state, position) !== other.#labels.is(there, position))
     const predicate = this.#labelCalls.find((_, at) => differs(FIRST + at))
-    // `restore` recomputed each abstract state from a single concrete state. Check that concrete states which
-    // shared an abstract state in the checkpoint still share one.
+    // If two states shared an abstract state in the checkpoint, check that they still do. `restore` evaluated the
+    // mapping on only one of them.
     const refinement = this.#abstract.find((_, at) => {
       const [own, others, images] = [this.#abstractStates[at], other.#abstractStates[at], new Array<number>()]
       return numbers.some((state, there) => (images[own[state]] ??= others[there]) !== others[there])
@@ -378,8 +379,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Whether the labels of a breadth-first search are consistent with a step. If the step is a *back edge* (its target
-   * is no deeper than its source), the labels must have recorded it.
+   * Whether the labels of a breadth-first search are consistent with a step. A step that leads no deeper is a *back
+   * edge*, and the labels must have recorded it.
    */
   accountsFor(from: number, to: number): boolean {
     if (from === to || this.depthOf(to) > this.depthOf(from)) return true
@@ -389,8 +390,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Evaluates a call on a state. A call without a decision tree reuses its last result within one unit of work (see
-   * `slice.ts`), and that result may belong to another state. So this method first starts a new unit.
+   * Evaluates a call on a state, in a new unit of work (see `slice.ts`). Within one unit, a direct call would reuse its
+   * last result, which may belong to another state.
    */
   #evaluate(call: MemoizedCall, words: Int32Array): number {
     const { calls } = this.#transitions
@@ -439,8 +440,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Adds a label for a predicate that says whether a state is at one of the model's bounds, and returns the label's
-   * position. Returns `NEVER` if the predicate is absent, or if the model has no liveness properties.
+   * Adds a label that marks the states at a bound of the model, and returns its position. Returns `NEVER` if `is` is
+   * absent, or if the model has no liveness properties.
    */
   #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER
@@ -484,8 +485,8 @@ export class LivenessChecker implements Observer, Labeller {
   ): Generator<undefined, Lasso | CutOff | undefined> {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
-    // A state at a bound of the model leaves `leadsToAlways` undecided only if that state is reachable after the
-    // trigger. The labels cannot show this, so any such state requires the full search.
+    // For `leadsToAlways`, run the full search whenever some state is at a bound of the model. Such a state leaves the
+    // property undecided only if it is reachable after the trigger, and the labels cannot tell that.
     const mayViolate = this.#mayViolate(mustLast ? NEVER : holds, (state) => !isDone(state), scope) ||
       (kind === "leadsToAlways" && scope.isWhole && cycleSearch.cutOff() !== undefined)
     if (mayViolate) return yield* cycleSearch.decide(kind, isDone, (state) => this.#labels.is(state, after))

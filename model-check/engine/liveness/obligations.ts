@@ -36,11 +36,11 @@ export type Fulfilment = "taken" | "reset" | "renumbered"
 /** The effect of a step on fairness obligations, which are identified by number. */
 export interface FairnessEffect {
   /**
-   * The action instance that takes the step. It is -1 for a pseudo-step, which only lists the obligations that are
-   * pending in a state although their actions are disabled.
+   * The action instance that takes the step, or -1 for a pseudo-step. A pseudo-step only lists obligations that are
+   * pending although their actions are disabled.
    */
   readonly instance: number
-  /** The fairness obligations that count as enabled in the step's source state, because this step is possible there. */
+  /** The fairness obligations that this step makes enabled in its source state. */
   readonly enables: ReadonlyArray<number>
   readonly takes: ReadonlyArray<number>
   readonly resets: ReadonlyArray<number>
@@ -62,13 +62,10 @@ export interface FairnessEffect {
  */
 type Purpose = "action" | "family" | "supply"
 
-/** An obligation in {@link Obligations.all}, where its index is its number. */
+/** An entry of {@link Obligations.all}. Its index there is the obligation's number. */
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
-/**
- * Stands in for a {@link FairnessEffect} number if a step is irrelevant to fairness: it changes nothing and fulfils no
- * obligation.
- */
+/** The effect of a step that is irrelevant to fairness: it changes nothing, and fulfils no obligation. */
 export const NO_EFFECT = -1
 
 const NO_RULE: StepFairness = {}
@@ -119,14 +116,14 @@ export class Obligations {
     return this.rules !== undefined || this.#view?.erases === true
   }
 
-  /** Whether a step from one state to another is a step of every action that leads there, as in TLA+. */
+  /** Whether a step counts as taking every action that connects the same two states, as in TLA+. */
   get areStepsShared(): boolean {
     return this.rules === undefined && this.#view === undefined
   }
 
   /**
-   * The number of the {@link FairnessEffect} of an enabled step out of the state at `words[base]`. Returns
-   * {@link NO_EFFECT} for a stuttering step that fulfils no obligation.
+   * Returns the fairness effect of a step, as an index into {@link effects}. The step starts in the state at
+   * `words[base]`. Returns {@link NO_EFFECT} for a stuttering step that fulfils no obligation.
    *
    * @param changes - whether the step changes the state, before the view is applied.
    * @throws a ModelError.
@@ -158,8 +155,8 @@ export class Obligations {
   }
 
   /**
-   * Extends a step's {@link FairnessEffect} by the counters that the view renumbers in the step's successor, and
-   * returns the number of the extended effect. `successor` is the vector before the view is applied.
+   * Returns an effect like `effect` that also lists the counters that the view renumbers after the step. `successor` is
+   * the step's target, before the view is applied.
    */
   afterRenumbering(effect: number, successor: Int32Array): number {
     if (this.#view?.renumbers !== true) return effect
@@ -216,7 +213,7 @@ export class Obligations {
     return fulfilled
   }
 
-  /** The numbers of the obligations that reports list, including those that no explored state enables. */
+  /** Returns the obligations to show in a report. They include those that no explored state enables. */
   listed(): ReadonlyArray<number> {
     const declared = this.#transitions.instances.flatMap((_, instance) => this.#declared(instance))
     const numbers = declared.map((one) => this.#number(one, "action"))
@@ -230,9 +227,9 @@ export class Obligations {
     return [...this.all.keys()].filter((number) => {
       const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
-      // A family obligation is fulfilled by taking its action with the same or lower numbers. For a supplied condition
-      // the direction is reversed: the supplying step comes first, and the view may lower the condition's numbers
-      // before another step needs it.
+      // A step fulfils a family obligation if it takes the action with the same or lower counter values. A "supply"
+      // obligation is compared the other way round. The supplying step comes first, and the view may lower its values
+      // before another step needs them.
       return taken.some((one) =>
         one.purpose === purpose && one.action === action &&
         (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))
@@ -264,8 +261,8 @@ export class Obligations {
   }
 
   /**
-   * Whether a step's writes (`outcome`) include a counter that the view erases. The explored states always hold 0 in
-   * such a counter. So a step that resets it looks like a stutter, although it changes the real states.
+   * Whether a step writes a counter that the view erases. Such a counter is 0 in every explored state. So a step that
+   * resets it looks like a stutter, although it changes the real state.
    */
   #writesErased(outcome: number): boolean {
     const view = this.#view

@@ -21,15 +21,15 @@ export class StepGraph {
   mayRecur: (from: number, step: number) => boolean = () => true
   #steps = 0
   /**
-   * The number of states that have an outgoing step so far. Until {@link order} is called, `#numbers` and `#first` list
-   * only these states, in the order in which their steps were added.
+   * Counts the states whose steps have been added. Until {@link order} is called, `#numbers` and `#first` list only
+   * these states, in order of addition.
    */
   #sources = 0
   /** For each step, its effect on fairness, as an index into `Obligations.effects`. */
   #effects: Int32Array<ArrayBuffer>
   /** One bit per state of the search, which is set if the state is in this graph. */
   readonly #members: Int32Array<ArrayBuffer>
-  /** For each word of `#members`, the number of bits that are set in all earlier words. `#rank` uses these counts. */
+  /** `#prefixCounts[w]` counts the set bits of `#members` before word `w`, for `#rank`. */
   readonly #prefixCounts: Int32Array<ArrayBuffer>
   /** For each state of this graph, its number in the search. */
   #numbers: Int32Array<ArrayBuffer>
@@ -115,7 +115,7 @@ export class StepGraph {
     return this.#numbers[state]
   }
 
-  /** Counts the states of this graph that the search has numbered below `number`. */
+  /** Counts the states in this graph whose number in the search is less than `number`. */
   below(number: number): number {
     return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }

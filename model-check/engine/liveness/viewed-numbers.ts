@@ -40,9 +40,8 @@ export class ViewedNumbers {
   }
 
   /**
-   * Whether a value contains one of the counter values that `renumbered` lists as changed. Each entry of `renumbered`
-   * applies to the counters of one owner. If `value` does not say who owns a counter, that counter is compared with the
-   * entries of all owners.
+   * Whether a renumbering changes some counter in `value`. `renumbered` lists the changes by the counters' owner. If
+   * `value` does not name a counter's owner, the changes of all owners apply to that counter.
    */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(

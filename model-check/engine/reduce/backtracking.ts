@@ -28,13 +28,13 @@ export class Backtracking {
     return this.#depth
   }
 
-  /** The number of leading choices that the current run shares with the previous run; −1 in the first run. */
+  /** How many choices at the start of this run are the same as in the previous run; −1 in the first run. */
   get shared(): number {
     return this.#shared
   }
 
   /**
-   * Advances to a depth within the choices that this run shares with the previous one. The caller must replay their
+   * Skips the first `depth` choices, which must be the same as in the previous run. The caller must replay their
    * effects.
    */
   skipTo(depth: number): void {
@@ -44,7 +44,7 @@ export class Backtracking {
   /** Makes the next choice of the current run among `count` options, and returns the index of the chosen one. */
   index(count: number): number {
     const at = this.#depth++
-    // Beyond the replayed prefix, a run takes the first option of each choice.
+    // Take the first option of a choice that is not being replayed.
     if (at === this.#length) this.#path[this.#length++] = 0
     this.#widths[at] = count
     return this.#path[at]

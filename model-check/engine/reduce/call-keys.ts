@@ -1,6 +1,6 @@
 /**
- * Identifies each memoised call by a key that consists of its kind, name and arguments. The keys are used to find the
- * call to which a permutation maps another call.
+ * Gives each memoised call a key, made of its kind, name and arguments. To find the permuted version of a call, permute
+ * the names in its key and look up the result.
  *
  * @module
  */
@@ -29,8 +29,8 @@ export class CallKeys {
   readonly #names: SymmetricNames
   readonly #memory: Memory
   /**
-   * The cached parts, indexed by list key and then by value. The list key determines whether lists of names in the
-   * value are treated as sets (see `symmetric-names.ts`).
+   * Caches the parts by `listKey`, and then by value. The `listKey` decides whether a list of names in the value counts
+   * as a set (see `symmetric-names.ts`).
    */
   readonly #parts = new Map<string, Map<unknown, Part>>()
 
@@ -63,8 +63,8 @@ export class CallKeys {
   }
 
   /**
-   * The part of a call's name that permutations act on. An action's whole name is permuted. A property's name is not,
-   * because each property must be symmetric on its own.
+   * Returns the part of a call's name that is permuted. For an action, that is the whole name. A property's own name is
+   * left out, because each property must be symmetric by itself.
    */
   #name({ callee: { kind, name }, part = "" }: MemoizedCall): Part {
     return this.#part(kind === "action" ? name : part, "")

@@ -68,12 +68,12 @@ export class TooManyPermutations extends NotSymmetric {
 /** A memoised call, with the data needed to prove that its results are equivariant. */
 interface Subject {
   readonly call: MemoizedCall
-  /** The root node of the call's runs in the `RunMemo`. */
+  /** The root of the tree in `RunMemo` that caches this call's evaluations. */
   readonly root: number
   readonly images: Images<Subject>
   /**
-   * Set if the call is a library action that is equivariant whenever its *premise* is. The premise is a predicate that
-   * contains all of the action's user-defined code. Only the premise is then proved.
+   * A predicate to prove symmetric in place of this call. Some library actions have all their user-defined code in one
+   * predicate, the *premise*. Such an action is equivariant if its premise is.
    */
   readonly premise: Subject | undefined
 }
@@ -99,13 +99,13 @@ class Equivariance implements Prover {
   #call: MemoizedCall | undefined
   /** The result that is being proved. */
   #result = 0
-  /** The transpositions of two names that are known to leave `#result` unchanged, each encoded as one integer. */
+  /** Caches the pairs of names that can be swapped without changing `#result`. Each pair is encoded as one integer. */
   readonly #fixing = new Set<number>()
   /** The size of the proof's read set when `#noteGrowth` last checked it. */
   #size = 0
   /**
-   * For each run of the function since the read set last grew, the `RunMemo` node at which the run ended. The node is
-   * stored negated if the run read only part of the read set.
+   * The `RunMemo` nodes at which the function's recent evaluations ended. The list is emptied whenever the read set
+   * grows. A node is negated if its evaluation read only part of the read set.
    */
   readonly #leaves: Array<number> = []
 
@@ -120,8 +120,8 @@ class Equivariance implements Prover {
     this.#run = new PermutedRun(calls, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
-    // Permuting names reorders keys, so a dependence on key order may be harmless without symmetry reduction. It is
-    // therefore reported as an asymmetry.
+    // Report a dependence on key order as an asymmetry. Permuting names reorders keys, so the dependence may be
+    // harmless without symmetry reduction.
     layout.orders.errorOf = (dependence) => {
       const { asked: callee, reason } = new OrderDependent(dependence)
       return new NotSymmetric({ asked: callee, names: [], reason: `it ${reason}`, trace: { steps: [] } })
@@ -141,10 +141,9 @@ class Equivariance implements Prover {
     const subject = this.#subjectOf(call)
     this.#reads.clear()
     let result = this.#proved(subject.premise ?? subject)
-    // So far, only the action's premise (the predicate with its user-defined code) has run. Now run the action itself,
-    // which adds its reads to the same read set.
+    // If only the action's premise was evaluated above, now run the action itself. Its reads join the same read set.
     if (subject.premise !== undefined) result = this.#run.evaluate(call, UNRECORDED)
-    // The log of reads is needed by the call's decision tree, or by an audit. A direct call has no tree.
+    // Log the reads only if a decision tree or an audit needs them. A direct call has no tree.
     if (!call.direct || this.#calls.auditor.needsReads) this.#reads.log()
     return result
   }
@@ -156,8 +155,8 @@ class Equivariance implements Prover {
   #proved(subject: Subject): number {
     const { call, root } = subject
     const result = this.#run.evaluate(call, root)
-    // No proof is needed in two cases. A witness of a `reachable` property is valid even if the predicate is not
-    // symmetric. And an earlier proof may already cover this run.
+    // Skip the proof if this state is a witness of a `reachable` property, which is valid even without symmetry. Also
+    // skip it if an earlier proof covers this evaluation.
     if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
     this.#call = call
     this.#result = result
@@ -169,15 +168,15 @@ class Equivariance implements Prover {
     } catch (cause) {
       throw this.#asAsymmetry(cause)
     }
-    // A run with a positive leaf made every read that the proof depends on. So the proof also holds in any other state
-    // in which the function makes the same run.
+    // Let later proofs reuse this one. A positive entry is an evaluation that made every read of the proof. So the
+    // proof holds in any state in which the function reads the same values.
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
     return result
   }
 
   /**
-   * Checks every permutation that could change the result. It starts over whenever new reads split a class of
-   * interchangeable names.
+   * Checks every permutation that could change the result. It skips those that only exchange interchangeable names, and
+   * starts over if a new read tells such names apart.
    */
   #checkAll(subject: Subject): void {
     const permutation = this.#permutation
@@ -193,8 +192,8 @@ class Equivariance implements Prover {
       // This permuted state has been proved before. Equivariance in one state of an orbit implies it in all of them.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
-      // Classes of interchangeable names are first computed when the permutation meets a choice with many options.
-      // After that, they are computed again whenever the read set has grown.
+      // Group the interchangeable names into classes, to skip permutations. Do so for the first time when a choice has
+      // many options, and then whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
@@ -215,7 +214,7 @@ class Equivariance implements Prover {
     })
   }
 
-  /** Adds the `RunMemo` node at which the latest run of the function ended to `#leaves`. */
+  /** Remembers in `#leaves` where the function's latest evaluation ended. */
   #noteLeaf(): void {
     this.#noteGrowth()
     const { items, node } = this.#run
@@ -223,9 +222,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, marks the earlier runs of this proof as `DEPENDENT`, so that no later proof stops at
-   * them. A proof that stopped there would log fewer reads than the decision tree has already learned, and the tree
-   * would report the function as impure.
+   * If the read set has grown, keeps later proofs from stopping at the evaluations so far, by marking them `DEPENDENT`.
+   * A proof that stopped there would log too few reads. The decision tree would then report the function as impure.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -235,15 +233,15 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Evaluates the permuted call in the permuted state, for the next partial permutation. Throws unless the result is
-   * the permuted original result.
+   * Checks the next partial permutation: evaluates the permuted call in the permuted state. Throws unless that gives
+   * the original result, permuted in the same way.
    */
   #checkOne(subject: Subject): void {
     const permutation = this.#permutation
     permutation.chooseImages(subject.images.names)
     const { call: other, root } = this.#imageOf(subject, permutation.images)
     const result = this.#run.evaluate(other, root, permutation)
-    // The function never met the names that are still unassigned. So swapping two of them must not change the result.
+    // Names that the function never read have no image yet. Check that swapping two of them does not change the result.
     permutation.complete(this.#assertFixed)
     // The `reachable` predicate is false in this state, but true in the permuted state. That state is reachable by
     // symmetry, so it is a witness.
@@ -266,16 +264,15 @@ class Equivariance implements Prover {
     this.#fixing.add(pair)
   }
 
-  /** Returns the call that results from permuting the names in this call's name and arguments. */
+  /** Returns the permuted call. For example, swapping `a` and `b` turns `send(a)` into `send(b)`. */
   #imageOf(subject: Subject, permutation: Permutation): Subject {
     const { images, call } = subject
     const known = images.names.length === 0 ? subject : images.get(permutation)
     if (known !== undefined) return known
     const { layout } = this.#facts
     const key = this.#keys.of(call, permutation)
-    // The permuted call may not exist yet: an instance whose argument is a set element is created only when that
-    // element gets a field in the layout. Permuting the element's field allocates the new field, which creates the
-    // instance.
+    // The permuted call may not exist yet. If an action takes a set element as an argument, its instance is created
+    // only when that element gets a field. So allocate a field for the permuted element.
     if (!this.#byKey.has(key)) {
       const given = new Set(Object.values(call.callee.parameters))
       for (const field of layout.elementFields.flat()) {
@@ -301,8 +298,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Returns the premise of a library action (see `Subject.premise`), which can be proved instead of the action. Returns
-   * undefined if the action has no premise, or if permuting its arguments does not always give another instance.
+   * Returns a predicate to prove symmetric in place of a library action (see `Subject.premise`). Returns undefined if
+   * the action has none, or if some permutation of its arguments is not an instance of the action.
    */
   #premiseOf(call: MemoizedCall): Subject | undefined {
     const { kind, name } = call.callee
@@ -331,8 +328,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Partitions the names into classes, such that swapping two names of a class fixes everything that was read. Each
-   * name that occurs in the call is a class of its own.
+   * Groups the names into classes of interchangeable names. Swapping two names of one class changes nothing that was
+   * read. A name that occurs in the call gets a class of its own.
    */
   #classify({ images: { names: inCall } }: Subject): Int32Array {
     const { items } = this.#reads
@@ -370,7 +367,8 @@ class Equivariance implements Prover {
         continue
       }
       if (!reads.members(side, decodeSearch(read)).every((field) => isFixed(side, field))) return false
-      // With the two names swapped, the search may find other elements. Add that search to the read set too.
+      // With the two names swapped, this pattern search may find other elements. So add the swapped search to the read
+      // set too.
       if (isMoved(this.#run.namesIn(decodeSearch(read)))) {
         reads.members(side, this.#run.searchUnder(decodeSearch(read), swap))
       }
@@ -378,7 +376,7 @@ class Equivariance implements Prover {
     return true
   }
 
-  /** Whether a permutation maps the result being proved to the result of another call. */
+  /** Whether permuting `#result` gives `otherResult`, which the call `other` has returned. */
   #mapsTo(other: MemoizedCall, otherResult: number, permutation: Permutation): boolean {
     const { decoder } = this.#call as MemoizedCall
     const result = this.#result
@@ -388,9 +386,9 @@ class Equivariance implements Prover {
     const after = other.decoder.writes(otherResult)
     // A refinement mapping writes to the layout of the abstract model.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
-    // Record the order of the names in the other result's lists before permuting anything. A sorted list of names is
-    // treated as a set, and is sorted again after permuting. One unsorted list turns this off for all lists under the
-    // same property name (see `symmetric-names.ts`).
+    // Before permuting anything, record whether the lists of names in `otherResult` are sorted. A sorted list counts as
+    // a set, and is sorted again after permuting. One unsorted list turns this off for all lists under the same
+    // property name (see `symmetric-names.ts`).
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }

@@ -1,6 +1,6 @@
 /**
- * The action of permutations on facts. A *fact* is a field of the layout together with the number that the field holds.
- * It says that a variable has a certain value, or that a set or bag contains a certain element.
+ * Applies permutations of names to facts. A *fact* is a field of the layout together with its contents. It says that a
+ * variable has a certain value, or that a set or bag contains a certain element.
  *
  * @module
  */
@@ -35,17 +35,17 @@ export class FactPermutation {
   readonly #slots: ReadonlyMap<string, number>
   /** The path of each slot, as strings. */
   readonly #paths: ReadonlyArray<ReadonlyArray<string>>
-  /** For each slot, a cache of the slots to which permutations map it. */
+  /** For each slot, caches its image under each permutation. */
   readonly #slotImages: Array<Images<number> | undefined> = []
   /**
-   * For each field, a cache of the fields to which permutations map it. The result depends on the names in the field's
-   * path. For a set or bag, it also depends on the names in the field's element.
+   * For each field, caches its image under each permutation. The image depends on the names in the field's path and,
+   * for a set or bag, in its element.
    */
   readonly #fields: Array<Images<number> | undefined> = []
   /** Caches of permuted values, indexed by field and then by the number of the original value. */
   readonly #values: Array<Array<ValueImages | undefined>> = []
 
-  /** Returns the instance for a layout. All callers share it, and so share its memoised images. */
+  /** Returns the one `FactPermutation` of a layout, so that all callers share its caches. */
   static of(layout: Layout, names: SymmetricNames): FactPermutation {
     if (shared.get(layout)?.names !== names) shared.set(layout, new FactPermutation(layout, names))
     return shared.get(layout) as FactPermutation
@@ -58,7 +58,7 @@ export class FactPermutation {
     this.#slots = new Map(this.#paths.map((path, slot) => [JSON.stringify(path), slot]))
   }
 
-  /** Returns the slot whose path results from permuting the names in this slot's path. */
+  /** Returns the permuted slot. For example, swapping `a` and `b` turns `votes.a` into `votes.b`. */
   slotOf(slot: number, permutation: Permutation): number {
     const images = this.#imagesOfSlot(slot)
     const known = images.names.length === 0 ? slot : images.get(permutation)
@@ -87,8 +87,8 @@ export class FactPermutation {
   }
 
   /**
-   * All symmetric names on which a field and its value depend. A `Bipartition` (a split of the names in two) is stored
-   * as just one of its sides. That side also determines the other, so such a value depends on every name.
+   * Returns the symmetric names on which a field and its value depend. A `Bipartition` depends on every name: it stores
+   * only one side of a split, and all other names form the other side.
    */
   namesInFact(field: number, number: number): ReadonlyArray<number> {
     const inField = this.namesInField(field)
@@ -113,8 +113,8 @@ export class FactPermutation {
   }
 
   /**
-   * Returns the number that the permuted field holds in the permuted state. For a variable, that is the number of the
-   * permuted value. For an element of a set or bag, it is the unchanged count.
+   * Permutes the contents of a field. For a variable, returns the interned number of the permuted value. For an element
+   * of a set or bag, returns the count unchanged.
    */
   number(field: number, number: number, permutation: Permutation): number {
     if (!this.layout.isValue(field)) return this.#copies(this.field(field, permutation), number)
@@ -172,8 +172,8 @@ export class FactPermutation {
   }
 
   /**
-   * Ensures that the field of a bag element is wide enough for a count, and returns the count. A negative number is a
-   * write that adds copies, not a count, so it needs no room.
+   * Widens the field of a bag element to fit a count, and returns that count. A negative number needs no room, because
+   * it is an increment: -2 adds two copies.
    */
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"

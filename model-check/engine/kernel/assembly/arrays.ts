@@ -45,9 +45,8 @@ export class List<Item> {
 }
 
 /**
- * Maps each outcome (the number of a step's interned writes) to the address of its data in the heap. The entry is 0
- * until the kernel has requested that data. Outcome 0 is `DISABLED` and needs no data, so entry 0 holds the table's
- * length.
+ * Maps each outcome to the address of its data in the heap. An entry is 0 until the kernel has requested that data.
+ * Entry 0 holds the table's length, because outcome 0 is `DISABLED` and needs no data.
  */
 @unmanaged
 export class ByOutcome<Data> {

@@ -21,10 +21,10 @@ import {
 } from "./abi"
 import { List, Words } from "./arrays"
 
-/** The struct at address 0, in which a kernel function returns its further results to JavaScript. */
+/** Kernel functions pass extra results to JavaScript in this struct, at address 0. */
 export const results = changetype<Results>(0)
 
-/** Computes a table index by concatenating *runs* (ranges of adjacent bits) of a state vector, as `gather.ts` does. */
+/** Computes a table index by concatenating some bit ranges (`runs`) of a state vector, as `gather.ts` does. */
 export function gathered(runs: List<i32>, vector: Words): i32 {
   let cellIndex = 0
   for (let run = 0, end = runs.length; run < end; run += RUN) {
@@ -39,7 +39,7 @@ export function valueOf(layout: Layout, vector: Words, field: i32): i32 {
   return (vector[layout.word[field]] >>> layout.shift[field]) & layout.mask[field]
 }
 
-/** The child of a node for a value, as in `src/model/values/child-table.ts`; 0 if there is none. */
+/** Looks up a node's child for a value, as `src/model/values/child-table.ts` does. Returns 0 if there is none. */
 export function childOf(children: Children, node: i32, value: i32): i32 {
   // The hash function must match the one in `child-table.ts`. An entry has three words: node, value and child.
   const mixed = (node ^ (value * 0x9e3779b1)) * 0x85ebca6b
@@ -52,7 +52,7 @@ export function childOf(children: Children, node: i32, value: i32): i32 {
   return entry[2]
 }
 
-/** The result of the decision tree with this root, or -1 if it has not been learned. */
+/** Evaluates a decision tree on a state. Returns -1 if the tree has not learned the result for that state. */
 export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i32 {
   let child = root
   while (child > 0) {

@@ -31,13 +31,9 @@ import { childOf, recordOf, results, valueOf } from "./look-ups"
 
 /** For the current successor: the number of fields from which dead messages have been removed so far. */
 let removed: i32 = 0
-/**
- * The change that the removal of dead messages makes to the low half of the successor's fingerprint, as an XOR mask.
- */
+/** XOR this into the low half of the successor's fingerprint to account for the removed messages. */
 let removedLo: i32 = 0
-/**
- * The change that the removal of dead messages makes to the high half of the successor's fingerprint, as an XOR mask.
- */
+/** XOR this into the high half of the successor's fingerprint to account for the removed messages. */
 let removedHi: i32 = 0
 
 /** Looks up the ID of each process's local state in a vector. Returns false if one is not in the table. */
@@ -115,15 +111,15 @@ function cleanWritten(removal: Removal, layout: Layout, vector: Words, footprint
 }
 
 /**
- * Removes dead messages from the successors, starting at index `from`, which must be the first successor of its state.
- * The remaining successors are compacted to index `results.count` and after. The loop stops at a table miss, and before
- * the last step of a state that may be terminal.
+ * Removes dead messages from the successors in the batch. It stops at a table miss, and before the last step of a state
+ * that may be terminal. The successors that remain are moved down, starting at index `results.count`.
  *
  * @param recent - the cache of recent fingerprints, which has `buckets` buckets.
- * @param sample - only one in this many successors is kept; 1 keeps them all. Sampling is a cheap way to discover more
+ * @param sample - keeps only one in this many successors; 1 keeps them all. Sampling is a cheap way to discover more
  * local steps of the processes. JavaScript also keeps every successor that adds a table entry, but the kernel never
  * adds one.
- * @param assumed - the kinds of steps that every state is assumed to have.
+ * @param assumed - a bit mask of step kinds to assume for every state.
+ * @param from - the batch index at which to start. It must be the first successor of its state.
  * @returns the index of the first unprocessed successor.
  */
 export function removeDead(
@@ -195,7 +191,7 @@ export function removeDead(
       if (outcome == 0) return index
     }
 
-    // No shared data is changed before this point, so that JavaScript can redo the step after an early return.
+    // Change shared data only from here on, so that JavaScript can redo the step after any `return` above.
     results.kinds = kinds
     if (isDuplicate) continue
     bucket[0] = lo

@@ -9,8 +9,8 @@ import { ByOutcome, List, NONE, Words } from "./arrays"
 import { gathered, recordOf, results, walk, writesOf } from "./look-ups"
 
 /**
- * Whether the decision trees show that this state is neither a counterexample nor a witness for any predicate in
- * `groups`. False if a tree does not know the result.
+ * Whether a state is known to be neither a counterexample nor a witness for the predicates in `groups`. Returns false
+ * if a decision tree does not know its result.
  */
 function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool {
   for (let index = 0; index < groups.length; index++) {
@@ -27,7 +27,7 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
   return true
 }
 
-/** Writes the results of the trees with these roots; false if any is unknown. */
+/** Evaluates decision trees on a state, and writes their results to `labels`. Returns false if a result is unknown. */
 function label(search: Search, roots: List<i32>, vector: Words, labels: Words): bool {
   for (let at = 0; at < roots.length; at++) {
     const result = walk(search.trees, roots[at], search.layout, vector)
@@ -46,7 +46,7 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
     const shift = layout.shift[field]
     const mask = layout.mask[field]
     const written = writesOf(outcome)[at + 1]
-    // A negative value -n means: add n copies of a bag element to its current count.
+    // A negative value adds copies of a bag element. For example, -2 adds two copies.
     const number = written < 0 ? ((word[0] >>> shift) & mask) - written : written
     if ((number & ~mask) != 0) return false
     word[0] = (word[0] & ~(mask << shift)) | (number << shift)

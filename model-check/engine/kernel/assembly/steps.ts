@@ -8,9 +8,9 @@ import { ByOutcome, Words } from "./arrays"
 import { gathered, recordOf, results, walk } from "./look-ups"
 
 /**
- * The index of the first step, at or after `from`, that is not known to satisfy the step predicates. For each outcome
- * (the writes of a step), `tables` has one look-up table per group of predicates. The source state gives the index into
- * each table.
+ * Skips the steps that are known to satisfy the step predicates, and returns the index of the first other step.
+ * `tables` has one look-up table per outcome and group of predicates. Each table is indexed by bits of the source
+ * state.
  */
 export function firstUnknownStep(
   search: Search,
@@ -29,7 +29,7 @@ export function firstUnknownStep(
       return index
     }
     if (search.parents[index] != record) {
-      // The successors of one state are contiguous, so its table indices are gathered only once.
+      // Compute the table indices once per source state. The successors of one state are adjacent in the batch.
       record = search.parents[index]
       const vector = recordOf(search, record).from(HEADER)
       for (let group = 0; group < groups.length; group++) cellIndices[group] = gathered(groups[group], vector)
@@ -41,7 +41,7 @@ export function firstUnknownStep(
   return count
 }
 
-/** The first step at or after `from` that the abstract model is not known to allow. */
+/** Skips the steps that the abstract model is known to allow, and returns the index of the first other step. */
 export function firstUnknownRefined(
   search: Search,
   trees: Trees,
@@ -53,7 +53,7 @@ export function firstUnknownRefined(
   let cell = 0
   /** The address of the table that contains `cell`. */
   let cells = 0
-  /** The record for whose state `cell` was computed. */
+  /** The source state for which `cell` was computed, as an index into the frontier page. */
   let record = -1
   for (let index = from; index < count; index++) {
     const outcome = search.outcomes[index]
@@ -81,11 +81,10 @@ export function firstUnknownRefined(
 }
 
 /**
- * Drops the successors whose fingerprints were seen recently, as `step/recent.ts` does. Returns how many successors are
- * left.
+ * Drops the successors whose fingerprints were seen recently, as `step/recent.ts` does. Returns how many are left.
  *
- * @param isSalted - true if the search checks liveness. A successor is then dropped only if its parent has the same
- * liveness labels and depth as the parent of the earlier occurrence.
+ * @param isSalted - true if the search checks liveness. Two equal successors then count as duplicates only if their
+ * parents have the same liveness labels and depth.
  */
 export function dropRecent(search: Search, halves: Words, buckets: i32, count: i32, isSalted: bool): i32 {
   const instances = search.instances

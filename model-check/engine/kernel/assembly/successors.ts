@@ -48,7 +48,7 @@ import { childOf, gathered, recordOf, results, valueOf, walk, writesOf } from ".
 /** Returned instead of a count on a cache miss. */
 const UNKNOWN = -1
 
-/** Insertion sort is quadratic, so a state whose steps need more moves than this is left to JavaScript. */
+/** Limits the moves of the insertion sort, which is quadratic. A state that needs more is left to JavaScript. */
 const MAX_MOVES = 1 << 14
 
 /**
@@ -56,8 +56,7 @@ const MAX_MOVES = 1 << 14
  * them to `table.steps` in instance order. Returns the number of words written, or `UNKNOWN`.
  */
 function noteUngated(search: Search, table: TransitionTable, root: i32, vector: Words): i32 {
-  // The joint tree, which merges the decision trees of these instances, is stale or not built yet. Only JavaScript
-  // builds it.
+  // Give up if the merged decision tree of these instances is stale or missing. Only JavaScript can build it.
   if (root == 0) return UNKNOWN
   const joint = table.joint
   const steps = table.steps
@@ -92,13 +91,12 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
 }
 
 /**
- * The outcome (the cached result) of a *gated* action instance, which takes an element of a set or bag as an argument.
- * `copies` is the number of copies of that element in the state. Returns `UNKNOWN` if JavaScript must handle the state.
+ * Looks up the outcome of an action instance that takes a set or bag element as an argument. The state has `copies`
+ * copies of that element. Returns `UNKNOWN` if JavaScript must handle the state.
  */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
-  // The tables of cached results apply only if the state has exactly one copy of the element. Row 0 means that no row
-  // applies.
+  // Use the table of cached outcomes only if the state has exactly one copy of the element. Row 0 means "no table".
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
@@ -125,8 +123,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
     const present = vector[word] & gates.masks[word]
     if (present == 0) continue
     let open = tables.alwaysOpen[word]
-    // Each table row starts with one mask per vector word, which selects the elements that may enable an instance.
-    // Words that were added to the vector after the tables were built have no such mask.
+    // Find the elements that may enable an instance. Each table row starts with a mask of them for each word of the
+    // vector. Words that are newer than the tables have no mask.
     if (word < tables.stride) {
       for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
     }
@@ -169,8 +167,8 @@ function noteStutter(number: i32, instance: i32, outcome: i32): void {
 }
 
 /**
- * Lists the successors that the *clusters* give a record. A cluster is a group of actions that touch few bits, with one
- * table of all their successors. Returns false on a table miss.
+ * Lists a record's successors from the tables of the *clusters*. A cluster is a group of actions that touch so few bits
+ * that one table holds all their successors. Returns false on a table miss.
  */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
   const record = recordOf(search, number)
@@ -207,8 +205,8 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
 }
 
 /**
- * Lists the successors for `steps`, which holds pairs of an action instance and its outcome (its writes). Returns false
- * if an outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
+ * Adds the successor of each step to the batch. `steps` holds pairs of an action instance and its outcome. Returns
+ * false if an outcome is not in the heap yet, or if a bag element reaches a new count.
  */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
@@ -255,9 +253,9 @@ function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome
 }
 
 /**
- * Whether the current state is known not to be a deadlock. `ends` has two words for each predicate on terminal states:
- * the step kinds that make a state non-terminal, and the root of the predicate's decision tree. If the state has no
- * step of these kinds, the tree must say that the predicate is true.
+ * Whether the current state is known to pass every predicate on terminal states, such as the deadlock check. `ends` has
+ * two words per predicate: a mask of step kinds, and the root of a decision tree. The state passes if it has a step of
+ * those kinds, or if the tree returns true.
  */
 function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   for (let at = 0; at < ends.length; at += 2) {
@@ -306,8 +304,7 @@ function listRecord(
 /**
  * Lists the successors of records until the batch is full, a record is too deep, or a cache misses.
  *
- * @param root - the root of the merged decision trees that `noteUngated` traverses; 0 if they are stale or not built
- * yet.
+ * @param root - the root of the merged decision tree for `noteUngated`; 0 if that tree is stale or missing.
  * @returns the first unprocessed record.
  */
 export function list(

@@ -20,8 +20,8 @@ import { MessageIndex } from "./message-index.ts"
 const EFFORT = 100
 
 /**
- * Tests whether a candidate behaviour is the one sought. `kinds` returns a bit set of the kinds of steps (see
- * `step-kind.ts`) that are enabled in the behaviour's last state.
+ * Tests whether a behaviour is the one sought. `kinds` says which kinds of steps are enabled in its last state, as a
+ * bit mask (see `step-kind.ts`).
  */
 export type Goal = (trace: () => Trace, kinds: () => number) => boolean
 
@@ -47,10 +47,10 @@ export class Concretization {
   }
 
   /**
-   * A behaviour that takes the steps of a reduced trace and meets the goal, if one is found.
+   * Extends a reduced trace to a behaviour of the unreduced model that meets the goal. Returns undefined if it finds
+   * none.
    *
-   * @param endsInStep - whether the behaviour must end with the last step of the reduced trace, with no steps inserted
-   * after it.
+   * @param endsInStep - if true, no steps may be inserted after the last step of the reduced trace.
    * @throws a ModelError.
    */
   of(reduced: Trace, goal: Goal, endsInStep: boolean): Trace | undefined {
@@ -60,8 +60,8 @@ export class Concretization {
   }
 
   /**
-   * The states before and after the last step of a reduced trace, as the properties saw them: before dead messages were
-   * removed. For a trace without steps, its only state.
+   * Returns the states before and after the last step of a reduced trace. The second state still has the messages that
+   * died in that step, as it did when the properties saw it. A trace without steps gives its only state.
    */
   lastStep({ steps }: Trace): ReadonlyArray<PlainState> {
     const { action, parameters, state } = steps.at(-1)!
@@ -113,8 +113,8 @@ export class Concretization {
   }
 
   /**
-   * The successors of `parent` by steps that consume a message, in the order in which to try them. Steps with the
-   * parameters `wanted`, those of the trace's next step, come first. Otherwise, ordinary steps precede faults.
+   * Lists the steps from `parent` that consume a message, in the order in which to try them. A step comes first if it
+   * has the same parameters as the trace's next step (`wanted`). Among the rest, ordinary steps precede faults.
    */
   #consuming(parent: Node, wanted: unknown): ReadonlyArray<Node> {
     const rank = ({ isFault, parameters }: CompiledStep) =>

@@ -1,5 +1,5 @@
 /**
- * Footprints. An *outcome* is the interned list of writes that a step makes. Its *footprint* says which process's local
+ * Summarises a step's writes for the removal of dead messages. The *footprint* of a step names the process whose local
  * state it changes, and lists its writes to message fields. Footprints are packed for the kernel; `abi.ts` has their
  * layout.
  *
@@ -11,8 +11,8 @@ import type { Transitions } from "../../step/transitions.ts"
 import type { MessageIndex } from "./message-index.ts"
 
 /**
- * For each outcome (the interned writes of a step), a summary of the process and the message fields that it changes.
- * These *footprints* are computed on demand.
+ * Computes the *footprint* of each outcome on demand. A footprint says which process and which message fields a step
+ * changes.
  */
 export class Footprints {
   pool: Int32Array<ArrayBuffer>
@@ -39,7 +39,7 @@ export class Footprints {
     return (outcome < this.#offsets.length && this.#offsets[outcome]) || this.#add(outcome)
   }
 
-  /** Describes the footprints to the kernel in a struct, and returns its address. */
+  /** Writes a struct that points to the footprints into the kernel's heap, and returns its address. */
   marshal(heap: Heap): Address {
     return heap.struct("Footprints", {
       pool: (this.pool = heap.adopt(this.pool)).byteOffset,

@@ -1,6 +1,6 @@
 /**
- * The local state graphs of a system's processes, as far as a search has taken their steps, and the messages that are
- * dead according to them.
+ * Decides which messages are dead. For each process, it keeps a graph of the local states and steps that the search has
+ * seen so far.
  *
  * The *summary* of a message in a local state says what delivering it can do, in that state or any reachable from it.
  * The summary is *live* if some such delivery has an effect other than replying. Otherwise it is the set of possible
@@ -28,15 +28,12 @@ const NODE = 300
 const LINK = 50
 
 /**
- * The maximum length of the chain of replies (a reply, a reply to that, and so on) that a dead message may cause. A
- * message that can cause a longer or endless chain counts as live.
+ * A dead message may cause a reply, a reply to that, and so on, up to this many times. A message that can cause a
+ * longer or endless chain counts as live.
  */
 const MAX_ECHOES = 2
 
-/**
- * As a purity check, each message is delivered twice in the first few local states in which it is examined. This is the
- * number of those states.
- */
+/** Each message is delivered twice to check that its handler is pure, but only in this many local states. */
 const PURITY_CHECKS = 4
 
 /** The local state of one process: the values of its state and of its ghost variables. */
@@ -58,11 +55,11 @@ interface Summary {
   readonly message: Message
   /** The replies that a delivery may send, in this local state or a later one. Undefined if the message is live. */
   replies: ReadonlyArray<Message> | undefined
-  /** The milestones (named events that a step can report as reached) of delivering the message in this local state. */
+  /** The milestones that are reached by delivering the message in this local state. */
   readonly milestones: ReadonlyArray<string>
   /**
-   * The summaries to which changes of this summary propagate. If a dependent is a symmetric image of this summary, it
-   * is paired with the transposition to apply to the replies.
+   * The summaries to update when this one changes. A dependent that is a symmetric image of this summary comes with a
+   * transposition, which must be applied to the replies.
    */
   readonly dependents: Array<readonly [Summary, Permutation | undefined]>
   /** The results of `isDead` in this round, by the local state of the sender. */
@@ -82,10 +79,7 @@ export class LocalGraphs {
   readonly #read: ReadonlySet<number>
   readonly #facts: FactPermutation | undefined
   readonly #ids: NumberLists
-  /**
-   * The summaries of the deliveries that at first had no known effect other than replies. Some may have become live
-   * since.
-   */
+  /** The summaries that were not live when they were created. Some may have become live since. */
   readonly #inert: Array<Summary> = []
   /**
    * The worklist of `#solve`: new summaries that do not yet include the summaries of later or permuted local states.
@@ -111,8 +105,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Interns the local state of a process, given the value number of each of its fields. To form the look-up key, the
-   * process's index is written into `numbers`, after the value numbers.
+   * Interns a local state of a process. `numbers` has the interned value of each of its fields. This method writes
+   * `process` after those values, and uses the array as the look-up key.
    */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
@@ -155,19 +149,19 @@ export class LocalGraphs {
     return verdict
   }
 
-  /** Whether `isDead` will be false from now on, for every state of the sender. */
+  /** Whether a message is live for good: `isDead` will return false from now on, whatever the sender's state. */
   isLive(message: Message, receiver: LocalState): boolean {
     const { replies, verdicts } = this.#summary(receiver, message)
     return replies === undefined && verdicts === undefined
   }
 
   /**
-   * Whether a removal in this round has turned out to be wrong. That is the case if steps or reads that were found
-   * later show that a removed message is live.
+   * Whether this round has wrongly removed a message. A step or a read that is found later can show that a removed
+   * message is live.
    */
   isRefuted(): boolean {
-    // Repeat until the set of message fields that are read stops growing. Evaluating a summary can intern a new reply,
-    // and a property that ranges over all messages then reads that reply's field.
+    // Repeat until no more message fields are read. Evaluating a summary can create a field for a new reply. A property
+    // that ranges over all messages then reads that field.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
       for (const summary of read === 0 ? [] : this.#inert) {
@@ -256,8 +250,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Records the insertion orders that a delivery writes. A delivery that only reorders entries has no effect unless
-   * some function depends on their order, which the order audit decides.
+   * Tells the audit of insertion orders about a value that a delivery writes. A delivery that only reorders entries
+   * counts as having no effect. The audit checks that no function depends on that order.
    */
   #observe(field: number, value: unknown): void {
     const { layout, layout: { orders } } = this.#calls
@@ -268,8 +262,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Runs the data-flow analysis to its fixed point. Each new summary of a message's effects must include that message's
-   * effects in the successor local states, and in the symmetric ones.
+   * Runs the data-flow analysis to its fixed point. Each new summary takes in the effects of its message in the next
+   * local states, and in the symmetric ones.
    */
   #solve(): void {
     for (let summary = this.#unlinked.pop(); summary !== undefined; summary = this.#unlinked.pop()) {
@@ -329,8 +323,8 @@ export class LocalGraphs {
 }
 
 /**
- * A hypothetical delivery that throws normally just keeps its message live. These errors are rethrown instead, because
- * they invalidate values and results that the search has stored.
+ * The errors that {@link attempt} rethrows, because they invalidate values and results that the search has stored. Any
+ * other error in a hypothetical delivery just keeps the message live.
  */
 const FATAL_ERRORS = [LimitReached, ImpureFunction, InputMutated]
 

@@ -19,7 +19,7 @@ export interface MessageField {
   readonly to: number
   readonly isQueue: boolean
   /**
-   * For each value number of the field, the cached messages that this value contains. The array is padded with
+   * Caches the messages in each value of the field, by the value's interned number. The array is padded with
    * `undefined` to avoid holes.
    */
   readonly contents: Array<Contents | undefined>
@@ -28,7 +28,7 @@ export interface MessageField {
 /** The messages in a message field. Copies in a bag count as one. */
 interface Contents {
   readonly messages: ReadonlyArray<Message>
-  /** For each position in `messages`, the value number of the field after that message is removed. Filled lazily. */
+  /** `without[i]` is the field's interned value once `messages[i]` is removed. Filled lazily. */
   readonly without: Array<number>
 }
 
@@ -70,13 +70,13 @@ export class MessageIndex {
     return field < this.#messageFields.length ? this.#messageFields[field] : undefined
   }
 
-  /** The messages in a field when it holds the value number `number`. */
+  /** Returns the messages in a field, given the field's interned value. */
   contents(messageField: MessageField, number: number): Contents {
     return (number < messageField.contents.length ? messageField.contents[number] : undefined) ??
       this.#unpack(messageField, number)
   }
 
-  /** The value number of a field after removing the message at `position` from the value `number`. */
+  /** Removes the message at `position` from a field's interned value `number`, and returns the new interned value. */
   without(messageField: MessageField, number: number, position: number): number {
     if (!messageField.isQueue) return 0
     return this.contents(messageField, number).without[position] ??= this.#layout.number(
@@ -85,14 +85,12 @@ export class MessageIndex {
     )
   }
 
-  /**
-   * Returns the only message in a field, given the field's value number. The value must contain exactly one message.
-   */
+  /** Returns the message in a field's interned value. That value must contain exactly one message. */
   message(field: number, number: number): Message {
     return this.contents(this.messageField(field)!, number).messages[0]
   }
 
-  /** The reply to a message, as a `Message`. `item` is the reply in the form in which the network stores it. */
+  /** Wraps a reply to the given message as a `Message`. `item` is the reply as the network stores it. */
   reply({ messageField }: Message, item: unknown): Message {
     if (!messageField.isQueue) return this.message(this.#layout.element(this.slot, item), 1)
     const { field } = this.queues.find(({ from, to }) => from === messageField.to && to === messageField.from)!

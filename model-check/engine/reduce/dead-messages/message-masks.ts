@@ -13,9 +13,9 @@ import type { MessageIndex } from "./message-index.ts"
  * valid from {@link update} until the next `Layout.settle`, which may move fields.
  */
 export class MessageMasks {
-  /** The bits of the message fields from and to each process, at `process * stride + word`. */
+  /** `masks[process * stride + word]` selects the bits of that process's incoming and outgoing messages. */
   masks: Int32Array<ArrayBuffer>
-  /** For each bit of the state vector that stores messages, at `32 * word + bit`: the field that contains the bit. */
+  /** `fields[32 * word + bit]` is the message field that contains this bit of the state vector. */
   fields: Int32Array<ArrayBuffer>
   /** The sender of each message field at `2 * field`, and its receiver at `2 * field + 1`. */
   ends: Int32Array<ArrayBuffer>
@@ -32,8 +32,8 @@ export class MessageMasks {
     this.masks = memory.words(0)
     this.fields = memory.words(0)
     this.ends = memory.words(0)
-    // Intern the empty queue first, so that it gets the number 0 and an empty message field has no bits set. No state
-    // has been packed yet.
+    // Intern the empty queue before any state is packed, so that it gets the number 0. An empty message field then has
+    // no bits set.
     for (const { field } of index.queues) layout.number(field, [])
   }
 

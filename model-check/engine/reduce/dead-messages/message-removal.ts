@@ -1,13 +1,13 @@
 /**
- * Adds writes to a step that remove the messages that are dead after the step. A step's writes are interned as an
- * *outcome*, so the result is another outcome.
+ * Extends a step so that it also removes the messages that are dead after it. The removals are added to the step's
+ * writes, which gives a new outcome.
  *
- * A step changes the local state of at most one process. So only the messages from and to that process, and the message
- * fields that the step writes, are examined. Every result is stored in a table. `kernel/assembly/removal.ts` repeats
- * the same look-ups in these tables, in the same order.
+ * A step changes the local state of at most one process. So it suffices to examine that process's incoming and outgoing
+ * messages, and the message fields that the step writes. Every result is stored in a table.
+ * `kernel/assembly/removal.ts` repeats the same look-ups in these tables, in the same order.
  *
- * The tables identify a field together with its value number by the key `keyBase[field] + number`. A key is never
- * reused for another pair.
+ * The key `keyBase[field] + number` stands for a field with a certain value. A key is never reused for another field or
+ * value.
  *
  * @module
  */
@@ -38,13 +38,13 @@ const isNever = (): boolean => false
 
 /** Removes dead messages from one successor at a time. Call `load`, `step`, `remove` and `outcome`, in this order. */
 export class MessageRemoval {
-  /** The low 32 bits of the change that the removals make to the successor's fingerprint. */
+  /** XOR this into the low 32 bits of the successor's fingerprint to account for the removed messages. */
   lo = 0
-  /** The high 32 bits of the change that the removals make to the successor's fingerprint. */
+  /** XOR this into the high 32 bits of the successor's fingerprint to account for the removed messages. */
   hi = 0
   /**
-   * The number of table entries added so far. An entry is added for each new local step, and for each new combination
-   * of a message field's value with local states. A successor that adds an entry is called *novel*.
+   * Counts the table entries added so far. Each new local step adds one. So does a message field's value when it first
+   * occurs with certain local states. A successor that adds an entry is called *novel*.
    */
   novelty = 0
 
@@ -70,7 +70,7 @@ export class MessageRemoval {
   #base = 0
   /** The ID of each process's local state in the loaded state. */
   readonly #locals: Int32Array
-  /** The outcome (the number of the interned writes) that was last passed to {@link step}. */
+  /** The outcome that was last passed to {@link step}. */
   #outcome = 0
   /** The ID of the local state that this step leads to, or -1 if the step changes no local state. */
   #next = -1
@@ -103,8 +103,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Clears the tables that are valid for one round, if they have exceeded their budget. The local graphs still cache
-   * which messages are dead in this round, so the tables refill with the same entries.
+   * Clears the per-round tables if they have grown too large. They refill with the same entries, because the local
+   * graphs still remember which messages are dead in this round.
    */
   trim(): void {
     if (this.novelty - this.#clearedAt > REMOVAL_BUDGET) this.#clear()
@@ -204,8 +204,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Removes dead messages from the fields that hold a process's incoming and outgoing messages. Fields that the step
-   * writes are skipped, because the caller handles them. The footprint pool lists them between `first` and `end`.
+   * Removes a process's dead incoming and outgoing messages. It skips the fields that the step writes, which the caller
+   * handles. `first` and `end` delimit those writes in the footprint pool.
    */
   #cleanOwn(process: number, first: number, end: number): void {
     this.#messageFields.update()
