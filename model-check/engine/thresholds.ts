@@ -1,19 +1,16 @@
 /**
- * The sizes at which the engine widens a field, builds a table, fills a page, abandons a tree or changes its method.
+ * The engine's tuning constants: when it widens a field, builds a table, abandons a decision tree, and so on.
  *
- * Except for the budgets at the end, thresholds affect only speed and memory. Differential tests lower them at random
- * (`test/support/random-thresholds.ts`), so that small models cross them. So read a threshold where it is used, and
- * derive no constant from it at load time: such a constant would not see the test's value.
+ * They affect only speed and memory, except for the budgets at the end. Differential tests lower them at random, so
+ * that small models cross them (`test/support/random-thresholds.ts`). So always read a threshold where it is used. A
+ * constant that is derived from it at load time would not see the test's value.
  *
  * @module
  */
 
 /** Fields share a word of the vector if their total width is at most this. */
 export const WORD_BITS = 32
-/**
- * A field is *sparse* if it is wider than this, or may widen. Data indexed by its value is stored in hash tables, not
- * arrays.
- */
+/** A field is *sparse* if it has more bits than this, or may widen. Look-ups by its value then use a hash table. */
 export const DENSE_BITS = 6
 /** The initial width in bits of a field of interned values. Any field that overflows is widened by this many bits. */
 export const INTERNED_BITS = 4
@@ -26,8 +23,8 @@ export const COUNT_BITS = 2
  */
 export const MAX_INLINE_CHILDREN = 16
 /**
- * A function's decision tree has a *high miss rate* if its number of paths exceeds this fraction of the number of
- * states. Such a tree may be *abandoned*: it is dropped, and the function is then called directly.
+ * A decision tree has a *high miss rate* if it has more than this many paths per state. The engine may then *abandon*
+ * the tree: it drops the tree, and calls the function directly.
  */
 export const MAX_MISS_RATE = 3 / 4
 /**
@@ -36,16 +33,15 @@ export const MAX_MISS_RATE = 3 / 4
  */
 export const FEW_BYTES = 2 ** 20
 /**
- * A path of a decision tree is never reused if it reads the whole state. A tree with more than this many such paths is
- * abandoned if most states have added one. Refinement checking uses the same number: after this many long paths, it
- * adds fewer paths to its trees (see `LEARN_EVERY`).
+ * A decision tree path that reads the whole state is never reused. A tree is abandoned if it has more than this many
+ * such paths, and most states have added one. `LEARN_EVERY` uses this threshold too.
  */
 export const FEW_FULL_PATHS = 1_024
 /** A path of a decision tree is *long* if it has more reads than this. */
 export const LONG_PATH = 64
 /**
- * A decision tree with a high miss rate and more than this many paths is abandoned as soon as a long path (see
- * `LONG_PATH`) is added to it.
+ * A decision tree is abandoned if it misses in most states, has more than this many paths, and gets a new path with
+ * more than `LONG_PATH` reads.
  */
 export const LONG_PATHS = 16
 /** A tree of more bytes than this is always abandoned. */
@@ -71,25 +67,20 @@ export const SMALLEST_POOL = 4_096
  * this fraction of all entries, so that the total time for sweeping is linear.
  */
 export const SWEEP_AT = 1 / 4
-/**
- * Refinement checking memoises its checks of steps in decision trees. Such a tree gets a look-up table once it has this
- * many paths.
- */
+/** Refinement checking memoises its results in decision trees. A tree with this many paths gets a look-up table. */
 export const TABULATED_PATHS = 64
-/**
- * The decision trees in which a refinement memoises its checks of steps are cleared when they exceed this many bytes.
- */
+/** A refinement check clears its decision trees when they exceed this many bytes. */
 export const REFINEMENT_BYTES = 2 ** 26
 /** A path in a refinement's decision tree is *long* if it reads at least this share of all fields. */
 export const LONG_PATH_SHARE = 2 / 3
 /**
- * Limits how often refinement checking adds long paths to its decision trees. Long paths rarely recur, and adding one
- * costs more than checking the step. So after `FEW_FULL_PATHS` long paths in total, a tree that has just received a
- * long path adds its next path only after this many misses.
+ * After refinement checking adds a long path to a decision tree, it waits this many misses before it adds another path.
+ * Long paths rarely recur, and adding one costs more than checking the step. The limit applies after `FEW_FULL_PATHS`
+ * long paths in total.
  */
 export const LEARN_EVERY = 8
 
-/** The memo of handler results is cleared at this many entries, or at `MEMOISED_SHARE` of the memory limit. */
+/** The cache of handler results is cleared at this many entries, or at `MEMOISED_SHARE` of the memory limit. */
 export const MEMOISED_HANDLERS = 2 ** 16
 
 /**
@@ -98,16 +89,16 @@ export const MEMOISED_HANDLERS = 2 ** 16
  */
 export const CLUSTER_BITS = 12
 /**
- * An action instance may join a cluster (a group of instances with one look-up table) even if the two share no field.
- * In that case their fields must have at most this many bits in total, because merging multiplies the cells to fill.
+ * Replaces `CLUSTER_BITS` when an action instance joins a cluster with which it shares no field. The limit is lower,
+ * because such an instance multiplies the number of table cells to fill.
  */
 export const SMALL_BITS = 8
 /**
- * After a decision tree changes, the rebuild of the transition tables waits until the trees have been stable for a
- * while. The wait is counted in expanded states. It is a quarter of the states expanded so far, but at least this many.
+ * The transition tables are rebuilt only after the decision trees have been stable for at least this many states. The
+ * wait grows with the search, to a quarter of the states expanded so far.
  */
 export const STABLE_MIN = 64
-/** The maximum number of states for which a rebuild of the transition tables waits for the trees to be stable. */
+/** A rebuild of the transition tables waits at most this many states for the decision trees to be stable. */
 export const STABLE_MAX = 4_096
 /**
  * The transition tables are rebuilt after at most this many states, so that their 32-bit visit counters cannot
@@ -115,14 +106,14 @@ export const STABLE_MAX = 4_096
  */
 export const MAX_VISITS = 2 ** 30
 /**
- * An action instance is *ungated* if none of its arguments is an element of a set or bag in the state. Rebuilding the
- * transition tables costs about one state expansion per ungated instance. So a rebuild waits for at least one expanded
- * state per ungated instance beyond this many.
+ * Delays the rebuild of the transition tables in models with very many action instances. Each instance without a gate
+ * adds about one state expansion to the cost of a rebuild. So the rebuild waits one state for each such instance, not
+ * counting the first `FEW_UNGATED`.
  */
 export const FEW_UNGATED = 1_024
 /**
- * An action instance is *gated* if one of its arguments is an element of a set or bag in the state. Gated instances may
- * share look-up tables (clusters) only if the model has at most this many of them.
+ * Gated action instances may share look-up tables only if the model has at most this many of them. An instance is
+ * *gated* if it takes an element of a set or bag as an argument, as a message delivery does.
  */
 export const FEW_GATED = 256
 
@@ -137,8 +128,8 @@ export const GROUPED_INSTANCES = 256
  */
 export const SMALLEST_GROUP = 4
 /**
- * Limits the memory for groups of action instances, since different states may split one group in different ways. On
- * average, an instance takes part in at most this many splits. Beyond that, instances are evaluated individually.
+ * Action instances are evaluated in groups, and each state may split a group differently. To bound memory, an instance
+ * takes part in at most this many splits on average. Beyond that, instances are evaluated individually.
  */
 export const MAX_SPLITS = 32
 
@@ -154,8 +145,8 @@ export const GROUP_BITS = 12
 /** A look-up table of a refinement's allowed steps is indexed by fields of at most this many bits in total. */
 export const TABULATED_BITS = 20
 /**
- * An outcome table caches the results of several action instances, indexed by some fields. A further field may join the
- * index if at least one in this many of these instances reads that field.
+ * Decides which extra fields index an outcome table. For example, 4 admits a field if at least a quarter of the table's
+ * action instances read it.
  */
 export const INSTANCES_PER_READER = 4
 /** The maximum number of outcome tables. It is small, because every table is consulted in every state. */
@@ -164,18 +155,16 @@ export const MAX_OUTCOME_TABLES = 64
 export const MAX_OUTCOME_CELLS = 1 << 22
 
 /**
- * State predicates are grouped to share look-up tables. If a step may affect at least this many predicates, and at
- * least a quarter of all, grouping them waits until their decision trees are stable.
+ * Grouping many state predicates into shared look-up tables is postponed until their decision trees are stable. "Many"
+ * means that a step may affect at least this many predicates, and at least a quarter of all.
  */
 export const MANY_PREDICATES = 128
 /**
- * When the grouping of state predicates into shared look-up tables is postponed, it waits for this many states.
- * Grouping costs about as much as evaluating the predicates in that many states.
+ * Grouping state predicates into shared look-up tables costs about as much as evaluating them in this many states. So a
+ * postponed grouping waits that long.
  */
 export const GROUPING_COST = 64
-/**
- * The maximum size of the cache that maps the fields written by a step to the state predicates that must be rechecked.
- */
+/** A cache tells which state predicates to recheck after a step writes a given set of fields. This is its capacity. */
 export const MAX_FIELD_SETS = 1_024
 /**
  * To avoid checking the same step twice, each step is compared with up to this many preceding steps from the same
@@ -184,22 +173,22 @@ export const MAX_FIELD_SETS = 1_024
 export const LOOK_BACK = 8
 
 /**
- * A *joint tree* merges the decision trees of many action instances. When stale joint trees are discarded, the rebuild
- * waits, because the decision trees may change again. It waits for this many look-ups per discarded branch.
+ * A *joint tree* merges the decision trees of many action instances. Stale joint trees are not rebuilt immediately,
+ * because the decision trees may change again. The rebuild waits this many look-ups per discarded branch.
  */
 export const REST = 1
 /** The maximum number of words in a joint tree. */
 export const MAX_JOINT_WORDS = 1 << 24
 
-/** The steps of a state are sorted by insertion while that takes at most this many moves per step. */
+/** A state's steps are sorted with insertion sort, until that needs more than this many moves per step. */
 export const SORT_MOVES = 8
 /**
- * If insertion sort is too slow for the steps of a state, they are sorted by a scan over the range of their instance
- * numbers. The scan is used only if that range is at most this many times as long as the list of steps.
+ * A state's steps can be sorted by scanning all instance numbers from the lowest to the highest. That scan replaces a
+ * comparison sort if it visits at most this many numbers per step.
  */
 export const DENSE_RANGE = 16
 
-/** The number of successors listed before the visited set is probed. */
+/** The search collects this many successors, and then looks them up in the visited set together. */
 export const BATCH = 2_048
 /** The size of the direct-mapped cache of recent fingerprints, which catches most duplicates; a power of two. */
 export const RECENT = 1 << 14
@@ -230,17 +219,11 @@ export const EXACT_PAGE = 1 << 14
  * little.
  */
 export const TRACE_CHUNK_LOG2 = 12
-/**
- * The binary logarithm of the number of vectors in a chunk of `threads/vector-store.ts`. At least 1, so that a chunk
- * holds two scratch vectors.
- */
+/** A chunk of `threads/vector-store.ts` holds `2 ** VECTOR_CHUNK_LOG2` vectors. It must fit two scratch vectors. */
 export const VECTOR_CHUNK_LOG2 = 12
-/**
- * A parallel search rebuilds states to choose a counterexample that does not depend on thread timing
- * (`canonical-paths.ts`). That computation may pause after it has rebuilt this many states.
- */
+/** `canonical-paths.ts` rebuilds states to choose a deterministic counterexample. It can pause after this many. */
 export const REBUILD_WORK = 1_024
-/** The number of a checkpoint's fingerprints that are looked up in one batch. */
+/** A resumed search looks up the checkpoint's fingerprints in batches of this size. */
 export const RESUME_BATCH = 2 ** 16
 /** The number of new states that a checkpoint's journal buffers before it writes them. */
 export const JOURNAL_BATCH = 2 ** 14
@@ -253,9 +236,8 @@ export const TRANSFER_PAGES = 2 ** 7
 export const SLICE_WORK = 1 << 18
 
 /**
- * Symmetry reduction sorts the symmetric names by *signatures*: hashes of how each name occurs in the state. Each
- * distinct value of a word in the state vector has its contribution to the signatures cached. The cache is reset when
- * it has more than this many entries.
+ * Symmetry reduction sorts names by *signature*, a hash of how a name occurs in the state. It caches what each word of
+ * a state vector contributes to the signatures. The cache is reset when it exceeds this many entries.
  */
 export const SIGNATURE_CACHE = 1 << 16
 /**
@@ -263,15 +245,9 @@ export const SIGNATURE_CACHE = 1 << 16
  * is the number of cache entries; a power of two.
  */
 export const DELTA_CACHE = 1 << 17
-/**
- * The check that a model is symmetric (`equivariance.ts`) memoises *runs*: evaluations of a function, identified by
- * their reads. The trie of runs has at most this many nodes.
- */
+/** The symmetry check (`equivariance.ts`) memoises function calls in a trie of their reads. This is its node limit. */
 export const MEMOISED_RUNS = 1 << 20
-/**
- * The share of the memory limit for each of two caches: the symmetry check's trie of function evaluations, and the memo
- * of handler results.
- */
+/** Two caches may each take this share of the memory limit: the symmetry check's trie, and the handler results. */
 export const MEMOISED_SHARE = 1 / 16
 /**
  * In the symmetry check's trie of function evaluations, this many children of a node are kept in a linked list, which
@@ -279,8 +255,8 @@ export const MEMOISED_SHARE = 1 / 16
  */
 export const LISTED_CHILDREN = 8
 /**
- * The symmetry check builds permutations name by name, and can skip choices between interchangeable names. It looks for
- * such names only once a choice involves more than this many. With fewer, looking costs more than it saves.
+ * The symmetry check can skip permutations that differ only in interchangeable names. It looks for such names only once
+ * it has to choose among more than this many. With fewer, looking costs more than it saves.
  */
 export const FEW_NAMES = 3
 /**
@@ -298,9 +274,8 @@ export const SPLIT_TEXTS = 2 ** 14
 /** The positions of symmetric names are cached only for strings of at most this length. */
 export const SPLIT_LENGTH = 200
 /**
- * A view (a counter abstraction) renumbers a value by subtracting amounts from its counters. The result is cached, with
- * these amounts as the key. If all amounts are below this radix, the key is a number that has them as its digits.
- * Otherwise the key is a string.
+ * A view lowers the counters in a value, and caches the result by the amounts that it subtracted. Amounts below this
+ * radix become the digits of a numeric key. A larger amount needs a string key.
  */
 export const VIEW_RADIX = 64
 
@@ -320,49 +295,47 @@ export const HEAP_SHARE = 1 / 8
  */
 export const HEAP_BYTES_PER_STATE = 16
 /**
- * When calls of the WebAssembly kernel make no progress, the search skips some calls between attempts. The number of
- * skipped calls grows by one after each run of this many attempts without progress.
+ * The search backs off from the WebAssembly kernel while its calls make no progress. For example, with 4 it skips one
+ * call per attempt after 4 futile attempts in a row, and two after 8.
  */
 export const BACK_OFF_AFTER = 4
 /** The maximum number of kernel calls that are skipped between two attempts. */
 export const MAX_BACK_OFF = 63
 
 /**
- * The first search for fair cycles runs after the level at which this many states are reached. A smaller search is
- * checked only at its end.
+ * The first check for fair cycles runs at the end of the level that reaches this many states. A smaller search is
+ * checked only when it ends.
  */
 export const FIRST_CHECK = 2 ** 18
 /**
- * A check for fair cycles that is short of time or memory examines only a *prefix* of the states, in the order of their
- * discovery. This is the minimum size of the first prefix. That prefix is also at least twice as large as the part that
- * earlier checks have covered.
+ * When time or memory is short, the check for fair cycles examines only the first states that were found. It starts
+ * with this many, or with twice as many as earlier checks have covered, whichever is more.
  */
 export const FIRST_PREFIX = 256
 /**
- * A check for fair cycles that is short of time or memory examines growing prefixes of the states (see `FIRST_PREFIX`).
- * Each prefix is larger than the previous one by this factor.
+ * When time or memory is short, the check for fair cycles starts with the first few states (`FIRST_PREFIX`). Each
+ * further pass examines this many times as many.
  */
 export const PREFIX_GROWTH = 4
 /**
- * While the safety search and the liveness search alternate, the safety search stays ahead: its number of states is
- * about this multiple of the liveness search's.
+ * When a safety search and a liveness search take turns, the safety search gets about this many times as many states.
  */
 export const LIVENESS_LAG = 8
 /**
- * A check for fair cycles builds the subgraph that is reachable from the *entry states*, where a violation could start.
- * It explores from this many entry states at a time. Most of the other entry states are then reached on the way.
+ * A check for fair cycles explores from the states where a violation could start, this many at a time. It reaches most
+ * of the other such states on the way.
  */
 export const ENTRY_BATCH = 64
 /**
- * A check for fair cycles builds a subgraph for each pattern of violation. After this many subgraphs, it builds the
- * whole state graph once and reuses it, if that graph fits in memory.
+ * A check for fair cycles builds a separate subgraph for each way to violate a property. After this many subgraphs, it
+ * builds the whole state graph and reuses it, if that graph fits in memory.
  */
 export const MAX_SUBGRAPHS = 2
-/** The number of states that a cycle check's breadth-first search visits between two chances to pause. */
+/** The breadth-first search in a cycle check can pause each time it has visited this many states. */
 export const STEM_WORK = 1 << 16
-/** The number of steps that the search for fair components takes between two chances to pause. */
+/** The search for fair components can pause each time it has taken this many steps. */
 export const COMPONENT_WORK = 1 << 20
-/** The number of steps that the search for a shortest cycle takes between two chances to pause. */
+/** The search for a shortest cycle can pause each time it has taken this many steps. */
 export const LASSO_WORK = 1 << 12
 /** The search for a shortest cycle caches which fairness obligations a step meets, for at most this many steps. */
 export const LASSO_CACHE = 1 << 16
@@ -381,34 +354,34 @@ export const DIAGRAM_TABLE = 1 << 10
 export const LARGEST_CACHE = 1 << 23
 /** Unused nodes of decision diagrams are collected above this many nodes, or earlier if memory is short. */
 export const COLLECT_AFTER = 1 << 22
-/** The number of steps that an operation on diagrams takes between two chances to pause. */
+/** An operation on decision diagrams can pause each time it has taken this many steps. */
 export const DIAGRAM_WORK = 1 << 12
 /**
- * Before a round of symbolic search, a *warm-up* of random walks fills the decision trees. The warm-up counts the steps
- * that add no path to a tree, and ends at the latest when that count reaches this number.
+ * Before each round, symbolic search fills the decision trees with a *warm-up* of random walks. The warm-up ends at the
+ * latest after this many steps that add nothing to the trees, but see `WARM_UP_REWARD`.
  */
 export const WARM_UP_STEPS = 3_000
 /** The maximum length of a warm-up walk. */
 export const WARM_UP_DEPTH = 60
 /**
- * The warm-up of symbolic search ends after enough steps that add no path to a decision tree. Each step that does add a
- * path subtracts this much from that count, and so prolongs the warm-up.
+ * Symbolic search warms up its decision trees with random walks. A step that adds a path to a tree prolongs the warm-up
+ * by up to this many steps.
  */
 export const WARM_UP_REWARD = 20
 /**
- * One warm-up takes at most this many times `WARM_UP_STEPS` steps. In an infinite state space, the walks would
- * otherwise never stop learning.
+ * Caps the warm-up of symbolic search at `MAX_WARM_UP * WARM_UP_STEPS` steps. In an infinite state space, its walks
+ * would otherwise add paths to the decision trees forever.
  */
 export const MAX_WARM_UP = 16
 /**
  * Symbolic search evaluates a check on states that are projected onto a few fields. If the check reads another field,
- * the projected state must be completed, which searches the whole set of states. After this many completions, it is
- * cheaper to project onto more fields.
+ * finding that field's value takes a search of the whole state set. After this many such searches, it is cheaper to
+ * project onto more fields.
  */
 export const MAX_COMPLETIONS = 8
 /**
- * Symbolic search evaluates checks on a projection of the set of states onto some fields. A group of checks gets a
- * narrower projection of its own if it needs less than this fraction of the current projection's fields.
+ * Symbolic search projects its states onto the fields that the checks read. It projects again for a group of checks if
+ * the group reads less than this fraction of those fields.
  */
 export const PROJECTION_SHARE = 0.7
 /**
@@ -424,12 +397,11 @@ export const FIRST_FULL_ROUND = 8
 /** The number of iterations of the FORCE heuristic, which chooses the variable order of the decision diagrams. */
 export const FORCE_ITERATIONS = 30
 /**
- * Symbolic search evaluates a property once per *case*: a distinct combination of the values that it reads. The
- * property is postponed if one binding of its parameters has more cases than an allowance. This is the initial
- * allowance.
+ * Symbolic search evaluates a property once per *case*: a distinct combination of the values that it reads. At first,
+ * it postpones a property that has more than this many cases for one choice of arguments.
  */
 export const FIRST_ALLOWANCE = 256
-/** Each retry of the postponed properties multiplies their allowance of cases by this factor. */
+/** Each time symbolic search retries its postponed properties, it allows them this many times as many cases. */
 export const ALLOWANCE_GROWTH = 4
 /**
  * A breadth-first symbolic search retries the properties that it has postponed as too expensive. The first retry is at
@@ -437,7 +409,7 @@ export const ALLOWANCE_GROWTH = 4
  */
 export const FIRST_RETRY_DEPTH = 16
 
-// Searches take the following sizes as arguments, so that a test's values also reach other threads.
+// The following sizes are passed to searches as arguments, so that a test can override them in other threads too.
 
 /** Other threads join a search at this many states. */
 const WORTH_THREADS = 500_000
@@ -462,9 +434,9 @@ export const THREAD_SIZES = {
  */
 export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, transferSize: [2 ** 10, 2 ** 16] as const, rest: 10 }
 /**
- * A check with liveness properties may add a *safety phase*: a second search, with features that liveness rules out. If
- * that phase uses a reduction, it starts once the liveness search has `headStart` states. If it only adds threads, it
- * starts after a cycle check at which at least `alone` states are known, and at least `width` are queued.
+ * Decides when a liveness check starts its *safety phase*: a second search with features that liveness rules out. A
+ * phase with a reduction starts once the liveness search has `headStart` states. A phase that only adds threads starts
+ * after a cycle check, once at least `alone` states are known and at least `width` are queued.
  */
 export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 ** 14, firstCheck: FIRST_CHECK }
 
@@ -475,14 +447,13 @@ export const AUDITED = 2 ** 15
 /** The audit of a checkpoint also replays the stored paths to states on at most this many frontier pages. */
 export const AUDITED_PAGES = 32
 /**
- * With liveness properties, the audit of a checkpoint also verifies the stored labels (the values of the liveness
- * predicates). For each distinct combination of labels, it replays the path to the first state that has it. The audit
- * stops replaying once these paths have more than this many steps in total.
+ * The audit of a checkpoint also verifies the stored values of the liveness predicates. For each combination of values,
+ * it replays the path to the first state that has it. It stops once it has replayed more than this many steps.
  */
 export const AUDITED_STEPS = 2 ** 18
 /** The *probe* is a short search that compares two copies of a model. It visits at most this many states. */
 export const PROBE_STATES = 2_048
-/** After the first eighth of `PROBE_STATES`, the probe keeps at most this many new states from each batch. */
+/** Once the probe has an eighth of `PROBE_STATES`, it keeps at most this many new states from each batch. */
 export const PROBE_BEAM = 8
 /** The probe keeps no new states once it has made more than this many calls of the model's functions. */
 export const PROBE_CALLS = 20_000
@@ -492,8 +463,8 @@ export const PROBE_CALLS = 20_000
  */
 export const VIEW_AUDIT_SHARE = 0.1
 /**
- * The minimum budget of the search that tests whether a view is sound. Each transition uses up a fixed amount of the
- * budget, plus 1 per slot (a variable, or a separately stored part of one).
+ * The audit of a view gets at least this budget to test that the view is sound. A transition costs a fixed number of
+ * units, plus one for each slot of the state.
  */
 export const VIEW_AUDIT_MIN = 60_000
 /** The maximum budget of the search that tests whether a view is sound, in the units of `VIEW_AUDIT_MIN`. */
@@ -516,39 +487,36 @@ export const REVIEWED_WALK_CALLS = 2 ** 12
  */
 export const PLAIN_BUDGET = 2 ** 18
 /**
- * Replaces `PLAIN_BUDGET`, the call budget of the search on plain objects, if no function is suspected of depending on
- * object identity.
+ * A second search on plain objects tests whether a model depends on object identity. If no function is under suspicion,
+ * that search may make only this many calls of the model's functions.
  */
 export const UNSUSPECTED_PLAIN_BUDGET = 2 ** 11
 /** To infer which names are symmetric, the engine tests pairs of names. It tests at most this many pairs. */
 export const PAIR_BUDGET = 64
 /**
- * If a message that was removed as dead turns out to be live, the search must start another round. First, the current
- * round continues as a beam search, the *scout*, to learn more about which messages are dead. The scout keeps every
- * state that adds an entry to the tables of dead messages. Of the other states, it keeps one in this many.
+ * The search removes messages that it believes to be dead, and must start a new round if one turns out to be live.
+ * Before that, it continues as a beam search, the *scout*, to learn more about which messages are dead. The scout keeps
+ * every state that extends its tables of dead messages, and one in this many of the others.
  */
 export const SCOUT_SAMPLE = 4
-/**
- * Limits the scout (see `SCOUT_SAMPLE`). If the round had `n` states when the scout started, the scout stops at
- * `SCOUT_GROWTH * n + SCOUT_STATES` states.
- */
+/** The scout (see `SCOUT_SAMPLE`) stops at `SCOUT_GROWTH * n + SCOUT_STATES` states if it started at `n` states. */
 export const SCOUT_GROWTH = 16
-/** The constant term in the state limit of the scout (see `SCOUT_SAMPLE` and `SCOUT_GROWTH`). */
+/** The scout (see `SCOUT_SAMPLE`) may find this many states on top of those that `SCOUT_GROWTH` allows. */
 export const SCOUT_STATES = 2 ** 15
 /**
- * The scout (see `SCOUT_SAMPLE`) drops states only while its queue is longer than this share of the states of all
- * earlier rounds. If it always dropped states, it could die out within a few levels. Each round would then get only a
- * little further than the previous round.
+ * The scout (see `SCOUT_SAMPLE`) drops no states while its queue is short. Otherwise it could die out within a few
+ * levels, and each round would get only a little further than the last. A queue is short up to this fraction of the
+ * total states of all earlier rounds.
  */
 export const SCOUT_BEAM = 1 / 128
 /**
- * The tables that cache the removal of dead messages are cleared at this many entries. Steps then add their entries
- * again, so the scout (see `SCOUT_SAMPLE`) treats those steps as new.
+ * The caches for removing dead messages are cleared at this many entries. After that, known steps look new again to the
+ * scout (see `SCOUT_SAMPLE`).
  */
 export const REMOVAL_BUDGET = 2 ** 21
 /**
- * The search for a shortest lasso visits at most this many pairs of a state and a set of met obligations. Beyond that,
- * the reported lasso may not be a shortest one.
+ * The search for a shortest lasso visits at most this many nodes, so it may report a longer lasso. A node is a state
+ * together with the fairness obligations met so far.
  */
 export const LASSO_BUDGET = 50_000
 /** Symbolic search leaves a property undecided after this many calls of its functions. */

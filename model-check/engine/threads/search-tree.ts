@@ -7,17 +7,14 @@ import type { Exploration } from "../explore/exploration.ts"
 import { type PartitionedTraceStore, REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
 import { nameOf } from "../transfer/portable-trace.ts"
 
-/** The states of one thread, in the order in which it found them, and so by level. */
+/** One thread's part of the search tree. States are numbered in order of discovery, and so level by level. */
 export interface SearchTree {
   /**
    * Two entries for each state: the number of its parent, and the action instance that leads from the parent to the
    * state. For an initial state, the entries are -1 and its index among the initial states.
    */
   readonly steps: Int32Array<ArrayBuffer>
-  /**
-   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
-   * that thread.
-   */
+  /** Says where each received state came from, as a pair: the sending thread, and the state's number there. */
   readonly origins: Int32Array<ArrayBuffer>
   /** The name of each action instance. Unlike an instance's number, its name is the same in all threads. */
   readonly names: ReadonlyArray<string>
@@ -31,7 +28,7 @@ export interface StateId {
   readonly state: number
 }
 
-/** The tree of a thread that has found `count` states. */
+/** Copies a thread's part of the search tree. `count` is the number of states that the thread has found. */
 export const searchTreeOf = (exploration: Exploration, traces: PartitionedTraceStore, count: number): SearchTree => ({
   steps: traces.steps(count),
   origins: Int32Array.from(traces.origins),
@@ -39,10 +36,7 @@ export const searchTreeOf = (exploration: Exploration, traces: PartitionedTraceS
   violators: exploration.checks.violators ?? new Map(),
 })
 
-/**
- * Finds the thread that first found a state, and the state's number there. A state that `thread` received from another
- * thread is followed back through its senders.
- */
+/** Follows a state back through the threads that passed it on. Returns its ID in the thread that discovered it. */
 export const identify = (trees: ReadonlyArray<SearchTree>, thread: number, state: number): StateId => {
   while (state >= REMOTE_BASE) {
     const { origins } = trees[thread]

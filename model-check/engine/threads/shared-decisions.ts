@@ -1,9 +1,9 @@
 /**
  * Shares the run-time decisions of symmetry reduction between threads.
  *
- * A state may store lists of symmetric names, such as process IDs. For each key that holds such lists, symmetry
- * reduction decides whether they represent unordered sets (`SymmetricNames.areSets`). Orbits depend on these decisions,
- * so all threads must use the same ones.
+ * A state may store a list of symmetric names, such as process IDs, under some key. For each such key, symmetry
+ * reduction decides whether the lists are really unordered sets (`SymmetricNames.areSets`). All threads must use the
+ * same decisions, because orbits depend on them.
  *
  * The first thread to see a list decides, as a single-threaded search does. A decision is one word of shared memory:
  * the hash of the key, with the result in the lowest bit.
@@ -13,16 +13,16 @@
 import { key } from "../state/fingerprint.ts"
 
 /**
- * Thrown if two threads concurrently made opposite decisions on whether some lists are sets, or if the shared table of
- * decisions is full. A single-threaded search avoids both cases.
+ * Thrown if one thread treats a list as an unordered set, and another concurrently decides the opposite. It is also
+ * thrown if the shared table of decisions is full. Neither can happen in a single-threaded search.
  */
 export class DecisionConflict extends Error {}
 
 const hashOf = (name: string): number => (key(0, [], name)[0] | 2) & ~1
 
 /**
- * Maps a key in the state to whether its lists of symmetric names are sets. It is one thread's cache of a table that
- * all threads share, so iteration yields only the entries that this thread has used.
+ * Tells symmetry reduction whether to treat the lists under a given key as unordered sets. This map is one thread's
+ * cache of a shared table, so iteration yields only the entries that this thread has used.
  */
 export class SharedDecisions extends Map<string, boolean> {
   readonly #words: Int32Array<SharedArrayBuffer>

@@ -45,7 +45,7 @@ export class SharedFrontier extends LevelFrontier {
     this.#host = host
   }
 
-  /** @throws Paused while it waits for others. */
+  /** @throws Paused while this thread waits for other threads. */
   take(): boolean {
     if (this.#take()) return true
     this.#host.finish()
@@ -83,8 +83,7 @@ export class SharedFrontier extends LevelFrontier {
       if (half.length < this.#minTransferPages) return
       const other = barrier.claim()
       if (other < 0) return
-      // Limit the packed states to about half of the transfer buffer. The other half is for the interned values that
-      // they refer to.
+      // Let the states fill only about half of the transfer buffer. The rest is for the interned values that they use.
       const fitting = half.slice(-Math.ceil(this.#transfer / 2 / this.current.words.byteLength))
       const sent = [fitting, half.slice(-1)].find((pages) => send(other, this.#packed(pages))) ?? []
       this.now.remove(sent.length)
@@ -93,8 +92,8 @@ export class SharedFrontier extends LevelFrontier {
   }
 
   /**
-   * Packs pages of states for sending to another thread. An instance of a class that no Schema describes cannot be
-   * sent. If a state holds one, this returns `undefined`, and this thread stops sharing work.
+   * Packs pages of states to send to another thread. Returns `undefined` if a state holds a class instance without a
+   * Schema. Such a state cannot be sent, so this thread then stops sharing work.
    */
   #packed(pages: ReadonlyArray<Page>): StateTransfer | undefined {
     try {

@@ -32,15 +32,13 @@ export const Word = {
   readers: 9,
   /** 1 while a thread is resizing the fingerprint table or waiting to do so, and otherwise 0. */
   growing: 10,
-  /** A bit mask of the admitted workers. */
+  /** A bit mask of the workers that have joined the search. */
   workers: 11,
   /** The number of the latest checkpoint that has been requested. */
   checkpoint: 12,
   /** The earliest time for the next checkpoint, as a reading of {@link clock}. */
   due: 13,
-  /**
-   * Why the search is to be suspended, as 1 plus an index into `SUSPENSIONS`. It is 0 if no suspension is requested.
-   */
+  /** 0 while no suspension is requested. Otherwise the reason is `SUSPENSIONS[value - 1]`. */
   suspension: 14,
   /** The first of the per-thread status words. */
   threads: 16,
@@ -68,8 +66,8 @@ const FIGURES = 5
 export const MAX_THREADS = 32
 
 /**
- * The capacity of the table in which threads share which lists of symmetric names are sets (`shared-decisions.ts`). The
- * table has one entry for each key in the state that holds such lists.
+ * The capacity of the table in `shared-decisions.ts`. That table needs one entry for each key under which a state
+ * stores lists of symmetric names.
  */
 const MAX_DECISIONS = 2 ** 12
 
@@ -81,8 +79,8 @@ export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
   /**
-   * A single number: by how many bytes the fingerprint table may still grow, given the memory that other searches in
-   * this process use.
+   * Holds one number: how many more bytes the fingerprint table may take. It allows for the memory that other searches
+   * in this process use.
    */
   readonly room: Float64Array<SharedArrayBuffer>
   /** For symmetry reduction: which lists of symmetric names are treated as sets. See `shared-decisions.ts`. */
@@ -90,8 +88,8 @@ export interface SharedMemory {
   /** For each thread, the buffer in which that thread receives states. */
   readonly transfers: ReadonlyArray<Uint8Array<SharedArrayBuffer>>
   /**
-   * The fingerprint table, reserved at its maximum size. It is a bare buffer, because a typed array this large is
-   * truncated when it is posted.
+   * The fingerprint table, reserved at its maximum size. It is a bare buffer, because posting such a large typed array
+   * to another thread would truncate it.
    */
   readonly table: SharedArrayBuffer
   readonly sizes: Sizes
@@ -106,7 +104,10 @@ export interface SharedMemory {
 /** The time in seconds, truncated to 32 bits. Only differences are meaningful. */
 export const clock = (): number => Math.floor(Date.now() / 1000) | 0
 
-/** Reserves address space, which uses no physical memory until it is written. Halves the size if that fails. */
+/**
+ * Reserves address space for `2 ** log2` cells, and retries with half as many if that fails. The space uses no physical
+ * memory until it is written.
+ */
 const reserve = (log2: number): SharedArrayBuffer => {
   try {
     return new SharedArrayBuffer(8 * (2 ** log2 + OVERFLOW_CELLS))
@@ -119,8 +120,8 @@ const reserve = (log2: number): SharedArrayBuffer => {
 /** The thresholds of a parallel search. Tests shrink them, so that small models are parallelised too. */
 export interface Sizes {
   /**
-   * The number of states that the main thread finds before workers join, so that small searches pay no overhead. With
-   * 0, the search starts once all workers are ready.
+   * The main thread searches alone until it has found this many states, so that small searches pay no overhead. If this
+   * is 0, the search waits until all workers are ready.
    */
   readonly alone: number
   /**
@@ -129,8 +130,8 @@ export interface Sizes {
    */
   readonly canonical?: boolean
   /**
-   * The maximum number of states for which the whole search is repeated on one thread, to get a deterministic
-   * counterexample. The repetition is needed only if `canonical-paths.ts` does not apply.
+   * If `canonical-paths.ts` cannot choose a deterministic counterexample, the search is repeated on one thread to get
+   * one. A search with more states than this is not repeated.
    */
   readonly again: number
   /** The number of states per frontier page. Threads transfer whole pages. */
@@ -150,14 +151,10 @@ export interface Sizes {
    */
   readonly kernel?: number
   /**
-   * The number of states that are explored to check that all threads have loaded the same model: see `probe.ts`.
-   * Default: `PROBE_STATES`.
+   * How many states each thread explores to verify that it has the same model (`probe.ts`). Default: `PROBE_STATES`.
    */
   readonly probe?: number
-  /**
-   * When a search resumes, it audits a sample of the checkpoint's states. The sample has this many of the earliest
-   * states, and some later ones. Default: `AUDITED`.
-   */
+  /** A resumed search audits this many of the checkpoint's first states, and some later ones. Default: `AUDITED`. */
   readonly audit?: number
 }
 

@@ -17,7 +17,7 @@ import { OVERFLOW_CELLS, publishedTotal, type SharedMemory, Word } from "./share
 const LOAD = 0.75
 /** The maximum load factor of a table that cannot grow. */
 const MAX_LOAD = 0.95
-/** The load factor at which a search with checkpoints is suspended, before the table starts to reject states. */
+/** A search with checkpoints is suspended at this load factor, before the table starts to reject states. */
 const NEARLY_FULL = 0.92
 
 /** Milliseconds after which a blocked thread checks its condition again. */
@@ -85,8 +85,8 @@ export class SharedSet implements VisitedSet {
     }
     this.#leave(count - fresh)
     const known = Atomics.add(words, Word.distinct, fresh)
-    // `surplus` is the number of states beyond `maxStates`, which are dropped. Initial states (level 1) are never
-    // dropped. Nor are the states of a search with checkpoints (`runFolder` is set): that search is suspended instead.
+    // Drop the states beyond `maxStates`, but never initial states (level 1). A search with checkpoints drops nothing,
+    // because it is suspended instead.
     const surplus = runFolder !== undefined || Atomics.load(words, Word.level) === 1 ? 0 : known + fresh - maxStates
     if (surplus > 0) {
       this.#barrier.end("max-states")
@@ -130,7 +130,7 @@ export class SharedSet implements VisitedSet {
     }
   }
 
-  /** Releases the unused cells, and allows resizing again. */
+  /** Ends the access that `#enter` started: gives back the unused cells, and allows resizing again. */
   #leave(unused: number): void {
     const { words } = this.#shared
     Atomics.sub(words, Word.taken, unused)
@@ -154,8 +154,8 @@ export class SharedSet implements VisitedSet {
     const capacity = 2 ** words[Word.log2]
     const more = capacity * (2 ** times - 1)
     if (8 * more > room[0]) return false
-    // Only the added cells (`more`, 8 bytes each) need new memory. The table grows in place, and the memory usage that
-    // the threads have published already includes its current size.
+    // Count only the added cells, at 8 bytes each. The table grows in place, and its current size is already part of
+    // the threads' published memory usage.
     return 2 * (capacity + more + OVERFLOW_CELLS) <= this.#table.length &&
       8 * more + publishedTotal(this.#shared, "memoryBytes") <= memory
   }
@@ -180,8 +180,8 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Rehashes a table in place to a larger size. A fingerprint moves from about `p` to `2p` or beyond, so a backward scan
- * inserts only into the region that is already rehashed. The few entries near the start that do not move forward are
+ * Grows a table by rehashing it in place. An entry at position `p` moves to about `2p` or beyond. So a backward scan
+ * inserts only into the region that is already rehashed. A few entries near the start do not move forward, and are
  * inserted last.
  */
 const rehashInPlace = (table: Int32Array, log2: number, larger: number): void => {

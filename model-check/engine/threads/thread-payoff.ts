@@ -11,7 +11,7 @@
 /** The progress of a single-threaded search, taken soon after a level has started. */
 export interface LevelSample {
   readonly level: number
-  /** The number of states found before that level started. */
+  /** The number of states found before this level started. */
   readonly found: number
   /** The number of states expanded so far. */
   readonly expanded: number
@@ -23,17 +23,17 @@ export interface LevelSample {
 const STARTUP_SECONDS = 1.5
 
 /**
- * A second thread saves about a third of the remaining time. So it pays off if the remaining time is at least this many
- * times the time that the thread needs to load the model and fill its call cache.
+ * A second thread pays off if the remaining search takes at least this many times as long as the thread's start-up.
+ * That is because it saves about a third of the remaining time. Start-up includes filling the call cache.
  */
 const BREAK_EVEN = 3
 
-/** Caps the forecast, as a multiple of the states found so far. Early forecasts can be far too high. */
+/** Early forecasts can be far too high, so they are capped at this multiple of the states found so far. */
 const MAX_GROWTH = 4
 
 /**
- * A thread is added regardless of the forecast once the search has run for this multiple of the thread's start-up time
- * (loading the model and filling its call cache). Even a useless thread then costs at most a tenth of the time.
+ * Once the search has run this many times as long as a thread's start-up, a thread is added whatever the forecast says.
+ * Even a useless thread then costs at most a tenth of the time. Start-up includes filling the call cache.
  */
 const PATIENCE = 10
 
@@ -41,9 +41,9 @@ const PATIENCE = 10
 const WINDOW = 2
 
 /**
- * Extrapolates the total number of states. The widths of the levels of a breadth-first search usually form a bell
- * curve, so the logarithm of the width is taken as quadratic in the level. The forecast extends only to twice the
- * current depth. With too few samples, the result is the number of states found so far.
+ * Forecasts the total number of states. The level sizes of a breadth-first search usually form a bell curve, so this
+ * fits a parabola to their logarithms. It extrapolates only to twice the current depth. With too few samples, it
+ * returns the number of states found so far.
  */
 export const projectedStates = (samples: ReadonlyArray<LevelSample>): number => {
   const { found, level } = samples.at(-1)!
@@ -74,10 +74,10 @@ export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: n
   const rates = samples.slice(WINDOW).map((to, at) =>
     (to.seconds - samples[at].seconds) / (to.expanded - samples[at].expanded)
   )
-  // Garbage collection and table resizing slow down some windows, so the fastest recent one predicts best.
+  // Use the fastest recent rate, because garbage collection and table resizing distort the slower ones.
   const perState = Math.min(...rates.slice(-1 - WINDOW))
-  // Estimate how long a new thread needs to fill its call cache, from how long this thread needed. That is the elapsed
-  // time, minus the time that the same states would take at the current rate.
+  // Assume that a new thread needs as long to fill its call cache as this thread did. To estimate that, subtract from
+  // the elapsed time what the same states would take at the current rate.
   const learning = STARTUP_SECONDS + Math.max(0, last.seconds - perState * (last.expanded - first.expanded))
   if (last.seconds >= PATIENCE * learning) return true
   const total = expected ?? Math.min(projectedStates(samples), MAX_GROWTH * last.found)

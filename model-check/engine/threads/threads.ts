@@ -23,10 +23,7 @@ export interface ModelSource {
   /** The name of the model. */
   readonly model: string
   readonly given?: unknown
-  /**
-   * If the search resumes from a checkpoint, the settings of the shipped protocols with which that checkpoint was
-   * explored: see `stored-rules.ts`.
-   */
+  /** On resume, the settings that Touchstone's protocols had in the checkpoint (`stored-rules.ts`). */
   readonly rules?: string | undefined
 }
 
@@ -36,7 +33,7 @@ export interface Task {
   /** Lets a worker detect that it has loaded a different model. */
   readonly identity: SearchIdentity
   readonly options: SearchOptions
-  /** The locations whose insertion order has varied so far. */
+  /** The places in the state where the search has seen the same keys in different insertion orders. */
   readonly varying?: VaryingLocations["paths"] | undefined
   readonly shared: SharedMemory
 }
@@ -47,7 +44,7 @@ export type Request =
   | { readonly state: number }
   | { readonly tree: true }
 
-/** A worker's outcome of a search: its partial report, and the reason if it failed. */
+/** What a worker sends back after a search: its partial report, and the reason if it failed. */
 export interface Result {
   readonly search: number
   readonly partial?: PartialReport
@@ -60,13 +57,13 @@ export type WorkerResponse = Result | { readonly path: PortableTrace } | { reado
 /** Loads `node:worker_threads` lazily, because browsers load this module too. */
 const node = () => globalThis.process.getBuiltinModule("node:worker_threads")
 
-/** The interval of polling for a response, in milliseconds. */
+/** How often to poll for a worker's response, in milliseconds. */
 const POLL_INTERVAL = 1
 
 interface Thread {
   readonly worker: Worker
   readonly port: MessagePort
-  /** Whether it has exited, failed or timed out. */
+  /** Whether the worker has exited, failed or timed out. */
   isLost: boolean
 }
 
@@ -96,7 +93,7 @@ export class Threads {
     return Array.from({ length: this.count }, (_, index) => index + 1)
   }
 
-  /** Sends a task to some workers. More can be added later, with the same task. */
+  /** Sends a task to some workers. To add more workers to the search later, pass the same task object again. */
   assign(task: Task, numbers = this.numbers): void {
     if (task !== this.#task) this.#search++
     this.#task = task
@@ -104,7 +101,7 @@ export class Threads {
     for (const thread of numbers) this.#send(thread, { ...task, search: this.#search, thread })
   }
 
-  /** Starts these threads unless they are running, so that they begin to load the engine. */
+  /** Starts those of the given workers that are not running yet, so that they can already load the engine. */
   start(numbers: ReadonlyArray<number>): void {
     for (const thread of numbers) {
       if (this.#threads[thread - 1]?.isLost !== false) this.#threads[thread - 1] = start(this.#entry)

@@ -16,7 +16,7 @@ export class VectorStore {
   readonly #memory: Memory
   #chunks: Array<Int32Array<ArrayBuffer>> = []
   #stride: number
-  /** Whether the vectors were dropped, because there was no memory to move them. */
+  /** Whether the vectors are gone, for example because there was no memory to repack them for a new layout. */
   #isLost = false
 
   constructor(layout: Layout, memory: Memory) {
@@ -33,8 +33,8 @@ export class VectorStore {
           memory.free(chunk)
         })
       } catch (error) {
-        // Running out of memory must not interrupt the layout, which still has to relocate the vectors of other stores.
-        // So drop this store's vectors, and let the next call of `chunk` throw.
+        // If memory runs out, drop the vectors and let the next call of `chunk` throw. Throwing here would keep the
+        // layout from repacking the vectors of other stores.
         if (!(error instanceof LimitReached)) throw error
         this.clear()
       }

@@ -31,8 +31,8 @@ const loadModel = async ({ given, model, module, rules }: ModelSource): Promise<
 }
 
 /**
- * Describes the first read of a clock or a random source while a model was loading, if there was one. The description
- * is kept for later searches. They would not observe the read themselves, because a module is evaluated only once.
+ * Set once a model has read a clock or a random source while loading, and describes the first such read. It is never
+ * reset: a module is evaluated only once, so a later search would not see the read again.
  */
 let nondeterminism: string | undefined
 
@@ -77,8 +77,8 @@ port.on("message", async (request: Request) => {
   }
   if (!searchThread.barrier.join()) return respond({ search })
   try {
-    // An aborted search does not wait for unfinished work. At the state limit, however, each thread finishes its batch,
-    // so that every state that it inserted is counted.
+    // Stop immediately if the search is aborted. The state limit is not in this list: there, each thread must finish
+    // its batch, so that all inserted states are counted.
     while (!searchThread.search.run(SLICE) && !["disk", "memory", "stopped"].includes(searchThread.barrier.ending));
     if (searchThread.search.stopped === "memory") searchThread.barrier.end("memory")
     respond({ search, partial: portableReport(searchThread) })

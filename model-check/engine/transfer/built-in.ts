@@ -22,7 +22,7 @@ export const isBuiltInScript = (script: string): boolean => {
   return path.startsWith(root) && /^(src|spec|model-check)[/\\]/.test(path.slice(root.length))
 }
 
-/** The global variable through which a function is handed to the inspector, which can only evaluate expressions. */
+/** The name of a global variable that passes a function to the inspector, which can only evaluate expressions. */
 const HANDLE = "$touchstoneFunction"
 
 /**
@@ -32,8 +32,9 @@ const HANDLE = "$touchstoneFunction"
 const scripts = new Map<string, string>()
 
 /**
- * Selects the functions that this package defines. Only V8's inspector knows where a function comes from. Its session
- * stays within this thread, is synchronous, and opens no port. Without an inspector, all functions count as the user's.
+ * Returns those of the functions that Touchstone itself defines. It asks V8's inspector, since nothing else knows where
+ * a function comes from. The inspector session is synchronous, stays in this thread, and opens no port. Without an
+ * inspector, all functions count as the user's.
  */
 export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Function> => {
   let session: import("node:inspector").Session
@@ -48,7 +49,7 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     session.post(method, parameters, (_, result) => response = result)
     return response
   }
-  // The inspector evaluates in the main context, whereas Jest runs this module in another.
+  // Get the global object of the main context, where the inspector evaluates. Jest runs this module in another context.
   const main: object = globalThis.process.getBuiltinModule("node:vm").runInThisContext("this")
   const isBuiltIn = (candidate: Function): boolean => {
     Reflect.set(main, HANDLE, candidate)
@@ -65,7 +66,7 @@ export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Functio
     return isBuiltInScript(scripts.get(scriptId) ?? "")
   }
   try {
-    // The inspectors of Bun and Deno do not respond synchronously.
+    // Give up if the inspector does not respond synchronously, as on Bun and Deno.
     if (post("Runtime.evaluate", { expression: "0" }) === undefined) return new Set()
     session.on("Debugger.scriptParsed", ({ params }) => scripts.set(params.scriptId, params.url))
     return new Set([...new Set(functions)].filter(isBuiltIn))

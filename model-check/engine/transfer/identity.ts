@@ -54,15 +54,14 @@ export const digest = (text: string): string =>
   DIGEST + key(0, [], text).map((half) => (half >>> 0).toString(16).padStart(8, "0")).join("")
 
 /**
- * The fields of actions and properties that go into their digests. Checkpoints store these digests, so the list is
- * fixed.
+ * The keys of an action or a property that its digest covers. Never change this list: checkpoints store the digests.
  */
 const FIELDS: ReadonlySet<string> = new Set([
   ...["parameters", "run", "fault", "fairness"],
   ...["kind", "about", "sought", "holds", "stutters", "faults", "mayEnd", "abstract", "mapping", "liveness"],
 ])
 
-/** The suffix of the digest of an action or a property whose function is Touchstone's own. */
+/** Marks the digest of an action or a property that Touchstone itself implements. */
 const BUILT_IN = " built in"
 
 /**
@@ -78,7 +77,7 @@ const digestOf = (part: Action<any> | Property, builtIn: ReadonlySet<unknown>): 
   return digest(fields.map(([name, value]) => isText(value) ? `${name}: ${String(value)}` : name).join("\n"))
 }
 
-/** The functions that actions and properties call, by name: handlers, premises, refinement mappings. */
+/** Lists the functions that actions and properties call, such as handlers and refinement mappings, with their names. */
 const innerFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => [
   ...Object.entries(model.handlers ?? {}),
   ...livenessFunctions(model),
@@ -98,7 +97,7 @@ const innerFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Functi
 /** The version of this package; empty if its `package.json` cannot be located. */
 const version = (): string => {
   const { process } = globalThis
-  // Bun does not have this function.
+  // Bun has no `findPackageJSON`.
   const path = process.getBuiltinModule("node:module").findPackageJSON?.(import.meta.url)
   if (path === undefined) return ""
   const { version } = JSON.parse(process.getBuiltinModule("node:fs").readFileSync(path, "utf8")) as { version: string }
@@ -121,7 +120,7 @@ export const optionsIn = (
 
 const [VERSION, VARIABLE, FUNCTION] = ["the version of Touchstone", "the variable ", "the function "]
 
-/** The prefix of the entries for properties in an identity. */
+/** In an identity, the key for a property is this prefix followed by the property's name. */
 export const PROPERTY = "the property "
 
 const identity = (
@@ -139,7 +138,7 @@ const identity = (
     ...given,
     [SEED]: String(seed),
     [KEEP_GOING]: String(keepGoing),
-    // Absent by default, as in the checkpoints of 0.9.0 and before.
+    // Add this entry only if the option is set, so that checkpoints of 0.9.0 and earlier still match.
     ...(auditAll === true && { [AUDIT_ALL]: "true" }),
     [SYMMETRY]: symmetry === undefined ? NOT_GIVEN : String(symmetry),
     ...Object.fromEntries([
@@ -171,8 +170,8 @@ export const identityOf = (model: AnyModel, options: SearchOptions, given: Searc
  * The identity that a checkpoint stores. It leaves out Touchstone's version and source text, so that a checkpoint stays
  * valid after an upgrade.
  *
- * @param stored - the identity of the checkpoint to resume, if any. Up to 0.9.0, one written under Jest has digests of
- *   Touchstone's source text. Those that match today's text are adopted.
+ * @param stored - the identity of the checkpoint to resume, if any. Under Jest, releases up to 0.9.0 stored digests of
+ *   Touchstone's own source text. The result keeps such a digest if that text is unchanged.
  */
 export const storedIdentityOf = (
   model: AnyModel,
@@ -183,7 +182,7 @@ export const storedIdentityOf = (
   const parts = [...Object.values<Action<any>>(model.actions), ...Object.values(model.properties)]
   const functions = [...parts.flatMap(Object.values), model.constraint, ...innerFunctions(model).map(([, one]) => one)]
   const now = identity(model, options, given, builtInAmong(functions.filter((value) => typeof value === "function")))
-  // Format 2, which has a version, is migrated by `fromFormat2`.
+  // A stored identity with a version is in checkpoint format 2. Leave its migration to `fromFormat2`.
   if (stored === undefined || VERSION in stored) return now
   const adopted = Object.entries(identity(model, options, given, new Set())).filter(([name, text]) =>
     stored[name] === text
@@ -192,10 +191,9 @@ export const storedIdentityOf = (
 }
 
 /**
- * Migrates an identity that was stored in checkpoint format 2, so that it can be compared with `now`. The stored
- * version of Touchstone and the stored digests of built-in functions are ignored. Format 2 has no entries for the
- * {@link innerFunctions}, so these entries are copied from `now`, and only the audit can detect a change in those
- * functions.
+ * Migrates an identity from checkpoint format 2, so that it can be compared with `now`. It ignores the stored
+ * Touchstone version and the digests of built-in functions. Format 2 lacks the {@link innerFunctions}, so their entries
+ * are copied from `now`. Only the audit can then detect a change in them.
  */
 export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
   ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
@@ -207,11 +205,11 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
 })
 
 /**
- * Describes the first difference between two identities that must come from a change in the user's program. It ignores
- * the entries that an upgrade of Touchstone may change: built-in functions, variables and fairness.
+ * Like {@link difference}, but reports only changes that the user must have made. It ignores built-in functions,
+ * variables and fairness, because an upgrade of Touchstone may change those.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
-  // A model without a constraint has the digest of the string "undefined".
+  // An absent constraint still has an entry: the digest of the string "undefined".
   const isAbsentOrBuiltIn = (text = BUILT_IN): boolean => text.endsWith(BUILT_IN) || text === digest(String(undefined))
   const isOurs = (name: string): boolean =>
     name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].every((one) => isAbsentOrBuiltIn(one[name]))

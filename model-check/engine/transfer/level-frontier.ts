@@ -1,6 +1,5 @@
 /**
- * The frontier of a search that finishes each level before starting the next, as parallel and checkpointed searches
- * must.
+ * A frontier that finishes each level before it starts the next. Parallel and checkpointed searches need that.
  *
  * @module
  */
@@ -79,7 +78,7 @@ export abstract class LevelFrontier implements Frontier {
     this.next.remove(this.next.waiting.length)
   }
 
-  /** Adds transferred states to a level, under their local numbers. */
+  /** Adds received states to a level. `numbered` gives each state its number in this search. */
   refill(transfer: StateTransfer, numbered: StateNumbering, level: "now" | "next" = "next"): void {
     this.unpack(transfer, this[level], numbered)
   }

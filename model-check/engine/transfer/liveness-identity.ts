@@ -1,6 +1,6 @@
 /**
- * The part of a search's identity (`identity.ts`) on which only liveness verdicts depend. It is empty for a model
- * without liveness properties, whose checkpoints therefore stay valid when its fairness changes.
+ * The part of a search's identity (`identity.ts`) that matters only for liveness. It is empty for a model without
+ * liveness properties. So such a model can change its fairness and still resume its checkpoints.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { encode } from "../../../src/model/values/encoding.ts"
 /** The key of the identity entry for the model's fairness assumptions. */
 export const FAIRNESS = "the fairness of the model"
 
-/** The abstract models of the refinements that check liveness, by the name of the refinement. */
+/** Lists each refinement that checks liveness, as its name and its abstract model. */
 const liveAbstractions = ({ properties }: AnyModel): ReadonlyArray<readonly [string, AnyModel]> =>
   Object.entries(properties).flatMap(([name, property]) =>
     property.about === "behaviours" && property.liveness === true ? [[name, property.abstract] as const] : []
@@ -31,8 +31,8 @@ const kindsText = ({ properties }: AnyModel): string =>
   encode(Object.entries(properties).flatMap(([name, { about, kind }]) => about === "cycles" ? [[name, kind]] : []))
 
 /**
- * Describes a model's fairness assumptions and the liveness that its refinements require, as pairs of a name and a
- * text.
+ * Returns the identity's entries for liveness, as named texts. One describes the model's fairness assumptions. Each of
+ * the others describes the liveness that one refinement requires.
  */
 export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: string, text: string]> =>
   Object.values(model.properties).some(isLiveness)
@@ -45,9 +45,9 @@ export const livenessTexts = (model: AnyModel): ReadonlyArray<readonly [name: st
     : []
 
 /**
- * The liveness functions that the identity hashes separately, each with a name. These are the triggers of the model's
- * `leadsTo` and `leadsToAlways` properties. For a refinement that checks liveness, they also include the triggers and
- * goals of the abstract model's liveness properties.
+ * Lists the liveness predicates that get their own entry in the identity, with their names. These are the triggers of
+ * `leadsTo` and `leadsToAlways` properties. A refinement that checks liveness adds the triggers and goals of its
+ * abstract model.
  */
 export const livenessFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Function]> => {
   const predicates = (prefix: string, { properties }: AnyModel, part: "after" | "holds") =>

@@ -24,17 +24,17 @@ export interface Counts
   readonly tested: ReadonlySet<string>
   readonly premises: ReadonlyMap<string, boolean>
   /**
-   * The insertion orders that the search has observed, and what it knows about the functions that depend on them.
-   * Absent from checkpoints that release 0.4.0 or an earlier one wrote.
+   * The insertion orders that the search has seen, and its findings on which functions depend on them. Checkpoints of
+   * release 0.4.0 and earlier lack this field.
    */
   readonly orders?: PortableOrders
 }
 
-/** A counterexample or witness, independent of any thread's numbering. */
+/** A counterexample or witness, in a form that any thread can read. */
 export interface PortableFinding extends Pick<Found, "parameters" | "renaming"> {
   readonly property: string
   readonly path: PortableTrace
-  /** If a step (and not a state) violates or witnesses the property: the name of that step, which follows `path`. */
+  /** Set if a step, rather than a state, decides the property. It names that step, which comes after `path`. */
   readonly step?: string
 }
 
@@ -111,8 +111,8 @@ export const mergeFindings = (
 }
 
 /**
- * The report of one thread or runner while the others are still searching. It omits findings whose path passes through
- * a state of another thread or runner.
+ * Reports the results of one thread or runner while the others are still searching. A finding is left out if another
+ * thread or runner holds part of its path.
  */
 export const interimReport = (search: ExplicitSearch, traces: PartitionedTraceStore): Report => {
   const { reached: _, vacuous: __, ...report } = search.report()

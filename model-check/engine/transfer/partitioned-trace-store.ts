@@ -16,10 +16,7 @@ export interface TraceSegment {
 
 /** The parent pointers of one thread's states. */
 export class PartitionedTraceStore extends ChunkedTraceStore {
-  /**
-   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
-   * that thread.
-   */
+  /** Says where each received state came from, as a pair: the sending thread, and the state's number there. */
   readonly origins: Array<number> = []
 
   /** Allocates a local number for a state of another thread. */
@@ -51,8 +48,8 @@ export class PartitionedTraceStore extends ChunkedTraceStore {
   }
 
   /**
-   * The path to a state. If a part of the path is stored in another thread, the result is an empty path, because other
-   * threads are not queried during the search.
+   * Returns the path to a state, or an empty path if another thread holds part of it. Other threads are not queried
+   * during the search.
    */
   override path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> } {
     const { instances, start } = this.segment(state)

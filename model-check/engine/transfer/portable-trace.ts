@@ -20,7 +20,7 @@ export const nameOf = ({ transitions }: Exploration, instance: number): string =
   return encode([name, parameters])
 }
 
-/** The path to a state, as far as one search knows it. */
+/** Returns the path to a state, with its steps named. The path may start at a state received from another thread. */
 export const portableTraceTo = (
   exploration: Exploration,
   traces: PartitionedTraceStore,
@@ -30,7 +30,7 @@ export const portableTraceTo = (
   return { start, steps: instances.map((instance) => nameOf(exploration, instance)) }
 }
 
-/** A path names a step that the model does not have. */
+/** Thrown if a path names a step that the model does not have. */
 export class NoSuchStep extends Error {}
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Portable values, which survive serialisation to a file or another thread. Class instances do not, so each is replaced
- * by its encoded form, tagged with the name that its Schema gives it.
+ * Makes values *portable*, so that they can be sent to a file or another thread. Serialisation would lose the class of
+ * an instance. So each class instance is replaced by its encoded form, tagged with the name from its Schema.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
 import { define } from "../state/snapshot.ts"
 
-/** A class instance cannot be serialised, because no Schema says how to reconstruct it. */
+/** Thrown if a class instance cannot be serialised, because no Schema says how to reconstruct it. */
 export class NotPortable extends Error {}
 
 /** Encodes and decodes the class instances in a slot. */
 type InstanceCodec = Pick<Slot, "instances" | "revival">
 
 /**
- * The codec for class instances that are not stored in a slot, such as property arguments. It encodes each instance
- * with the codec of the first slot that can also decode it.
+ * Builds a codec for class instances outside the state, such as property arguments. For each instance, it borrows the
+ * codec of the first slot that can both encode and decode it.
  */
 export const instanceCodecOf = (slots: ReadonlyArray<InstanceCodec>): InstanceCodec => ({
   instances: (instance) => {
@@ -38,12 +38,16 @@ export const instanceCodecOf = (slots: ReadonlyArray<InstanceCodec>): InstanceCo
 })
 
 /**
- * Reads a class tag. An instance is encoded as `[tag, data]`; the tag is a boxed string, which no state can contain.
+ * Returns the class name if `value` is a class tag. A class instance is encoded as `[tag, data]`. The tag is a boxed
+ * string, because no state can contain one.
  */
 const nameOf = (value: unknown): string | undefined =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object String]" ? String(value) : undefined
 
-/** Maps the children of plain data. Returns primitives and dates unchanged, and `undefined` for a class instance. */
+/**
+ * Copies plain data, applying `part` to each child. Returns a primitive or a date as it is, and `undefined` for a class
+ * instance.
+ */
 const mapChildren = (value: unknown, part: (value: unknown) => unknown): unknown => {
   if (typeof value !== "object" || value === null || value instanceof Date) return value
   if (Array.isArray(value)) return Array.from(value, part)
@@ -77,8 +81,8 @@ export const revived = (value: unknown, codec: InstanceCodec): unknown => {
 }
 
 /**
- * Deserialised data, with the prototypes of this realm. Under Jest, Node creates it in another, where it would not count
- * as plain data. Typed arrays and class tags work in any realm.
+ * Rebuilds deserialised data with this realm's prototypes. Under Jest, Node deserialises into another realm, and the
+ * result would not count as plain data. Typed arrays and class tags work in any realm, and are not copied.
  */
 export const inThisRealm = (value: unknown): unknown => {
   if (!isObject(value) || value instanceof Object) return value

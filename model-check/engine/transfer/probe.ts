@@ -1,6 +1,7 @@
 /**
- * The probe: a digest of a model's behaviour, with which threads and runners check that they have loaded the same
- * model. Source text cannot show that, because it omits the values that functions close over.
+ * The probe is a short search that hashes a model's behaviour. Threads and runners compare the hash to check that they
+ * have loaded the same model. Comparing source text is not enough, because it omits the values that functions close
+ * over.
  *
  * The probe is a deterministic beam search. At first it keeps every state that it finds. Later it keeps only a few
  * states per batch, so that it also reaches deep states. It hashes every successor, every read of every function, and
@@ -74,8 +75,8 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     })
     search.run(Infinity)
   } catch (error) {
-    // Of the model's errors, rethrow only `ImpureFunction`, which the real search might not notice. The real search
-    // will find any other error itself.
+    // Ignore an error in the model, because the real search will find it too. `ImpureFunction` is the exception: the
+    // real search might miss it, so rethrow it.
     if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }

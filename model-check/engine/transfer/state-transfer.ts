@@ -1,8 +1,8 @@
 /**
  * State transfer between threads, runners and checkpoints.
  *
- * Each thread numbers values and lays out fields in its own way, so a transfer carries the meaning of the numbers in
- * its vectors, and the receiver translates them.
+ * Each thread interns values and lays out fields in its own way. So a transfer includes the sender's layout and values,
+ * and the receiver translates the vectors into its own.
  *
  * @module
  */
@@ -19,22 +19,22 @@ interface SentField {
   readonly mask: number
   /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
   readonly element?: { readonly it: unknown; readonly most: number }
-  /** The value behind each interned number that this field holds in the transferred states. */
+  /** Maps each interned number in this field back to its value. It covers only the transferred states. */
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
 }
 
-/** A batch of one thread's states, as frontier records. Checkpoints store this object, including its field names. */
+/** A batch of states that one thread sends, as frontier records. Checkpoints store it, so do not rename its fields. */
 export interface StateTransfer {
-  /** The sending thread, whose state numbers the records use. */
+  /** The sending thread. The state numbers in the records are local to that thread. */
   readonly from: number
   readonly stride: number
   readonly fields: ReadonlyArray<SentField>
   readonly records: Int32Array
-  /** Whether the values include class instances, in which case they are in {@link portable} form. */
+  /** Whether the values include class instances. If so, all values are in {@link portable} form. */
   readonly hasInstances: boolean
 }
 
-/** The distinct value numbers that one field holds in the records. */
+/** Lists the distinct interned numbers that occur in one field of the records. */
 const numbersIn = (
   records: Int32Array,
   stride: number,
@@ -64,7 +64,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     records.set(words.subarray(0, count * stride), end)
     end += count * stride
   }
-  /** For each word of a record, the bitwise OR of that word over all records. */
+  /** The bitwise OR of all records. It gives an upper bound for each field. */
   const bits = new Int32Array(stride)
   for (let at = 0; at < end; at += stride) {
     for (let word = HEADER; word < stride; word++) bits[word] |= records[at + word]
@@ -77,7 +77,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     const [word, shift, mask] = [layout.word[field], layout.shift[field], layout.mask[field]]
     const isValue = layout.isValue(field)
     const maxCount = (bits[HEADER + word] >>> shift) & mask
-    // Skip the field of a set or bag element that occurs in none of the packed states. That applies to most elements.
+    // Skip a set or bag element if none of the packed states contains it. Most elements are skipped.
     if (!isValue && maxCount === 0) continue
     fields.push({
       slot,
@@ -114,8 +114,8 @@ interface Translation {
    */
   readonly moves: Int32Array
   /**
-   * The fields whose values have different numbers in the sender and the receiver. `bits[n]` is the receiver's number
-   * for the sender's value `n`, already shifted to its position in the target word `to`.
+   * The fields that need translation, because the sender and the receiver number their values differently. `bits[n]`
+   * replaces the sender's number `n`. It is already shifted into place for the target word `to`.
    */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
@@ -131,8 +131,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
     const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot]) : value
     const field = element === undefined ? layout.valueField[slot] : layout.element(slot, received(element.it))
-    // The field of a bag element holds a count, which means the same in all threads. But the local field may have to be
-    // widened to hold the largest count received.
+    // A bag's counts need no translation. But the local field may be too narrow for the largest one, so widen it.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
     return {
       sent,

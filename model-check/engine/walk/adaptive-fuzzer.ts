@@ -1,13 +1,12 @@
 /**
- * The default fuzzer. It makes the coverage-guided walks of `fuzzer.ts`, which memoise the model's calls. While
- * memoisation does not pay, it inserts *direct* walks between them, which run on plain values (`direct-walker.ts`).
+ * The default fuzzer, which mixes two kinds of walks. *Guided* walks use coverage and memoise the model's calls
+ * (`fuzzer.ts`). *Direct* walks run on plain values (`direct-walker.ts`), and are added while memoisation does not pay.
  *
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * The choice between the two kinds of walk reads no clock, so a seed always gives the same walks. It is based on the
- * number of new *outcomes* (distinct sets of writes), and not on the number of calls, which the audits increase. That
- * matters because the review of insertion orders (`check/order-review.ts`) must repeat the same walks with different
+ * The choice between the two reads no clock, so a seed always gives the same walks. It counts new outcomes rather than
+ * calls, because audits add calls. `check/order-review.ts` relies on that to repeat the same walks with different
  * audits.
  *
  * @module
@@ -20,24 +19,21 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walker.ts"
 
-/**
- * The tolerated number of cache misses per step, where a miss is an action result (an outcome) that was not seen
- * before. Up to this rate, a memoised, guided walk is not much slower than a direct walk on plain values.
- */
+/** Memoised walks may find this many new outcomes per step, and still be nearly as fast as direct walks. */
 const TOLERATED_MISS_RATE = 0.35
 /**
- * Every cache starts empty, so this many cache misses beyond `TOLERATED_MISS_RATE` are ignored at the start. A short
- * run therefore makes no direct (unmemoised) walks.
+ * Every cache starts empty, so the fuzzer forgives this many extra misses before it makes any direct walk. A short run
+ * therefore makes only guided walks.
  */
 const WARM_UP_MISSES = 300
 /**
- * Each cache miss beyond `TOLERATED_MISS_RATE` adds this many steps to the budget for direct (unmemoised) walks, once
- * `WARM_UP_MISSES` are used up. Even if no call ever recurs, guided walks still get about a fifth of the time.
+ * Each cache miss beyond the tolerated rate earns this many steps of direct walks. Even if no call ever recurs, guided
+ * walks still get about a fifth of the time.
  */
 const STEPS_PER_MISS = 200
 /**
- * The share of a direct walk's depth in which faults may occur. `ProfileFuzzer` defaults to a third, but at the default
- * depth that is too short for most faults to start.
+ * Faults may occur throughout a direct walk. `ProfileFuzzer` normally confines them to the first third, but at the
+ * default depth most faults would not start that early.
  */
 const FAULTY_SHARE = 1
 
@@ -67,7 +63,7 @@ export class AdaptiveFuzzer {
   }
 
   /**
-   * The walk with this index, of at most `depth` steps.
+   * Makes walk number `index` of the run. The walk has at most `depth` steps.
    *
    * @param isOpen - whether a property is still undecided.
    * @throws a ModelError.
@@ -77,18 +73,16 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // The direct walk ended early, which suggests that the model is bounded, and that memoisation will pay off. So
-      // discard that walk, and make a guided walk instead. If all behaviours are shorter than `depth`, the model thus
-      // loses no guided walk.
+      // The direct walk ended early, so the model is probably bounded, and memoisation will pay off. Replace the walk
+      // with a guided one. A model whose behaviours are all shorter than `depth` thus gets every guided walk.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions
     const known = outcomes.length
-    // Guided walks are counted separately from direct walks, so that they get the same seeds as under the scheduler
-    // `swarm`.
+    // Seed a guided walk by its own counter, not by `index`. It then gets the same seed as with the scheduler `swarm`.
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
-    // A test may require witnesses for its `reachable` properties, and guided walks find rare ones sooner. So there are
-    // no direct walks until all witnesses are found.
+    // Earn direct walks only once every `reachable` property has a witness. A test may require these witnesses, and
+    // guided walks find rare ones sooner.
     if (!this.#witnesses.some(isOpen)) {
       this.#credit += STEPS_PER_MISS * (outcomes.length - known - TOLERATED_MISS_RATE * walk.length)
     }

@@ -1,11 +1,12 @@
 /**
  * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
- * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it
- * reaches some *feature* in fewer bursts than any saved end. There are two kinds of features (see
- * `counting-abstraction.ts`). A *pair* is two abstract facts that hold in the same state. A *change* is a difference
- * that a fault and its recovery have made to a process's state. Pairs alone would miss some recoveries: a replica that
- * restarts in the protocol's first view looks like a replica that never left that view.
+ * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it is
+ * the shortest known way to some *feature*, counted in bursts.
+ *
+ * There are two kinds of features (`counting-abstraction.ts`). A *pair* is two abstract facts that hold in one state. A
+ * *change* is the effect of a fault and its recovery on a process's state. Pairs alone would miss some recoveries. For
+ * example, a replica that restarts in the protocol's first view looks as if it had never left that view.
  *
  * @module
  */
@@ -24,20 +25,17 @@ const BURSTS = 4
 /** One walk in this many starts from an initial state. */
 const RESTART_ONE_IN = 12
 /**
- * One walk in this many drops the last burst of the walk that it continues. It may then find a similar state from which
- * more progress is possible.
+ * One walk in this many backs up by one burst before it continues an earlier walk. It may then find a similar state
+ * that allows more progress.
  */
 const BACKTRACK_ONE_IN = 3
 
-/**
- * The `round` argument of `draw` for each choice that is derived from a walk's seed. Distinct values make the choices
- * independent.
- */
+/** Each random choice passes its own number to `draw`, so that the choices from one seed are independent. */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
 /** The end of a burst, and the path to it. */
 interface End {
-  /** The number that chooses the initial state. */
+  /** The random number that selects the walk's initial state. */
   readonly start: number
   /** The hashes of all steps of the walk that contains this burst. */
   readonly path: ReadonlyArray<number>
@@ -61,8 +59,8 @@ export class BurstWalker {
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #abstractionOf = perWalker(({ transitions }) => new CountingAbstraction(transitions.layout))
   /**
-   * The two kinds of coverage features have separate archives: pairs of facts about a state, and changes caused by a
-   * fault. Each kind thus gets half of the walks, although there are thousands of pairs and only dozens of changes.
+   * Coverage has two archives, each of which gets half of the walks. In a single archive, the thousands of pairs of
+   * facts would crowd out the few dozen changes that faults cause.
    */
   readonly #pairs = new NoveltyArchive<End>()
   readonly #changes = new NoveltyArchive<End>()
@@ -72,7 +70,7 @@ export class BurstWalker {
   }
 
   /**
-   * @param ending - makes the scheduler that continues the walk after its last burst.
+   * @param ending - creates a scheduler for the steps after the last burst.
    * @throws a ModelError.
    */
   walk(
@@ -114,7 +112,7 @@ export class BurstWalker {
       if (burst?.isWholeFault) this.#changes.remember(end, changes(state, stop.state))
     }
     const { lastPath } = walker
-    // A replay detects a deadlock only if it attempts one more step.
+    // If the walk got stuck, add one number. A replay detects a deadlock only when it attempts another step.
     const more = isStuck || path.length > walk.length ? [0] : []
     let segments: Segments | undefined
     // `segments` is computed lazily, because deriving the replay numbers costs more than the walk itself, and most

@@ -6,8 +6,8 @@
  * steps that it enables, transitively. In some bursts only a subset of the processes takes part, as in a partition. In
  * some of these partial bursts, the participants also receive messages that were delayed earlier.
  *
- * A fault usually hits the process that has just taken a step, and recovery is part of the fault's burst. So the
- * process forgets what it sent while those messages are still in flight.
+ * A fault usually hits the process that has just taken a step, and the recovery belongs to the same burst. The process
+ * thus loses its memory while its last messages are still in flight.
  *
  * @module
  */
@@ -32,13 +32,10 @@ interface Kind {
   readonly waiting: "nothing" | "before" | "directly" | "steps" | "all"
 }
 
-/**
- * The kind of burst in which all processes take part, and only the steps that were pending before the burst are
- * delayed.
- */
+/** A burst in which all processes take part. It delays only the steps that were already pending. */
 const WHOLE: Kind = { others: "all", waiting: "before" }
 
-/** A kind that is listed twice is twice as likely. */
+/** Each burst picks a random entry of this list. Repeating an entry makes it more likely. */
 const KINDS: ReadonlyArray<Kind> = [
   WHOLE,
   WHOLE,
@@ -57,15 +54,15 @@ const KINDS: ReadonlyArray<Kind> = [
 ]
 
 /**
- * The `round` argument of `draw` for each choice that is derived from one step's random number. Distinct values make
- * the choices independent. Choices that are made once per action use the values from `ROUND.actions` upwards.
+ * Each random choice passes its own number to `draw`, so that the choices from one seed are independent. The numbers
+ * from `actions` upwards are for choices that are made once per action.
  */
 const ROUND = { step: 0, fault: 1, anyProcess: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
-/** Candidates are ordered by random ranks below this number. */
+/** `best` breaks ties between action instances with a random rank below this number. */
 const RANKS = 2 ** 20
 
-/** The process that takes a step: its argument `to` or `process`, or else the prefix of its action, as in `c1.ask`. */
+/** Guesses which process takes a step: the argument `to` or `process`, or else the `c1` in an action like `c1.ask`. */
 const actorOf = ({ name, parameters }: ModelCall): unknown => fieldOf(parameters, "to", "process") ?? name.split(".")[0]
 
 /**
@@ -93,7 +90,7 @@ export interface Burst {
   /** The action instance of its first step. */
   readonly first: number
   readonly kind: Kind
-  /** Whether it is a fault with all its consequences: a crash, the restart, and the recovery. */
+  /** Whether the burst is a fault with all its consequences: a crash, the restart, and the recovery. */
   readonly isWholeFault: boolean
   /** Uses a random number to choose the next step; -1 if the burst is over. */
   readonly next: (point: ChoicePoint, choice: number) => number
@@ -104,9 +101,9 @@ export class Bursts {
   readonly #transitions: Transitions
   /** Per action instance: the hash of the process that takes it. */
   readonly #actors: Array<number> = []
-  /** The actions that have been seen to be faults. They can only start a burst. */
+  /** The actions that have produced a fault so far. Such an action may start a burst, but never continues one. */
   readonly #faults = new Set<number>()
-  /** Per action: how many of its steps were taken within bursts, not counting the first step of a burst. */
+  /** Counts how often each action has continued a burst. Starting a burst does not count. */
   readonly #followed: Array<number>
 
   constructor(transitions: Transitions) {
@@ -149,8 +146,8 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const recovers = kind === WHOLE && this.#faults.has(ownAction)
-    // The action that has most often continued a burst may always continue this one. In a system, that action is
-    // message delivery. Other actions, such as timers and inputs, usually have to start a burst of their own.
+    // Choose which actions may continue this burst. The action that has continued bursts most often always may; in a
+    // system, that is message delivery. Timers, inputs and other actions usually need a burst of their own.
     const mostFrequent = this.#followed.indexOf(Math.max(...this.#followed))
     const mayContinue = this.#followed.map((_, action) =>
       action === mostFrequent || (waiting === "nothing" && action === ownAction) ||
@@ -163,8 +160,8 @@ export class Bursts {
       return actor === ownActor ? isItsTurn || recovers : isItsTurn && isAmong(takingPart, actor)
     }
     /**
-     * Lists the steps that could continue the burst and are pending. They are either enabled, or may become enabled,
-     * such as a delivery to a process that is down.
+     * Lists the pending steps that could continue the burst. That includes steps that may become enabled later, such as
+     * a delivery to a process that is down.
      */
     const pending = ({ isEnabled, open }: ChoicePoint): ReadonlyArray<number> =>
       [...open].filter((one) => mayFollow(one) && (this.#instance(one).elementFields.length > 0 || isEnabled(one)))
@@ -174,8 +171,8 @@ export class Bursts {
     return (point, choice) => {
       for (const one of holdsHalf ? pending(point) : []) if (isAmong(2, point.hashOf(one))) held.add(one)
       holdsHalf = false
-      // Other actions take priority over the most frequent one, which is usually message delivery. Otherwise a message
-      // would often arrive before those actions have run.
+      // Give the most frequent action, usually message delivery, the lowest priority. Otherwise messages would often
+      // arrive before any other action has run.
       const classOf = (one: number) =>
         held.has(one) || !mayFollow(one) ? -1 : Number(this.#actionOf(one) !== mostFrequent)
       for (;;) {

@@ -10,19 +10,13 @@ import type { Layout } from "../state/layout.ts"
 import { draw } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
 
-/**
- * The abstraction of a value keeps the value's contents down to this nesting depth. A deeper object is reduced to its
- * tag, or to its size if it has no tag.
- */
+/** An abstract value keeps this many levels of nesting. A deeper object becomes its tag, or else its size. */
 const DEPTH = 2
 
 /** All hashes in `AbstractState.facts` are below this number. */
 const HASHES = 2 ** 30
 
-/**
- * The abstraction of a value, which omits deep details and the digits in strings: `s1` and `s2` have the same
- * abstraction.
- */
+/** Abstracts a value by dropping deeply nested parts and the digits in strings. So `s1` and `s2` both become `s`. */
 const abstractionOf = (value: unknown, depth: number): string => {
   if (typeof value === "string") return value.replace(/\d+/g, "")
   if (typeof value !== "object" || value === null) return String(value)
@@ -35,28 +29,25 @@ const abstractionOf = (value: unknown, depth: number): string => {
 /** The abstraction of one state. */
 export interface AbstractState {
   /**
-   * One hash for each abstract value that occurs in the state. For the variables in `singles`, the hash also covers how
-   * many of them have that abstract value.
+   * Hashes of the abstract values that occur in the state. For variables that hold a single value, the hash includes a
+   * count, as in "two replicas are followers".
    */
   readonly facts: ReadonlySet<number>
   /**
-   * The hash of the abstract value of each variable that holds one value, such as the state of a process. Sets, bags,
-   * lists and channels are left out.
+   * Maps each single-valued field, such as the state of a process, to the hash of its abstract value. Sets, bags, lists
+   * and channels are left out.
    */
   readonly singles: ReadonlyMap<number, number>
 }
 
-/** Returns one hash for each pair of facts in the second state, unless both facts were already in `before`. */
+/** Hashes each pair of facts that holds now, but did not hold in `before`. */
 export const newPairs = (before: AbstractState, { facts }: AbstractState): ReadonlyArray<number> => {
   const pairs: Array<number> = []
   for (const one of facts) if (!before.facts.has(one)) { for (const other of facts) pairs.push((one + other) % HASHES) }
   return pairs
 }
 
-/**
- * Returns one hash for each variable whose abstract value differs between two states. It covers the old and the new
- * value.
- */
+/** Lists the changes of abstract values between two states. Each change is a hash of the old and the new value. */
 export const changes = (before: AbstractState, now: AbstractState): ReadonlyArray<number> =>
   [...before.singles].flatMap(([field, was]) => {
     const is = now.singles.get(field) ?? was
@@ -69,10 +60,7 @@ interface AbstractValue {
   readonly isSingle: boolean
 }
 
-/**
- * Abstracts states. The hashes do not depend on how states are packed, so those of different walkers of one model are
- * comparable.
- */
+/** Computes the abstractions of states. Its hashes ignore the layout, so all walkers of a model get the same ones. */
 export class CountingAbstraction {
   readonly #layout: Layout
   /**
@@ -90,7 +78,7 @@ export class CountingAbstraction {
     const counts = new Map<number, number>()
     const singles = new Map<number, number>()
     for (let field = 0; field < this.#layout.fieldCount; field++) {
-      // The field is constant, or has no bits in the layout yet.
+      // Skip a field without bits. It is either constant, or too new to have a place in the layout.
       if (this.#layout.mask[field] === 0) continue
       const abstracted = this.#valueAt(field, words, base)
       if (abstracted === null) continue
@@ -100,10 +88,7 @@ export class CountingAbstraction {
     return { facts: new Set(Array.from(counts, ([hash, count]) => draw(hash, count, HASHES))), singles }
   }
 
-  /**
-   * A cheap hash of the abstract values of all variables except sets and bags, regardless of which process has which
-   * value.
-   */
+  /** Computes a cheap hash of the abstract state. It ignores sets and bags, and which process has which value. */
   summary(words: Int32Array, base: number): number {
     let sum = 0
     for (const field of this.#layout.valueField) {
@@ -123,8 +108,8 @@ export class CountingAbstraction {
     const { kind, name, place } = layout.slots[layout.slotOf[field]]
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    // An array is represented by its first item. For a channel, that is its first message. Each position of a list is
-    // also stored as an array, which has one item or none.
+    // Abstract an array by its first item only, such as the first message of a channel. This also covers a position of
+    // a list, which is stored as an array of at most one item.
     const isSingle = kind === "value" && !Array.isArray(value)
     const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
     return shown.length === 0

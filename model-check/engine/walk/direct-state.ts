@@ -17,10 +17,7 @@ import { declared, type Path } from "../memo/views.ts"
 import { snapshot } from "../state/snapshot.ts"
 
 type Elements = ReadonlyArray<unknown>
-/**
- * The structure of a part of the state. A leaf is the index of a slot. A record maps each of its keys to the structure
- * of the part under that key.
- */
+/** Maps the state's nested records to slots. A leaf is a slot's index, and an inner node has one child per key. */
 type StateNode = number | ReadonlyMap<string, StateNode>
 
 /**
@@ -33,7 +30,7 @@ export const matches = (pattern: any, element: any): boolean => {
   return true
 }
 
-/** Sorts elements into the order in which all searches of the engine present a set. */
+/** Sorts the elements of a set, so that the model sees them in the same order as in any other search. */
 const sorted = (elements: Elements): Elements =>
   elements.length < 2 ? elements : elements.toSorted((one, other) => encode(one) < encode(other) ? -1 : 1)
 
@@ -74,11 +71,11 @@ const isPermutation = (one: Elements, other: Elements): boolean => {
 
 /** A call of a model's function whose result is cached. */
 export interface CachedCall {
-  /** Whether everything that the call has read is unchanged. */
+  /** Whether the cached result is still valid, because nothing that the call read has changed. */
   isCurrent: boolean
 }
 
-/** A change of one slot. Its new value or added elements are immutable copies that were checked against its domain. */
+/** A write to one slot. The values that it stores are immutable copies, already checked against the slot's domain. */
 type Write =
   | { readonly kind: "value"; readonly slot: number; readonly value: unknown }
   | { readonly kind: "function"; readonly slot: number; readonly update: (before: unknown) => unknown }
@@ -152,7 +149,7 @@ export class DirectState {
     })
   }
 
-  /** The elements of a set or a bag, oldest first. This is not logged as a read. */
+  /** Returns the elements of a set or bag, oldest first. The current call does not become dependent on the slot. */
   elements(slot: number): Elements {
     return this.#current.values[slot] as Elements
   }
@@ -187,9 +184,9 @@ export class DirectState {
         hasChanged = true
       } else if (this.#slots[slot].kind === "value") reordered.push(slot)
     }
-    // These slots got an equal value, possibly in another insertion order. If the step changes the state elsewhere,
-    // keep the new value, as plain JavaScript would. Otherwise restore the old value, because the compiled model could
-    // not replay a step that changes only an order.
+    // Handle the slots whose new value equals the old one, except perhaps for insertion order. If the step changes
+    // another slot, keep the new order, as plain JavaScript would. Otherwise restore the old value, because the
+    // compiled model cannot replay a step that changes only an order.
     for (const slot of reordered) {
       if (hasChanged) invalidate(readers[slot])
       else values[slot] = this.#previous.values[slot]
@@ -230,8 +227,8 @@ export class DirectState {
     const isWhole = Symbol.iterator in update
     const add: Array<unknown> = []
     for (const element of isWhole ? update : update.add ?? NO_ELEMENTS) {
-      // If the set already has an equal element, such as a timer that is set again, reuse that object. Steps are cached
-      // by the identity of their element, so their cached results stay valid.
+      // If the set already has an equal element, reuse that object. This happens when a timer is set again, for
+      // example. Steps are cached by the identity of their element, so reuse keeps their results valid.
       const known = this.#slots[slot].kind === "set" ? indexOf(this.elements(slot), element) : -1
       add.push(known < 0 ? this.#stored(slot, element) : this.elements(slot)[known])
     }
@@ -272,7 +269,7 @@ export class DirectState {
     return new Map(Array.from(parts, ([key, part]) => [key, this.#nodeOf(part, depth + 1)]))
   }
 
-  /** The getter of a part of the state. */
+  /** Creates the getter through which the model's functions read one part of the state. */
   #viewOf(node: StateNode, path: Path, version: Version): () => unknown {
     if (typeof node === "number") {
       const readers = version.readers[node]

@@ -1,5 +1,5 @@
 /**
- * Direct walks: the actions and properties of a system, called on plain values.
+ * A *direct walk* calls a system's actions and properties on plain values.
  *
  * A long walk of a large system almost never meets a local state or a message twice, so interning, fingerprints and
  * decision trees cost more than they save. A direct walk has none of them, and runs only the steps that it tries.
@@ -58,9 +58,8 @@ const bindings = (layout: Layout, of: string, parameters: DependentParameters): 
 }
 
 /**
- * Whether an action has the same argument bindings in all states. An input of a process (an action with a dot in its
- * name) may have parameters that depend on each other. It still qualifies, unless a parameter ranges over a set in the
- * state.
+ * Whether an action has the same instances in every state. Dependent parameters are allowed only in a process's inputs,
+ * such as `c1.ask`. No parameter may range over a set in the state.
  */
 const hasFixedSteps = (name: string, { parameters }: Action<any>): boolean =>
   isStatic(parameters) || (name.includes(".") && !Object.values(parameters).some(isEach))
@@ -70,7 +69,7 @@ const rangesOverOneSet = ({ parameters }: Action<any>): boolean => {
   return all.length === 1 && isEach(all[0])
 }
 
-/** The reason why a model cannot have direct walks, as a phrase such as "is not a system". Undefined if it can. */
+/** Explains why direct walks cannot run a model, such as "is not a system". Returns `undefined` if they can. */
 export const obstacleToDirectWalks = ({ actions, constraint, numbers, processes }: AnyModel): string | undefined => {
   if (processes === undefined) return "is not a system"
   if ((constraint ?? numbers) !== undefined) return "has a constraint or a view"
@@ -83,8 +82,8 @@ const isCheckedAtEachStep = (property: Property): property is StateProperty | St
   (property.about === "states" || property.about === "steps") && isStatic(property.parameters)
 
 /**
- * Whether a direct walk evaluates every property that a compiled walk does. Direct walks omit refinements, liveness,
- * and properties with parameters that depend on the state. No walk evaluates a property of the whole graph.
+ * Whether direct walks check all of this model's properties that memoised walks check. Direct walks skip refinements,
+ * liveness, and properties with state-dependent parameters. Neither kind checks a property of the whole graph.
  */
 export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
   Object.values(properties).every((one) => one.about === "ends" || one.about === "graph" || isCheckedAtEachStep(one))
@@ -94,12 +93,12 @@ export class DirectWalker {
   /** The candidate steps of each action, by the action's name. */
   readonly candidates: ReadonlyMap<string, Candidates>
   /**
-   * The remarks for the report that steps have triggered, and the errors that steps have caught. The strings have the
-   * same format as in `Transitions.milestones`, so that the two sets can be merged.
+   * Collects notes for the report: the remarks that steps have triggered, and the errors that they have caught. It uses
+   * the format of `Transitions.milestones`, so that the two sets can be merged.
    */
   readonly remarks = new Set<string>()
   readonly state: DirectState
-  /** The steps of this walk, including one that has thrown. */
+  /** The steps of this walk. If a step has thrown an error, it is the last entry. */
   path: Array<DirectStep> = []
   /** The `reachable` properties that this walk has reached. */
   reached = new Set<string>()
@@ -112,10 +111,10 @@ export class DirectWalker {
   readonly #checks: Array<Check> = []
   /** The checks that this walk has not decided. */
   #open: ReadonlyArray<Check> = []
-  /** For each action that ranges over a set, the steps that this walk has created, keyed by set element. */
+  /** Caches this walk's steps by set element. There is one map for each action that ranges over a set. */
   readonly #steps: Array<Map<unknown, DirectStep>> = []
 
-  /** @throws a ModelError if the model is invalid, or is not that of a system. */
+  /** @throws a ModelError if the model is invalid, or direct walks cannot run it. */
   constructor(model: AnyModel, onCall?: (call: ModelCall) => void) {
     const obstacle = obstacleToDirectWalks(model)
     if (obstacle !== undefined) {
@@ -190,7 +189,7 @@ export class DirectWalker {
     }
   }
 
-  /** Checks the properties of terminal states. Call it in a state that only a fault can leave. */
+  /** Checks the deadlock properties. Call it when no step other than a fault can change the state. */
   checkTerminal(): void {
     for (const [name, property] of Object.entries(this.#model.properties)) {
       if (property.about !== "ends") continue

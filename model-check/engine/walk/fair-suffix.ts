@@ -12,18 +12,18 @@ import type { StepTraits } from "./step-traits.ts"
 /** The suffix ends after this many consecutive steps to states that it has already visited. */
 const MAX_REVISITS = 48
 /**
- * The number of steps after a timeout during which ordinary steps take priority over the next timeout. Each walk picks
- * one entry. The delay is bounded, so that no timer starves.
+ * After a timeout, ordinary steps take priority over further timeouts for a while. Each walk picks one of these delays,
+ * in steps. The delay is bounded, so that no timer starves.
  */
 const TIMEOUT_DELAYS = [0, 64, 64, 64]
-/** Ties are broken by a random rank below this. */
+/** Among steps that have waited equally long, a random rank below this number decides. */
 const TIES = 2 ** 16
 
 /** A round-robin scheduler without faults, for the rest of one walk. */
 export const fairSuffix = (traits: StepTraits, random: Random): Scheduler => {
   const seed = random.seed()
   const timeoutDelay = random.oneOf(TIMEOUT_DELAYS)
-  // Actions that are not fair, such as inputs, are optional. A counterexample may need to take them, or to omit them.
+  // Decide at random whether to take actions without fairness, such as inputs. A counterexample may need either choice.
   const takesOptional = random.chance(0.6)
   const lastTaken = new Map<number, number>()
   const visited = new Set<number>()

@@ -1,6 +1,6 @@
 /**
- * Fault profiles: the random settings of one walk of a system. Each profile makes one pattern of faults frequent, since
- * a bug that needs a pattern several times is rarely found by an even mix.
+ * A fault profile holds the random settings for one walk of a system. Each profile makes one pattern of faults
+ * frequent. Some bugs need the same pattern several times, which an even mix of faults rarely produces.
  *
  * @module
  */
@@ -8,12 +8,9 @@ import type { Random } from "./random.ts"
 
 /** The probabilities with which a walk disturbs the system. */
 interface Disturbances {
-  /** The probability that a phase partitions off some processes, in one direction or in both. */
+  /** The probability that a phase of the walk has a network partition, which may be one-way. */
   readonly partition: number
-  /**
-   * The probability that a broadcast misses a recipient, whose message is then lost or delayed. It is applied to each
-   * message in turn, until one message of the broadcast has been missed.
-   */
+  /** The probability that a message of a broadcast is lost or delayed. This hits at most one message per broadcast. */
   readonly miss: number
   /** The probability that a message is delayed for many steps. */
   readonly delay: number
@@ -49,15 +46,16 @@ export interface Profile extends Disturbances {
   /** The probability that a step ends a fault: a restart, or the healing of a partition. */
   readonly recovery: number
   /**
-   * The maximum length of a phase, in steps. A phase is a period in which the partition, if any, stays the same. The
-   * same number limits the delay of a message, which for a missed or partitioned one counts from the end of the phase.
+   * The maximum number of steps in a phase, during which the network partition stays the same. It is also the maximum
+   * delay of a message. For a message that is blocked by a partition or missed by a broadcast, the delay starts when
+   * the phase ends.
    */
   readonly span: number
   /** The number of undisturbed steps at the start. */
   readonly onset: number
   /**
-   * The probability that an input has the walk's preferred arguments, for example so that all participants vote the
-   * same way.
+   * Each walk prefers certain arguments for an input, for example so that all participants vote the same way. This is
+   * the probability that an input uses them.
    */
   readonly habit: number
   /** The seed that determines the preferred arguments, and which inputs are frequent. */

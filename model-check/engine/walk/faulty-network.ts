@@ -1,8 +1,8 @@
 /**
  * The network of a direct walk under a fault profile: it delivers, reorders, delays and loses messages.
  *
- * A message that is blocked by a partition, or missed by a broadcast, is lost if the model's budget allows that.
- * Otherwise it is delayed.
+ * A partition may block a message, and a broadcast may miss a recipient. The message is then usually lost, if the
+ * model's fault budget allows that. Otherwise it is delayed.
  *
  * @module
  */
@@ -10,10 +10,7 @@ import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
 import type { Profile } from "./fault-profiles.ts"
 import type { Random } from "./random.ts"
 
-/**
- * The scheduler scans an action's steps cyclically, from a random offset. Offsets are below this bound, so that V8
- * stores them as small integers.
- */
+/** A scan of an action's steps starts at a random offset below this. The bound keeps offsets in V8's small integers. */
 export const OFFSETS = 2 ** 30
 
 interface Link {
@@ -35,10 +32,10 @@ export class FaultyNetwork {
   readonly #deliveries: Candidates
   /** The steps that lose a message. They list the messages in the same order as `#deliveries`. */
   readonly #losses: Candidates
-  /** For each delayed delivery: the length that the walk must reach before the delivery is tried again. */
+  /** Maps each delayed delivery to the time at which it is tried again. Time is counted in steps of the walk. */
   readonly #delayedUntil = new Map<DirectStep, number>()
   #isPartitioned: (link: Link) => boolean = NO_PARTITION
-  /** The length of the walk at which the current partition, if any, is replaced. */
+  /** After this many steps of the walk, the next phase starts and chooses a new partition, or none. */
   #phaseEnd = 0
   /** The sender of the message that was examined last. */
   #sender: string | undefined

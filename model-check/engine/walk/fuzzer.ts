@@ -35,7 +35,7 @@ const STEPS_PER_BURST = 4
 
 /** The first steps of an earlier walk. */
 interface Prefix {
-  /** The number that chooses the initial state. */
+  /** The random number that selects the walk's initial state. */
   readonly start: number
   /** The hashes of all steps of the earlier walk. */
   readonly path: ReadonlyArray<number>
@@ -54,8 +54,8 @@ export class Fuzzer {
   /** The share of walks that end in a fair suffix. */
   readonly #fairSuffixShare: number
   /**
-   * The minimum number of steps before the fair suffix. It is 0 only if the model has liveness properties, since a
-   * behaviour that stutters from the start can violate those.
+   * The minimum number of steps before the fair suffix. It is 0 only for a model with liveness properties, which a
+   * behaviour can violate by stuttering from the start.
    */
   readonly #minSteps: number
 
@@ -98,8 +98,8 @@ export class Fuzzer {
     const [traits, abstraction] = [this.#traitsOf(walker), this.#abstractionOf(walker)]
     const { path: earlier = [], start = random.seed(), steps: replayed = 0 } = prefix ?? {}
     const endsFairly = random.chance(this.#fairSuffixShare)
-    // `own` is the number of steps that the swarm scheduler chooses after the replayed prefix. It is usually small:
-    // short walks are cheap, and most bugs are near a new state. A fair suffix also needs part of the remaining depth.
+    // Choose how many steps the swarm scheduler adds to the replayed prefix. Prefer few, because short walks are cheap
+    // and most bugs are near a new state. Also leave room for the fair suffix, if there is one.
     const room = Math.max(0, depth - replayed)
     const own = endsFairly
       ? Math.max(this.#minSteps - replayed, random.below(1 + Math.floor(room / random.oneOf([2, 4, 8]))))

@@ -20,16 +20,17 @@ export interface Goal {
 }
 
 /**
- * The goal coverage of one fuzzing run. A goal is *due* once its trigger (`after`) has held in a walk, or from the
- * start if it has no trigger. A property is *met* once its goal holds while it is due, for at least one binding of its
- * parameters.
+ * Tracks which liveness goals a fuzzing run has met. A goal is *due* once its trigger (`after`) has held in a walk.
+ * Without a trigger, it is always due. A property is *met* once a due goal holds, for any choice of arguments.
  */
 export class GoalCoverage {
-  /** The properties whose goal has been due. */
+  /** The properties whose goal some walk has had to wait for. */
   readonly #due = new Set<string>()
   readonly #met = new Set<string>()
 
-  /** An observer for the states of one walk. It skips met properties, so most walks evaluate nothing. */
+  /**
+   * Returns a function to call on each state of one walk. It skips goals already met, so it usually evaluates nothing.
+   */
   observer(goals: ReadonlyArray<Goal>): (point: ChoicePoint) => void {
     const open = goals.filter(({ property }) => !this.#met.has(property)).map((goal) => ({ goal, isDue: false }))
     return (point) => {
@@ -42,7 +43,7 @@ export class GoalCoverage {
     }
   }
 
-  /** A remark for each property that was due and never met. */
+  /** Returns a remark for each property whose goal was required in some walk, but reached in none. */
   remarks(): ReadonlyArray<Remark> {
     return Array.from(this.#due.difference(this.#met), (property) => ({
       kind: "search",

@@ -28,7 +28,7 @@ import type { Walker, WalkerOptions } from "./walker.ts"
  * @category Fuzzing
  */
 export interface GuidedWalk extends Walk {
-  /** The numbers: `walks(model)(...segments)` is the same walk. */
+  /** The numbers that replay this walk: pass them as `walks(model)(...segments)`. */
   readonly segments: Segments
 }
 
@@ -72,12 +72,12 @@ const RESTART_ONE_IN = 8
 const TOURNAMENT_SIZE = 6
 
 /**
- * The `round` argument of `draw` for deciding whether a walk makes some action instances rare. `SLOWNESS + 1` draws the
- * seed that selects those instances.
+ * The number that a walk passes to `draw` to decide whether it makes some action instances rare. It passes
+ * `SLOWNESS + 1` to choose those instances.
  */
 const SLOWNESS = TOURNAMENT_SIZE + 1
 
-/** The first steps of a walk. */
+/** Cuts a walk's numbers down to its first `steps` steps. */
 const prefixOf = (segments: Segments, steps: number): Segments => {
   const taken: Array<ReadonlyArray<number>> = []
   let left = steps
@@ -89,10 +89,7 @@ const prefixOf = (segments: Segments, steps: number): Segments => {
   return taken
 }
 
-/**
- * The random numbers for the walk with index `walk` in a run with this seed: a swarm seed, and one number for each of
- * `steps` steps.
- */
+/** Generates the random numbers for one walk of a run: a swarm seed, and then one number per step. */
 export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyArray<number> => {
   const from = draw(seed, walk, 2 ** 32)
   return Array.from({ length: steps + 1 }, (_, step) => draw(from, step, 2 ** 32))
@@ -194,15 +191,15 @@ export class GuidedWalker {
 }
 
 /**
- * Creates a function that makes coverage-guided walks: each may continue an earlier one from a state that was new.
+ * Creates a function that makes coverage-guided walks. A walk may continue from a new state that an earlier walk found.
  *
  * @param model - the model; it may be infinite.
  * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts`
  * instead runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by
  * default.
- * @returns a function that makes a walk. `choices` has a swarm seed and then one number per step, which bounds the length
- *   including the replayed prefix. A walk depends on those before it, so reproduce it by its `segments`. The function
- *   throws a ModelError if the model is invalid.
+ * @returns a function that makes a walk from `choices`: a swarm seed, and then one number per step. The walk has no
+ *   more steps than that, including those that it replays. It depends on earlier walks, so use its `segments` to
+ *   reproduce it. The function throws a ModelError if the model is invalid.
  * @throws a ModelError if an initial state is invalid.
  *
  * @example

@@ -1,5 +1,5 @@
 /**
- * Bounded liveness: finds a fair lasso in one walk that violates a liveness property.
+ * Bounded liveness checking: searches a single walk for a fair lasso that violates a liveness property.
  *
  * A walk that returns to a state can repeat the steps in between forever. A walk that reaches an *idle* state, in which
  * no fair step is enabled, can stop there. Either is a counterexample only if it is fair, and is not caused by a bound
@@ -37,26 +37,20 @@ export interface FoundLasso {
   /** The same walk as a trace, with its `loop`. */
   readonly trace: Trace
   /**
-   * For each fairness obligation that is enabled in the cycle: the step at which it is fulfilled or disabled. Absent if
-   * the model has a view (a counter abstraction), because a view may rename the obligations.
+   * Shows that the cycle is fair: for each obligation that it enables, a step that fulfils or disables it. Absent if
+   * the model has a view, because a view may rename obligations.
    */
   readonly fairness?: ReadonlyArray<FairnessWitness>
 }
 
-/**
- * A position in the walk at which a lasso could end. A fair cycle that ends there, and starts at `from` or later,
- * violates the property.
- */
+/** A possible lasso. Any fair cycle violates `property` if it starts at position `from` or later, and ends at `end`. */
 interface Candidate {
   readonly property: string
   readonly from: number
   readonly end: number
 }
 
-/**
- * The obligations (fairness assumptions with their arguments bound) that are enabled in one state of the walk, and
- * those that are fulfilled there.
- */
+/** The fairness obligations that are enabled in one state of the walk, and those that are fulfilled there. */
 interface FairnessRecord {
   readonly enabled: ReadonlySet<number>
   /** The obligations that are fulfilled by the walk's next step, or by any stuttering step from this state. */
@@ -73,7 +67,7 @@ export class LassoFinder {
   readonly #walker: Walker
   readonly #goals: Array<Goal> = []
   readonly #obligations: Obligations
-  /** Whether a bound of the model, such as the horizon of its clock, may be all that prevents progress in a state. */
+  /** Whether a state may be stuck only because the model has hit a bound, such as the horizon of its clock. */
   readonly #isBounded: Predicate
 
   /** @throws a ModelError. */
@@ -106,7 +100,7 @@ export class LassoFinder {
   }
 
   /**
-   * The first lasso in a walk that violates one of the wanted properties. Steps that are not enabled are skipped.
+   * Searches a walk for a lasso that violates a wanted property, and returns the first. Disabled steps are skipped.
    *
    * @param coverage - records the goals that the walk meets.
    * @throws a ModelError.
@@ -120,7 +114,7 @@ export class LassoFinder {
     const observe = coverage?.observer(goals)
     const fingerprints: Array<number> = []
     const firstVisit = new Map<number, number>()
-    /** Per goal: the positions of the repeated or idle states in which it does not hold. */
+    /** For each goal, the positions where a lasso could end: the state is repeated or idle, and the goal is false. */
     const ends = new Map<Goal, Array<number>>()
     this.#walker.follow(given, (point, at) => {
       observe?.(point)
@@ -153,7 +147,7 @@ export class LassoFinder {
   }
 
   /**
-   * The first lasso of each property that a walk violates.
+   * Searches a walk for lassos, and returns the first one for each violated property.
    *
    * @throws a ModelError.
    */
@@ -169,9 +163,8 @@ export class LassoFinder {
   }
 
   /**
-   * Evaluates the liveness properties along the walk, and returns the positions in `ends` at which a lasso could
-   * violate a property, earliest first. At such a position the property requires its goal, but the goal has not been
-   * met.
+   * Replays the walk, and keeps those positions in `ends` at which a property is still waiting for its goal. Only there
+   * can a lasso violate the property. The result is in the order of the walk.
    */
   #candidates({ start, taken }: WalkPath, ends: ReadonlyMap<Goal, ReadonlyArray<number>>): ReadonlyArray<Candidate> {
     if (ends.size === 0) return []
@@ -193,7 +186,7 @@ export class LassoFinder {
     return candidates
   }
 
-  /** The fairness records of the states in any candidate's cycle, by position in the walk. */
+  /** Replays the walk, and records the fairness obligations at each position that some candidate's cycle covers. */
   #records({ start, taken }: WalkPath, candidates: ReadonlyArray<Candidate>): ReadonlyArray<FairnessRecord> {
     if (candidates.length === 0) return []
     const isNeeded = new Uint8Array(candidates.at(-1)!.end + 1)
@@ -224,7 +217,7 @@ export class LassoFinder {
     return records
   }
 
-  /** The start of the shortest cycle that ends at `end`, starts at `from` or later, and appears to be fair. */
+  /** Looks for the shortest cycle between `from` and `end` that closes at `end` and seems fair. Returns its start. */
   #fairLoop(
     records: ReadonlyArray<FairnessRecord>,
     fingerprints: ReadonlyArray<number>,
@@ -232,14 +225,11 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (records[end].enabled.size === 0) return end
-    // Under a view (a counter abstraction), a step may rename a fairness obligation, which can count as fulfilling it.
-    // This quick filter cannot see that; only `validateLasso` can. So under a view, the filter treats strong fairness
-    // as weak fairness.
+    // If the model has a view, treat strong fairness as weak, and leave the decision to `validateLasso`. Under a view,
+    // a step may fulfil an obligation by renaming it, which this quick filter cannot see.
     const isStrict = this.#model.numbers === undefined
     const met = new Set<number>()
-    /**
-     * For each fairness obligation that the cycle has not fulfilled: the number of the cycle's states that enable it.
-     */
+    /** Counts how many states of the cycle enable each obligation. Fulfilled obligations are removed. */
     const unfulfilled = new Map<number, number>()
     for (let loop = end - 1; loop >= from && records[loop].mayRecur; loop--) {
       const { fulfilled, enabled } = records[loop]

@@ -22,7 +22,7 @@ export interface LassoVerdict {
   readonly difference: { readonly step: number; readonly reason: string } | undefined
 }
 
-/** The states of a behaviour of the model. */
+/** Replays a trace on the compiled model, and returns its states. */
 const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArray<CompiledState> => {
   const [first, ...others] = steps
   const start = compiled.model.initial.map((_, index) => compiled.initial(index))
@@ -35,11 +35,11 @@ const compiledStates = (compiled: CompiledModel, { steps }: Trace): ReadonlyArra
 }
 
 /**
- * The reason why a cycle cannot repeat forever, if there is one: it never fulfils some fairness obligation, or one of
- * its steps cannot recur.
+ * Explains why a cycle cannot repeat forever, or returns `undefined` if it can. Either the cycle never fulfils some
+ * fairness obligation, or one of its steps cannot recur.
  *
- * A behaviour can alternate between all steps that connect two states of the cycle, and can insert any self-loop. So
- * all these steps count as taken, whichever of them the trace names.
+ * Several steps may lead from one state of the cycle to the next. A behaviour can alternate between them, and can
+ * insert any self-loop. So all these steps count as taken, not only those in the trace.
  */
 const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>): string | undefined => {
   const obligations = new Obligations(compiled.model, compiled.transitions)
@@ -53,9 +53,8 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
       usable: steps.filter(({ to }) => to === next || to === here),
     }
   })
-  // Some steps can recur forever only if certain fairness obligations (their `needs`) are fulfilled infinitely often.
-  // Compute the steps that can recur as a greatest fixed point: repeatedly drop each step whose needs the remaining
-  // steps do not fulfil.
+  // Find the steps that can recur forever. A step may need certain obligations to be fulfilled infinitely often. So
+  // drop each step whose `needs` the remaining steps do not fulfil, and repeat until nothing changes.
   let recurring = states.flatMap(({ usable }) => usable).filter((step) => effectOf(step).mayRecur)
   let fulfilled = new Set<number>()
   for (let before = -1; before !== recurring.length;) {
@@ -80,10 +79,7 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
     : `${action} is a fault, and faults end`
 }
 
-/**
- * Whether a behaviour violates a liveness property. It consists of `states`, with the states from index `loop` on
- * repeated forever.
- */
+/** Whether a lasso violates a liveness property. The lasso's cycle is `states.slice(loop)`. */
 const isViolated = (
   { after, holds, kind }: Liveness,
   is: (predicate: Liveness["holds"], state: PlainState) => boolean,
@@ -108,10 +104,7 @@ const isViolated = (
   }
 }
 
-/**
- * The first liveness property that a behaviour violates. The behaviour consists of `states`, with the states from index
- * `loop` on repeated forever.
- */
+/** Returns the first liveness property that a lasso violates. The lasso's cycle is `states.slice(loop)`. */
 const livenessViolation = (
   model: AnyModel,
   { layout }: CompiledModel,
@@ -134,7 +127,7 @@ const livenessViolation = (
 }
 
 /**
- * Checks an infinite behaviour of a model.
+ * Checks whether a lasso can repeat forever, and whether it then violates a liveness property.
  *
  * @param trace - a behaviour of the model, with its `loop`.
  * @throws a ModelError.

@@ -1,16 +1,15 @@
 /**
- * Novelty search. A *feature* is a hash of some abstract fact about a state or a burst. For each feature that walks
- * have produced, the archive keeps the position in a walk that is nearest to the start and has that feature. Walks
- * continue only from these positions (Lipovetzky and Geffner, *Width and serialization of classical planning problems*,
- * ECAI 2012).
+ * Novelty search (Lipovetzky and Geffner, *Width and serialization of classical planning problems*, ECAI 2012). A
+ * *feature* is a hash of an abstract fact about a state or a burst. For each feature, an archive keeps the shortest
+ * walk prefix that has produced it. New walks continue only from these prefixes.
  *
  * @module
  */
 import { draw } from "./random.ts"
 
 /**
- * A walk may continue an earlier walk from a position that is at most this many bursts from the initial state. Nearer
- * positions are picked more often, because the many distant positions would otherwise dominate.
+ * A new walk reuses at most this many bursts of an earlier walk. Short prefixes are picked more often, because the many
+ * long ones would otherwise dominate.
  */
 const MAX_DEPTH = 24
 /**
@@ -21,13 +20,10 @@ const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
 const MAX_FEATURES = 2 ** 20
 
-/**
- * The `round` arguments of `draw` with which `pick` chooses a distance. The values below `TOURNAMENT_SIZE` are taken,
- * because `pick` draws its candidate features with them.
- */
+/** The numbers that `pick` passes to `draw` to choose a distance. Its tournament already uses all lower numbers. */
 const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
-/** The distance of a position from the start, in bursts (at least one). Steps break ties. */
+/** How far a position in a walk is from the start. Compare `bursts` first, which is at least 1, and then `steps`. */
 interface Distance {
   readonly bursts: number
   readonly steps: number
@@ -38,22 +34,22 @@ interface FeatureEntry<P> {
   nearest: P
   /** The number of walks that have produced the feature. */
   found: number
-  /** How often `nearest` was picked, on behalf of this feature, as the starting point of a new walk. */
+  /** How often this feature has been picked as the starting point of a new walk. */
   picked: number
 }
 
-/** The feature with the lowest score is picked, which favours rare and little-used ones. */
+/** Scores a feature for `pick`. The lowest score wins, which favours features that are rarely found or picked. */
 const usageScore = ({ found, picked }: FeatureEntry<unknown>): number => (1 + picked) * Math.log(1 + found)
 
 /**
- * Stores the positions from which later walks can continue. For each feature (a hash of an abstract fact), it keeps the
- * position `P` that has the feature and is nearest to the initial state.
+ * Stores the positions from which later walks can continue. A *feature* is a hash of an abstract fact about a position.
+ * For each feature, the archive keeps the position nearest to the initial state.
  */
 export class NoveltyArchive<P extends Distance> {
   readonly #known = new Map<number, FeatureEntry<P>>()
   /**
-   * The features, grouped by distance. Layer `i` lists the features that walks have reached in `i + 1` bursts, and no
-   * fewer. If a feature is later reached in fewer bursts, its old entry stays until `pick` draws and removes it.
+   * Groups the features by distance: layer `i` has those that take `i + 1` bursts to reach. A feature that moves to a
+   * nearer layer leaves a stale entry behind, which `pick` removes when it draws it.
    */
   readonly #layers: Array<Array<FeatureEntry<P>>> = []
 

@@ -19,9 +19,9 @@ import { NO_STEP } from "./scheduler.ts"
 import type { Walk, WalkPath } from "./walk.ts"
 import type { Walker, WalkerOptions } from "./walker.ts"
 
-/** By default, faults occur in up to this share of the depth. The rest is left for recovery. */
+/** By default, faults are confined to this first fraction of a walk's depth. The rest is left for recovery. */
 const FAULTY_SHARE = 1 / 3
-/** The number of steps that may be spent on shrinking the part of a counterexample before its fair suffix. */
+/** Shrinking the faulty part of a counterexample may take this many steps in total. */
 const SHRINK_EFFORT = 100_000
 
 /** The result of a walk. */

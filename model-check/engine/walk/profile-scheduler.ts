@@ -13,7 +13,7 @@ import { FaultyNetwork, linkOf, OFFSETS } from "./faulty-network.ts"
 import { draw, type Random } from "./random.ts"
 import { hashOf } from "./rendezvous.ts"
 
-/** The action by which a model itself ends all faults, if it has one. It starts the fair suffix. */
+/** A model may have an action with this name that ends all faults. The fair suffix takes it first. */
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
 /**
@@ -26,7 +26,7 @@ const CRASH_AFTER_INPUT = 4
 /** The fair suffix fires a timer after at most this many other steps. */
 const PATIENCE = 64
 
-/** The process that takes a delivery, a timeout or an input. */
+/** Returns the process that handles a delivery, a timeout or an input. */
 const actorOf = (step: DirectStep): string =>
   linkOf(step)?.to ?? Object(step.parameters["timer"]).process ?? step.name.split(".")[0]
 
@@ -39,7 +39,7 @@ export class ProfileScheduler {
   readonly #faults: ReadonlyArray<string>
   readonly #crashesInStep: ReadonlyArray<string>
   readonly #inputs: ReadonlyArray<string>
-  /** Per input: a hash of its name that is the same for all replicas. */
+  /** Maps each input to a hash of its name without digits. So `c1.ask` and `c2.ask` get the same hash. */
   readonly #kinds: ReadonlyMap<string, number>
 
   constructor({ actions, processes = [] }: AnyModel, walker: DirectWalker) {
@@ -97,11 +97,12 @@ export class ProfileScheduler {
     }
   }
 
-  /** At the rates of the profile, takes a fault, a recovery or an early timeout. */
+  /** Randomly takes a fault, a recovery or an early timeout, at the profile's rates. Returns whether it took a step. */
   #disturbance(random: Random, { crash, earlyTimeout, fault, recovery }: Profile): boolean {
     const last = this.#walker.path.at(-1)
     const isLastActor = ({ parameters }: DirectStep): boolean => parameters["process"] === (last && actorOf(last))
-    // Unsent messages and unsynced writes can be lost only between a crash and the restart.
+    // Check whether the last step may have been a crash. Unsent messages and unsynced writes can be lost only between a
+    // crash and the restart.
     const mayHaveCrashed = last?.action.fault !== undefined && last.name !== "lose"
     const isAfterInput = last !== undefined && this.#kinds.has(last.name)
     return (mayHaveCrashed && random.chance(0.5) && this.#any(random, ["loseUnsent", "loseUnforced"], true)) ||
@@ -135,7 +136,7 @@ export class ProfileScheduler {
     return false
   }
 
-  /** Takes the first possible step of an action, searching cyclically from an index. */
+  /** Takes the first possible step of an action. The search starts at index `start`, and wraps around. */
   #first(action: string, start: number, isFault: boolean, isWanted: (step: DirectStep) => boolean = always): boolean {
     const { at, count } = this.#walker.candidatesOf(action)
     for (let offset = 0, all = count(); offset < all; offset++) {

@@ -35,7 +35,7 @@ export class Random {
     return this.seed() < probability * 2 ** 32
   }
 
-  /** One of the options; one that is listed twice is twice as likely. */
+  /** Picks one of the options at random. List an option twice to make it twice as likely. */
   oneOf<const A>(options: ReadonlyArray<A>): A {
     return options[this.below(options.length)]
   }

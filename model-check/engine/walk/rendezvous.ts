@@ -1,9 +1,9 @@
 /**
- * How a list of numbers determines a walk. Users store these numbers: their meaning must never change.
+ * Defines how a list of numbers determines a walk. Users store these numbers, so their meaning must never change.
  *
- * Each number chooses a step by *rendezvous hashing*: every step is ranked by a hash of the number and of the step's
- * name and arguments, and the enabled step of highest rank is taken. So a number tends to select the same step wherever
- * that step is enabled, and a walk shrinks well when numbers are removed.
+ * Each number chooses a step by *rendezvous hashing*. It is hashed with each step's name and arguments, and the enabled
+ * step with the highest hash wins. So a number tends to select the same step wherever that step is enabled, and a walk
+ * shrinks well when numbers are removed.
  *
  * The numbers come in *segments*. The first number of a segment is a *swarm seed*, which takes no step and makes some
  * actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all
@@ -26,7 +26,7 @@ import type { ChoicePoint } from "./scheduler.ts"
  */
 export type Segments = ReadonlyArray<ReadonlyArray<number>>
 
-/** A hash of a value, which is the same on every machine. */
+/** Hashes a value. The result is the same on every machine. */
 export const hashOf = (of: string, value: unknown): number => key(0, [of], encode(value))[0]
 
 /** Mixes a choice and a hash into 32 bits, with the finalizer of MurmurHash3. */
@@ -37,7 +37,7 @@ const mix = (choice: number, hash: number): number => {
   return (mixed ^ (mixed >>> 16)) >>> 0
 }
 
-/** A number in (0, 1] from a choice and a hash. */
+/** Hashes two integers to a pseudo-random number in (0, 1]. */
 const uniform = (choice: number, hash: number): number => (mix(choice, hash) + 1) / 2 ** 32
 
 const smallest = (matches: (number: number) => boolean): number => {
@@ -58,7 +58,7 @@ export const SLOW = 2 ** 32
 /** The rarity (inverse weight) that a seed gives to the action or action instance with this hash. */
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
-/** Translates between the numbers of a walk and the initial states and action instances of one compiled model. */
+/** Translates a walk's numbers into an initial state and action instances, and back. It serves one compiled model. */
 export class Rendezvous {
   readonly #transitions: Transitions
   readonly #initialHashes: ReadonlyArray<number>
@@ -76,7 +76,7 @@ export class Rendezvous {
     this.#actionHashes = transitions.actions.map((action) => hashOf("action", action))
   }
 
-  /** The hash of each action instance's name and arguments. Reading it adds the instances that were created since. */
+  /** The hash of each action instance's name and arguments. The getter first hashes any new instances. */
   get hashes(): ReadonlyArray<number> {
     const { instances } = this.#transitions
     for (let number = this.#hashes.length; number < instances.length; number++) {
@@ -86,7 +86,7 @@ export class Rendezvous {
     return this.#hashes
   }
 
-  /** The initial state that a number chooses. */
+  /** Returns the index of the initial state that a random number selects. */
   startOf(choice: number): number {
     const ranks = this.#initialHashes.map((hash) => mix(choice, hash))
     return ranks.indexOf(maximum(ranks))
@@ -103,7 +103,7 @@ export class Rendezvous {
     this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
   }
 
-  /** The action instance of highest rank that may be taken, or -1. */
+  /** Returns the action instance that the number `choice` selects, or -1 if `mayTake` rejects them all. */
   pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
     const { hashes } = this
     let best = -1
@@ -120,8 +120,8 @@ export class Rendezvous {
   }
 
   /**
-   * The rank of an action instance for the random number `choice`. The rank is a negated exponential variate, scaled by
-   * the instance's rarity. So the chance of ranking highest is inversely proportional to the rarity.
+   * Ranks an action instance for the random number `choice`. This is a race of exponential clocks, with the times
+   * negated. So an instance that is four times as rare is a quarter as likely to rank highest.
    */
   #rank(choice: number, instance: number): number {
     const hash = this.#hashes[instance]
@@ -130,10 +130,10 @@ export class Rendezvous {
   }
 
   /**
-   * The smallest number for which `pick` chooses this action instance. Finding it evaluates nearly all other instances.
+   * Finds the smallest number that makes `pick` choose this action instance. It evaluates nearly all other instances.
    */
   numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
-    // Many numbers are tried in one state, so each instance is evaluated once, and dropped if it is disabled.
+    // The search below tries many numbers. So remember which instances are enabled, to evaluate each only once.
     const [candidates, enabled] = [new Set(open), new Set<number>()]
     const mayTake = (one: number): boolean => {
       if (enabled.has(one) || isEnabled(one)) enabled.add(one)

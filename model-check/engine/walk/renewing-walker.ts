@@ -29,7 +29,7 @@ export class RenewingWalker {
     return this.#walker
   }
 
-  /** The walker for the next walk. A new one numbers the action instances differently from earlier walks. */
+  /** Returns the walker for the next walk, replacing it if it is full. A replacement renumbers the action instances. */
   next(): Walker {
     if (!this.#walker.full) return this.#walker
     this.#formerCalls = this.userCalls
@@ -45,7 +45,7 @@ export class RenewingWalker {
     return { held, peak: Math.max(peak, this.#formerPeak) }
   }
 
-  /** The milestones that steps have reached: markers that actions attach to their updates, for example for coverage. */
+  /** The milestones reached in all walks so far. A milestone is a marker that an action attaches to its update. */
   get milestones(): ReadonlySet<string> {
     return this.#formerMilestones.union(this.#walker.milestones)
   }

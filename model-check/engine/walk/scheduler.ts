@@ -4,7 +4,7 @@
  * @module
  */
 
-/** The state at `words[base]`, in which a scheduler chooses the next step. */
+/** A state in which a scheduler chooses the next step. Its vector starts at `words[base]`. */
 export interface ChoicePoint {
   /** The action instances that may be enabled. */
   readonly open: Int32Array

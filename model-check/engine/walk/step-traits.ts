@@ -12,18 +12,15 @@ import { hashOf } from "./rendezvous.ts"
 type Parameters = { readonly [name: string]: unknown }
 
 /**
- * Returns the value of the first argument with one of these names. If there is none, it looks for a field with such a
- * name directly inside an argument, such as an envelope or a timer.
+ * Finds the first argument with one of these names, and returns its value. Failing that, it looks one level inside each
+ * argument, such as an envelope or a timer.
  */
 export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>): unknown =>
   [parameters, ...Object.values(parameters)]
     .flatMap((part) => names.map((name) => (Object(part) as Parameters)[name]))
     .find((value) => value !== undefined && value !== null)
 
-/**
- * The kind of a value: its tags, words and booleans, without numbers. `Vote` from `rm1` and from `rm2` have the same
- * kind.
- */
+/** Reduces a value to its tags, words and booleans. For example, votes from `rm1` and `rm2` get the same result. */
 const kindOf = (value: unknown, depth: number): string => {
   if (typeof value === "string") return value.replace(/\d+/g, "")
   if (typeof value === "boolean") return String(value)
@@ -38,24 +35,21 @@ export interface Traits {
   /** A hash of the action and its arguments that ignores all numbers, including those in process names. */
   readonly kind: number
   readonly actor: number
-  /** The sender of the message that it handles; the actor if it handles none. */
+  /** The process that sent the message that this step handles. Equals `actor` if there is no message. */
   readonly sender: number
   /** Whether a timer fires, or time passes. */
   readonly isTimeout: boolean
   /**
-   * Whether its action is declared a fault. Other actions may be faults in some states, such as a timeout on a wrong
-   * suspicion.
+   * Whether the action is declared as a fault. An undeclared action can still be a fault in some states, such as a
+   * timeout that wrongly suspects a process.
    */
   readonly isFault: boolean
   readonly isFair: boolean
-  /**
-   * Whether the action instance can be enabled only while one particular element is in a set, like the delivery of a
-   * message.
-   */
+  /** Whether the instance needs one particular element to be in a set. For example, a delivery needs its message. */
   readonly isGated: boolean
   /**
-   * The number of action instances that are alternatives of one choice, such as one input of one process with different
-   * arguments. These instances share this counter. The swarm scheduler divides their weights by the count.
+   * Counts the variants of this step, such as one input of one process with different arguments. They all share this
+   * counter, and the swarm scheduler divides their weights by it.
    */
   readonly alternatives: { count: number }
 }

@@ -14,8 +14,8 @@ import { type ChoicePoint, NO_STEP, type Scheduler } from "./scheduler.ts"
 import type { StepTraits, Traits } from "./step-traits.ts"
 
 /**
- * How unequal a phase makes the weights of step kinds, of processes or of action instances. 0 gives equal weights, 4
- * gives ratios up to 64 to 1, and 1024 gives nearly strict priorities.
+ * Controls how much the random weights in a phase differ. 0 makes all weights equal, 4 gives ratios of up to 64 to 1,
+ * and 1024 gives nearly strict priorities.
  */
 type Spread = 0 | 4 | 1024
 
@@ -24,15 +24,14 @@ interface Phase {
   /** The seed that determines the weights, and which steps are held back. */
   readonly seed: number
   /**
-   * The seed that determines the weight of each kind of step (an action and its arguments, ignoring numbers). Half of
-   * the walks use one such seed in all phases. A preference then lasts, so that, for example, all participants vote the
-   * same way.
+   * Seeds the weight of each kind of step, such as "vote yes". Half of the walks keep the same seed in all phases.
+   * Their preferences then last, so that all participants may vote the same way.
    */
   readonly kindSeed: number
   readonly steps: number
   /** The probability that a step is a fault. */
   readonly faults: number
-  /** The probability that a step that is not a fault is a timeout, even though ordinary steps are enabled. */
+  /** The probability that a timeout preempts the enabled ordinary steps. It applies only if no fault was chosen. */
   readonly timeouts: number
   /** Whether the phase ends when no ordinary step is left. Otherwise a timeout follows. */
   readonly endsWhenIdle: boolean
@@ -51,13 +50,10 @@ interface Phase {
   readonly holdsBacklog: boolean
 }
 
-/**
- * The `round` argument of `draw` for each choice that is derived from the seed of a phase or a step. Distinct values
- * make the choices independent.
- */
+/** Each random choice passes its own number to `draw`, so that the choices from one seed are independent. */
 const ROUND = { weight: 0, held: 1, rank: 2 }
 
-/** After this many phases in a row without a step, any enabled step is taken. */
+/** If this many phases in a row allow no step, the scheduler ignores the phase and takes any enabled step. */
 const MAX_EMPTY_PHASES = 3
 
 const rarityOf = (seed: number, hash: number, spread: Spread): number =>
@@ -159,8 +155,8 @@ export const swarm = (traits: StepTraits, random: Random): Scheduler => {
       return rarity
     })
 
-  // Each kind of fault is about as likely as another, however many instances it has. Half of the faults hit the
-  // process that has just taken a step, whose state is the most likely to matter.
+  // Picks a fault. All kinds of fault are about equally likely, however many instances they have. Half of the time it
+  // aims at the process that has just taken a step, because that process's state is the most likely to matter.
   const fault = (point: ChoicePoint): number => {
     const seed = random.seed()
     const target = random.chance(0.5) ? last?.actor : undefined

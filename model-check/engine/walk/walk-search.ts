@@ -44,8 +44,8 @@ export interface WalkOptions {
    */
   readonly scheduler?: "swarm" | "profiles" | "uniform"
   /**
-   * Makes only the walk with these numbers: the `replay` of a {@link PropertyResult}. Every liveness property that it
-   * violates is reported, also without `keepGoing`.
+   * Replays a single walk instead of fuzzing. Pass the `replay` of a {@link PropertyResult}. The report lists every
+   * liveness property that the walk violates, even without `keepGoing`.
    */
   readonly replay?: ReadonlyArray<number>
   /** The memory limit, in bytes. */
@@ -55,7 +55,7 @@ export interface WalkOptions {
   /** Called before each call of a function of the model. */
   readonly onCall?: (callee: ModelCall) => void
   /**
-   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   * The places in the state where insertion order is known to vary. The search adds any that it finds.
    *
    * @internal
    */
@@ -81,7 +81,7 @@ export const validateWalks = (
 
 /** The number of steps that may be spent on shortening a witness or a counterexample. */
 const EFFORT = { example: 2_000, counterexample: Infinity }
-/** Replaces `EFFORT` for the scheduler `profiles`, whose walks are long, and slow to replay on the compiled model. */
+/** The scheduler `profiles` gets fewer steps for shortening, because its long walks are slow to replay. */
 const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
@@ -100,7 +100,7 @@ export class WalkSearch implements Search {
   readonly #results = new Map<string, PropertyResult>()
   #shortenings: Array<Iterator<void>> = []
   #made = 0
-  /** The walks that did not run on the compiled model. */
+  /** Counts the walks that ran only on plain values, and so skipped the audits. */
   #direct = 0
   #steps = 0
   #longest = 0
@@ -207,8 +207,8 @@ export class WalkSearch implements Search {
   }
 
   #auditRemarks(): ReadonlyArray<Remark> {
-    // Direct walks skip the audits, which deserves a remark. Shipped configurations need no remark: they are declared
-    // order-independent, and a test audits them.
+    // Tell the user that direct walks skipped the audits. Touchstone's own configurations need no such remark: they are
+    // declared order-independent, and a test audits them.
     if (this.#direct === 0 || isOrderIndependent(this.#model)) return []
     const [direct, made] = [this.#direct, this.#made].map((walks) => walks.toLocaleString("en-US"))
     const text = `${direct} of ${made} walks skipped memoisation, and with it the audits of purity and insertion ` +
@@ -243,8 +243,8 @@ export class WalkSearch implements Search {
     this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, path))
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
-    // The numbers of a replay do not say which property was violated, and one walk may violate several. So a replay
-    // looks for a lasso for every liveness property.
+    // In a replay, look for a lasso for every liveness property. One walk may violate several, and its numbers do not
+    // say which one was reported.
     const found = replay === undefined ? [lassos.find(path, this.#isOpen, this.#goals)] : lassos.findEach(path)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
@@ -305,9 +305,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // The last argument finds the same replay numbers with fewer calls of the model. That changes the walker's cache,
-    // and with it any later guided walks. So only the scheduler `profiles` sets it, since its walks do not depend on
-    // the cache.
+    // Only the scheduler `profiles` may use the frugal method, which finds the same numbers with fewer model calls. It
+    // leaves the walker's cache in a different state, and that would change later guided walks.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 
@@ -315,6 +314,6 @@ export class WalkSearch implements Search {
     return NO_FAULTS
   }
 
-  /** There is nothing to release but memory. */
+  /** Does nothing, because a fuzzing run holds no resources other than memory. */
   end(): void {}
 }

@@ -1,5 +1,5 @@
 /**
- * Walks: single behaviours of a model, and what they show.
+ * The types that describe a walk, which is a single behaviour of a model, and its results.
  *
  * @module
  */
@@ -14,7 +14,7 @@ import type { Trace } from "../../../src/model/trace.ts"
 export interface Violation {
   readonly property: string
   readonly kind: Property["kind"]
-  /** The arguments for which it is violated. */
+  /** The arguments for which the property is violated. */
   readonly parameters: { readonly [name: string]: unknown }
 }
 

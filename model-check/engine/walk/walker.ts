@@ -37,7 +37,7 @@ export interface WalkerOptions {
   /** Called before each call of a function of the model. */
   readonly onCall?: ((callee: ModelCall) => void) | undefined
   /**
-   * The locations whose insertion order is known to vary. The search adds those that it finds.
+   * The places in the state where insertion order is known to vary. The search adds any that it finds.
    *
    * @internal
    */
@@ -45,8 +45,8 @@ export interface WalkerOptions {
   /** Whether walks take stuttering steps. */
   readonly stutters?: boolean
   /**
-   * Whether `follow` and `extend` continue from a deadlocked state if the next step of the path is a fault. The trace
-   * of an exhaustive search may contain such a step.
+   * Whether `follow` and `extend` may leave a deadlocked state by a fault. A trace from an exhaustive search can
+   * contain such a step.
    */
   readonly passesDeadlocks?: boolean
   /** Creates an observer of the walks. The states of each walk are numbered from 0. */
@@ -83,7 +83,7 @@ export class Walker {
     const stores: Stores = {
       ...inMemory,
       frontier: (layout) => this.#frontier = new PagedFrontier(layout, "dfs", 1),
-      // Every state counts as new, because walks may revisit states.
+      // Treat every state as new, so that a walk can revisit states.
       visited: () => ({
         count: 0,
         insert: ({ count, found }) => {
@@ -117,7 +117,7 @@ export class Walker {
     this.#rendezvous = new Rendezvous(this.#transitions, this.#initial.plain)
   }
 
-  /** Whether its caches are so large that it should be replaced. */
+  /** Whether the caches have grown so large that this walker should be replaced. */
   get full(): boolean {
     const { outcomes, calls } = this.#transitions
     return outcomes.length > WALKER_OUTCOMES || calls.trees.bytes > WALKER_BYTES
@@ -161,7 +161,7 @@ export class Walker {
     return this.#transitions
   }
 
-  /** The milestones that steps have reached: markers that actions attach to their updates, for example for coverage. */
+  /** The milestones reached in all walks so far. A milestone is a marker that an action attaches to its update. */
   get milestones(): ReadonlySet<string> {
     return this.#transitions.milestones
   }
@@ -197,7 +197,7 @@ export class Walker {
     return this.#run()
   }
 
-  /** The current state of a walk that has violated no property. */
+  /** The last state of the last walk. It is valid only if that walk violated no property. */
   get state(): PlainState {
     return this.#transitions.layout.plain(this.#frontier.current.words, HEADER)
   }
@@ -213,10 +213,10 @@ export class Walker {
   }
 
   /**
-   * The smallest numbers that reproduce a path, as one segment.
+   * Converts a path into the smallest numbers that reproduce it, as one segment.
    *
-   * @param isFrugal - whether to find the same numbers with far fewer calls of the model. Set it only in a run without
-   * guided walks. Those walks depend on when the walker is replaced, and fewer calls fill its cache more slowly.
+   * @param isFrugal - finds the same numbers with far fewer calls of the model. Never set it in a run with guided
+   *   walks. The cache would fill more slowly, and guided walks depend on when a full walker is replaced.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const rendezvous = this.#rendezvous
@@ -257,8 +257,8 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        // A path may leave a deadlocked state by a fault, but a replay from the walk's numbers stops there. So
-        // `#chosen` stops there too. Otherwise shrinking could produce a path that its numbers do not reproduce.
+        // Let `#chosen` stop at a deadlock even if the path leaves it by a fault, because a replay from numbers would
+        // stop there. Otherwise shrinking could produce a path that cannot be replayed.
         return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
@@ -305,31 +305,31 @@ export class Walker {
     }
   }
 
-  /** The arguments for which the last walk has decided a property. */
+  /** Returns the arguments for which the last walk violated or witnessed a property. */
   decidedFor(property: string): Violation["parameters"] {
     return this.#search.found.get(property)?.parameters ?? {}
   }
 
-  /** The number of steps after which the last walk decided a property. */
+  /** Returns how many steps the last walk needed to violate or witness a property. */
   decidedAfter(property: string): number {
     const { instance, state } = this.#search.found.get(property)!
     return instance < 0 ? state : state + 1
   }
 
-  /** The index of the initial state that a number chooses. */
+  /** Returns the index of the initial state that a random number selects. */
   startOf(choice: number): number {
     return this.#rendezvous.startOf(choice)
   }
 
   #chosen(instance: number, open: Int32Array, count: number, words: Int32Array, base: number): Chosen {
-    // Faults are optional, so a state that the walk leaves by a fault may still be a deadlock.
+    // If the chosen step is a fault, still check for deadlock. Faults are optional, so they do not count as progress.
     const makesProgress = instance >= 0 && !(this.#checksDeadlock && this.#isFault(instance, words, base))
     return { instance, kinds: makesProgress ? CHANGE : this.#kinds(open, count, words, base) }
   }
 
   /**
-   * A bit set of the kinds of steps that are enabled (see `kindOf`), for the deadlock check. The scan stops at the
-   * first step that changes the state and is not a fault, since that step rules out a deadlock.
+   * Returns a bit set for the deadlock check, which tells what kinds of steps are enabled (see `kindOf`). The scan
+   * stops early if an ordinary step changes the state, since that rules out a deadlock.
    */
   #kinds(open: Int32Array, count: number, words: Int32Array, base: number): number {
     let kinds = 0
