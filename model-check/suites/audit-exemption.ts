@@ -4,13 +4,16 @@
  * @module
  */
 import { orderIndependent } from "../../src/model/reduction/order-independent.ts"
-import type { Suite } from "../suite-definition/suite.ts"
+import { getOrInsert } from "../../src/model/values/lookup.ts"
+import type { Configuration, Suite } from "../suite-definition/suite.ts"
 
 /** Exempts all configurations of a shipped suite from the audits. */
-export const withoutAudits = (suite: Suite): Suite => ({
-  ...suite,
-  configurations: suite.configurations.map((configuration) => ({
-    ...configuration,
-    model: (constants) => orderIndependent(configuration.model(constants)),
-  })),
-})
+export const withoutAudits = (suite: Suite): Suite => {
+  // Configurations that share a function must still share one, so that `--set` can tell when they become identical.
+  const exempted = new Map<Configuration["model"], Configuration["model"]>()
+  const configurations = suite.configurations.map(({ model, ...others }) => ({
+    ...others,
+    model: getOrInsert(exempted, model, () => (constants) => orderIndependent(model(constants))),
+  }))
+  return { ...suite, configurations }
+}

@@ -73,6 +73,20 @@ describe("a checkpoint", () => {
     )
   })
 
+  it("finds a dependence on a constant that only the first run has written", () => {
+    const { action, always, model } = variables({ n: Schema.Int, job: Schema.NullOr(Job) })
+    const DONE = { size: 0 }
+    const finishing = model({
+      name: "finishing",
+      initial: { n: 0, job: null },
+      actions: { tick: action(({ n }) => n < 10 && { n: n + 1, ...n === 0 && { job: DONE } }) },
+      properties: { running: always((s) => s.n < 10 || s.job !== DONE) },
+    })
+    const checkpoint = { folder: scratchFolder({}) }
+    expect(checked(finishing, { checkpoint, maxDepth: 5 }).verdict).toBe("incomplete")
+    expect(() => checked(finishing, { checkpoint })).toThrow(failingWith("IdentityDependent"))
+  })
+
   it("resumes with auditAll", () => {
     const options = { auditAll: true, checkpoint: { folder: scratchFolder({}) } }
     expect(checked(load("identity"), { ...options, maxDepth: 10 }).verdict).toBe("incomplete")
@@ -302,9 +316,8 @@ it.each([2_100, STEPS])("reports a constant that replaces an equal element of a 
     initial: { n: 0, jobs: [] },
     actions: {
       tick: action(({ n }) =>
-        n <= steps && { n: n + 1, jobs: n % 2 === 1 ? remove(DONE) : add(n === steps ? DONE : { size: 0 }) }
+        n <= steps && { n: n + 1, jobs: n % 2 === 1 ? remove({ size: 0 }) : add(n === steps ? DONE : { size: 0 }) }
       ),
-      fill: action(({ n }) => n <= steps && n % 2 === 0 && { n: n + 1, jobs: add({ size: 0 }) }),
     },
     properties: { running: always(({ jobs }) => ![...jobs].includes(DONE)) },
   })
@@ -337,19 +350,17 @@ describe("a cluster", () => {
     expect(await onCluster(wide, { auditAll: true })).toEqual(["holds", "holds"])
   })
 
-  it("finds a constant that one runner writes and another reads", async () => {
-    const { action, always, model } = variables({ n: Schema.Int, job: Schema.NullOr(Job) })
-    const DONE = { size: 0 }
-    const finishing = model({
-      name: "finishing",
-      initial: { n: 0, job: null },
-      actions: { finish: action(({ n }) => n === 0 && { n: 1, job: DONE }) },
-      properties: { running: always(({ job }) => job !== DONE) },
+  it("fails on every runner with auditAll", async () => {
+    const { action, always, model } = variables({ all: Schema.Array(Job) })
+    const write = (a: { size: number }) => ({ all: [a, a, { ...a }, a, a] })
+    const sharing = model({
+      name: "sharing",
+      initial: { all: [] },
+      actions: { share: action(() => write({ size: 0 })) },
+      properties: { safe: always(({ all }) => new Set(all).size !== 2) },
     })
-    // The seed decides which runner owns each state.
-    for (const seed of range(0, 7)) {
-      expect(await onCluster(finishing, { seed })).toEqual(["IdentityDependent", "IdentityDependent"])
-    }
+    expect(await onCluster(sharing, {})).toEqual(["holds,aliasing", "holds,aliasing"])
+    expect(await onCluster(sharing, { auditAll: true })).toEqual(["IdentityDependent", "IdentityDependent"])
   })
 })
 
