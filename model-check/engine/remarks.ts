@@ -1,5 +1,6 @@
 /**
- * Builds the remarks of a report. Their sentences are for users; code must use their kinds instead.
+ * Builds the remarks of a report. A remark's text is meant for users. Code must test its `kind`, and not parse the
+ * text.
  *
  * @module
  */
@@ -14,7 +15,7 @@ const DESCRIBED_ERRORS = 5
 /** The remark on an error that a step has caught. */
 export const caughtRemark = (error: CaughtError): Remark => ({ kind: "caught", text: describeCaught(error), error })
 
-/** The sentences that summarise caught errors. */
+/** Describes the first few caught errors, one sentence each. If there are more, a last sentence gives the total. */
 export const caughtSentences = (caught: ReadonlyArray<CaughtError>): ReadonlyArray<string> => [
   ...caught.slice(0, DESCRIBED_ERRORS).map(describeCaught),
   ...caught.length > DESCRIBED_ERRORS ? [`the result's \`caught\` lists all ${caught.length} distinct errors`] : [],
@@ -45,14 +46,14 @@ const describeUnaudited = (unaudited: Unaudited): string => {
   }
 }
 
-/** The remark on an audit that covered only a sample. */
+/** Creates the remark that an audit covered only a sample. */
 export const unauditedRemark = (unaudited: Unaudited): Remark => ({
   kind: "unaudited",
   unaudited,
   text: describeUnaudited(unaudited),
 })
 
-/** The remark on an order audit that was a large share of the search. */
+/** Creates the remark that testing other insertion orders took a large share of the search. */
 export const costRemark = (auditCost: AuditCost): Remark => ({
   kind: "cost",
   auditCost,

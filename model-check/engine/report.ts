@@ -29,7 +29,7 @@ export type Verdict = "holds" | "violated" | "incomplete"
 export interface FairnessWitness {
   /** The name of the action, or of the fair group. */
   readonly action: string
-  /** For a group: its actions. */
+  /** The actions in the group, if the fairness assumption is about a group of actions. */
   readonly actions?: ReadonlyArray<string>
   /** The arguments to which the fairness assumption applies. */
   readonly parameters: { readonly [name: string]: unknown }
@@ -44,8 +44,8 @@ export interface FairnessWitness {
    */
   readonly kept: "taken" | "reset" | "renumbered" | "disabled" | "never enabled"
   /**
-   * The index of the trace entry that shows how the assumption is satisfied: either the state after the step, or a
-   * state in which the action is disabled.
+   * Points to the evidence in the trace, by index. That is the state after the action is taken, or a state in which it
+   * is disabled.
    */
   readonly step?: number
 }
@@ -75,13 +75,13 @@ export interface PropertyResult<S = PlainState> {
   readonly fairness?: ReadonlyArray<FairnessWitness>
   /** For random walks: the choices that reproduce the trace, as in `walks(model)(replay)`. */
   readonly replay?: ReadonlyArray<number>
-  /** For random walks and a `reachable` property: the number of walks that reached it. */
+  /** For a `reachable` property that is checked by random walks: how many walks found a witness. */
   readonly reachedBy?: number
 }
 
 /**
- * How often an action was enabled, and how many states it was the first to reach. An action that is never enabled often
- * indicates a mistake in the model.
+ * Counts how often an action was enabled, and how many new states it found. If an action is never enabled, the model
+ * often has a mistake.
  *
  * @category Reports
  */
@@ -106,13 +106,13 @@ export interface Vacuous {
   readonly name: string
   readonly reason: string
   /**
-   * The action or milestone that is a prerequisite of this milestone. If the prerequisite is vacuous too, it is the
-   * root cause.
+   * The action or milestone that must occur before this milestone can. If that one is vacuous too, it is the root
+   * cause.
    */
   readonly needs?: string
   /**
-   * The name of your callback, such as a saga's step, if it rejects every request. This fails `--strict` even if
-   * `mayBe` is set.
+   * Names a callback of yours that rejected every request, such as a saga's step. Such a callback fails `--strict`,
+   * even if `mayBe` is set.
    */
   readonly callback?: string
   /**
@@ -130,17 +130,17 @@ export interface Vacuous {
 export interface Growing {
   /** The name of the variable or field, as traces show it. */
   readonly variable: string
-  /** Whether it gains elements, gets longer, or is a number that moves away from 0. */
+  /** How the variable grows: it gains elements, gets longer, or is a number that rises or falls away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
   /**
-   * The variable's average size or value at half the search depth (`from`) and at the deepest level (`to`). If only the
-   * extremes of a number grow, the extremes are reported instead of the averages.
+   * The variable's average size or value grew from `from`, at half the search depth, to `to`, at the deepest level. If
+   * only the extremes of a number grow, these are the extremes instead.
    */
   readonly from: number
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
-  /** Present if the variable gains copies of one element: the highest number of copies at the deepest level. */
+  /** Set if duplicates of one element pile up in the variable. It is the highest count at the deepest level. */
   readonly copies?: number
 }
 
@@ -153,14 +153,14 @@ export interface FunctionProfile {
   /** The kind of function. The kinds `mapping` and `abstract action` occur only in a refinement check. */
   readonly kind: ModelCall["kind"] | "abstract action"
   readonly name: string
-  /** For a system's deliveries and timeouts: the type of the message, or the name of the timer. */
+  /** If the function delivers a message, this is the message's type. If it fires a timer, this is the timer's name. */
   readonly handler?: string
   readonly calls: number
   /** The time spent in these calls, including the validation and interning of their results. */
   readonly seconds: number
   /** `seconds` as a fraction of the profiled time, from 0 to 1. */
   readonly share: number
-  /** The variables, or parts of them, that a sample of the calls has read; the most often read first. */
+  /** The variables that the function read in a sample of its calls, or parts of them. Most frequent first. */
   readonly reads: ReadonlyArray<string>
   /** The mean number of values and set elements that a sampled call has read. */
   readonly readsPerCall: number
@@ -190,8 +190,10 @@ export interface Progress {
   /** The number of distinct states found; 0 for random walks, which do not count them. */
   readonly distinct: number
   /**
-   * For symbolic search only: `distinct` as a decimal string, which is exact above 2⁵³ too. This search counts `generated`
-   * when it ends, and has no queue. Its `depth` is 0 unless it proceeds level by level.
+   * `distinct` as a decimal string, which stays exact above 2⁵³. Only symbolic search sets it.
+   *
+   * Symbolic search has no queue, and counts `generated` only at the end. Its `depth` is 0 unless it proceeds level by
+   * level.
    */
   readonly distinctExact?: string
   /**
@@ -207,7 +209,7 @@ export interface Progress {
   /** The number of states found but not yet expanded. */
   readonly queue: number
   /**
-   * While a check with liveness properties or two phases is running, the current phase:
+   * The current phase of a running check. Set only if the check has liveness properties or runs in two phases:
    * - `safety`: a search for the safety properties alone, with reductions or threads;
    * - `liveness graph`: the exploration of the unreduced state graph, which checks the safety properties too;
    * - `liveness cycles`: a search for fair cycles in that graph.
@@ -233,39 +235,42 @@ export type Unaudited =
   /** The search resumed from a checkpoint of `states` states, and compared only `audited` of them with the model. */
   | { readonly kind: "checkpoint"; readonly states: number; readonly audited: number }
   /**
-   * The insertion order of these variables varies. A limit stopped the audit of the calls that were made before the
-   * variation was found.
+   * The insertion order of these variables varies. The calls made before that was discovered needed another audit, but
+   * a limit cut it short.
    */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
   /**
-   * These functions, such as `action save`, distinguish equal objects by reference, or `-0` from `0`. A state records
-   * neither distinction. A second search, on plain objects, has checked only `states` states, too few to confirm the
-   * verdicts. Without `functions`, a limit stopped the audit of the calls that were made before `-0` was written.
+   * The listed functions, such as `action save`, compare equal objects by reference or tell `-0` from `0`. States do
+   * not record these differences. So a second search ran on plain objects, but its `states` states were too few to
+   * confirm the verdicts.
+   *
+   * If `functions` is empty, the model writes `-0`, and a limit cut short the audit of the calls before that write.
    */
   | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
 
 /**
- * The calls that an audit has left out, although it might have found a mistake in them.
+ * Counts the calls that one audit skipped. A mistake in these calls may have gone unnoticed.
  *
  * @category Reports
  */
 export interface SampledAudit {
   /**
+   * The audit that skipped the calls, and what it left untested:
    * - `purity`: the calls were not repeated;
-   * - `order`: they read a value whose insertion order varies, and were not repeated in all its orders;
-   * - `identity`: they received or wrote an object, and were not repeated with equal objects shared and copied; or they
-   *   received too many zeros to negate each;
-   * - `aliasing`: they were repeated with all equal objects shared and with none, but not in every case in between.
+   * - `order`: they read a value whose insertion order varies, and were not repeated in every order;
+   * - `identity`: they received or wrote an object, and were not repeated with equal objects shared and copied. Or they
+   *   received too many zeros to try `-0` for each;
+   * - `aliasing`: they were repeated with all equal objects shared, and with none shared, but not with every mixture.
    */
   readonly audit: "purity" | "order" | "identity" | "aliasing"
   /** The number of these calls. Like `userCalls`, it depends on the search and on the number of threads. */
   readonly skipped: number
-  /** Their functions, such as `action save`. */
+  /** The functions whose calls were skipped, such as `action save`. */
   readonly functions: ReadonlyArray<string>
 }
 
 /**
- * The cost of testing that no function depends on an insertion order that varies.
+ * Reports how much work went into testing that no function depends on insertion order.
  *
  * @category Reports
  */
@@ -283,13 +288,17 @@ export interface AuditCost {
 export type Remark =
   | {
     /**
-     * The subject of the remark: the `model`; an `undecided` property; a feature that the `plan` turned off; the effect
-     * of a `reduction`; or how the `search` went.
+     * What the remark is about:
+     * - `model`: the model itself;
+     * - `undecided`: a property that was not decided;
+     * - `plan`: a feature that was turned off;
+     * - `reduction`: the effect of a reduction;
+     * - `search`: how the search went.
      */
     readonly kind: "model" | "undecided" | "plan" | "reduction" | "search"
     readonly text: string
   }
-  /** A remark about the obligation at this index of the model's `obligations`. */
+  /** A remark about one of the model's `obligations`. `index` is its position in that list. */
   | { readonly kind: "obligation"; readonly text: string; readonly index: number }
   | { readonly kind: "unaudited"; readonly text: string; readonly unaudited: Unaudited }
   | { readonly kind: "cost"; readonly text: string; readonly auditCost: AuditCost }
@@ -328,8 +337,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
   /**
-   * The calls that each audit has left out; the option `auditAll` audits them too. If a verdict rests on a sample for
-   * `order` or `identity`, a remark says so. Absent if there are none.
+   * The calls that each audit skipped. Absent if there are none. Set the option `auditAll` to audit them too. If a
+   * verdict relies on a sampled `order` or `identity` audit, a remark says so.
    */
   readonly sampledAudits?: ReadonlyArray<SampledAudit>
   /**
@@ -345,7 +354,7 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
    * @internal
    */
   readonly typedRemarks?: ReadonlyArray<Remark>
-  /** The distinct errors that shipped protocols caught in your callbacks. Absent if there are none. */
+  /** The errors that Touchstone's protocols caught in your callbacks, without duplicates. Absent if there are none. */
   readonly caught?: ReadonlyArray<CaughtError>
   /** The assumptions on which the verdicts depend, besides the model's actions. Absent if there are none. */
   readonly assumptions?: ReadonlyArray<Assumption>
@@ -361,8 +370,8 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** With the option `profile`: the functions that the search called, the costliest first. */
   readonly profile?: ReadonlyArray<FunctionProfile>
   /**
-   * A function that took at least a third of one sampled second of the search. Its figures refer to that second only.
-   * Present only in a search of over 20 seconds without the option `profile`.
+   * A function that dominates the running time: it took at least a third of one sampled second of the search. Its
+   * figures cover only that second. Present only if the search took over 20 seconds and the option `profile` is off.
    */
   readonly bottleneck?: FunctionProfile
   /** The reason for stopping early. Absent if the whole state space was explored, and searched for fair cycles. */

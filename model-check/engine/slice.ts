@@ -1,10 +1,11 @@
 /**
  * Time slicing: an exploration runs in short slices, between which the caller can report progress or cancel it.
  *
- * A slice may end before any call of a user's function, which can take arbitrarily long, and after each *unit* of work:
- * expanding a state, or checking a step or state. It ends by throwing {@link Paused}. The next slice restarts the
- * interrupted unit, which must give the same result: decision trees keep their learned paths, and the results of
- * directly evaluated functions are cached until the unit is done.
+ * A slice ends by throwing {@link Paused}. That can happen before any call of a user's function, since such a call can
+ * take arbitrarily long. It can also happen after each *unit* of work, which expands or checks one state or step.
+ *
+ * The next slice restarts an interrupted unit, and must get the same result. So decision trees keep the paths that they
+ * have learned, and the results of direct calls are cached until the unit is done.
  *
  * @module
  */
@@ -26,28 +27,26 @@ const QUICK = 0.02
  * are less than `QUICK` apart, most calls skip the deadline check.
  */
 const QUICK_STREAK = 64
-/**
- * While calls are very short (see `QUICK_STREAK`), this many calls skip the deadline check after each clock reading.
- */
+/** When calls are very short, the clock is read less often: this many calls pass between two deadline checks. */
 const UNWATCHED = 7
 
 /** The current time slice of one exploration. */
 export class Slice {
   /**
-   * The number of the current unit of work, such as the expansion of one state. It is negative without time slicing, in
-   * which case no unit is ever restarted.
+   * Identifies the current unit of work, such as the expansion of one state. It is negative if time slicing is off. No
+   * unit is ever restarted then.
    */
   unit = -1
   #deadline = Infinity
   /**
-   * The number of calls and completed units in this slice. A call is never paused while this is 0, so that every slice
-   * makes progress.
+   * Counts the calls and the completed units of work in this slice. The slice cannot end while this is 0, so every
+   * slice makes progress.
    */
   #done = 0
   #work = 0
-  /** The time of the last clock reading that was made before a call. */
+  /** When {@link beforeCall} last read the clock. */
   #checkedAt = 0
-  /** The number of consecutive clock readings that came less than `QUICK` milliseconds after the previous reading. */
+  /** Counts how many times in a row the clock has advanced by less than `QUICK` milliseconds between readings. */
   #streak = 0
   /** The number of calls that may still skip the deadline check before the clock is read again. */
   #unwatched = 0
@@ -65,8 +64,8 @@ export class Slice {
   }
 
   /**
-   * Ends the slice at the next opportunity, so that a finding is reported before another function is called. Has no
-   * effect without a deadline.
+   * Ends the slice as soon as possible, so that the caller can report a finding before another user function runs. Does
+   * nothing if the slice has no deadline.
    */
   cut(): void {
     if (this.#deadline < Infinity) this.#deadline = this.#unwatched = 0

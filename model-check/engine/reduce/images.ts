@@ -1,6 +1,6 @@
 /**
- * Memoises the images of one object, such as a value or a search, under permutations. An image depends only on the images
- * of the names that occur in the object.
+ * Caches the result of permuting the names in an object, such as a value or a pattern search. That result depends only
+ * on how the names in the object are mapped.
  *
  * @module
  */
@@ -10,10 +10,7 @@ import type { Permutation } from "../state/symmetric-names.ts"
 /** The size of an entry, in bytes. */
 const ENTRY = 40
 
-/**
- * Caches what one object becomes under permutations. The cache key is the list of names to which a permutation maps the
- * names in the object.
- */
+/** Caches the permuted forms of one object. Two permutations share an entry if they map the object's names alike. */
 export class Images<A> {
   /** The names that occur in the object. A permutation must assign all of them. */
   readonly names: ReadonlyArray<number>

@@ -1,12 +1,13 @@
 /**
  * Checks that the instances of actions and properties are closed under permutation.
  *
- * The proof of equivariance examines an instance only when it is evaluated. An instance over `each(…)` is evaluated
- * only where its element is present, and may not exist before the element is first seen. So `each("sent", { to: "s3" })`
- * escapes that proof if the explored state of every orbit has its messages addressed to `s1`.
+ * The equivariance proof checks an instance only when the search evaluates it, and that can miss an asymmetry. For
+ * example, an instance over `each("sent", { to: "s3" })` is evaluated only in states with a message to `s3`. It may not
+ * even exist until such a message is seen. If the search happens to explore only the states with messages to `s1`, the
+ * proof never sees the instance.
  *
- * This check therefore compares the domains of the parameters instead of the instances: each adjacent transposition must
- * map every domain onto the corresponding domain of the permuted action. Those transpositions generate the whole group.
+ * So this module compares the domains of parameters instead of instances. Swapping two adjacent names must turn each
+ * domain of an action into the same domain of the permuted action. These swaps generate all permutations.
  *
  * @module
  */
@@ -27,7 +28,7 @@ const ENTRY = 60
 
 type Domains = ReadonlyMap<string, Domain>
 
-/** An action or property, with arguments for those parameters whose domains do not depend on other arguments. */
+/** A partly bound action or property. `args` omits each parameter whose domain depends on other arguments. */
 interface Binding {
   readonly name: string
   readonly args: Bound
@@ -69,8 +70,8 @@ export class InstanceClosure {
   }
 
   /**
-   * Checks that the parameter domains are symmetric. A domain that depends on a set element is checked later too, for
-   * each element that is discovered.
+   * Checks that the parameter domains are symmetric. If a domain depends on a set element, the check is repeated
+   * whenever the search discovers a new element.
    *
    * @throws NotSymmetric
    */
@@ -101,8 +102,8 @@ export class InstanceClosure {
   }
 
   /**
-   * Checks the dependent domains of a binding and of all its permutations. The permutations are generated here, because
-   * the search may never discover the permuted elements.
+   * Checks the domains that are computed from other arguments, for `start` and for every permutation of it. The
+   * permutations are generated here, because the search may never discover the permuted elements.
    */
   #checkOrbit(start: Binding): void {
     const { isExhaustive, limit } = this.#names.budget
@@ -129,8 +130,8 @@ export class InstanceClosure {
   }
 
   /**
-   * For each swap of two adjacent names, calls `compare` with the permuted binding. Throws `NotSymmetric` if `compare`
-   * returns a description of a difference.
+   * Swaps each pair of adjacent names in `binding`, and passes the result to `compare`. If `compare` reports a
+   * difference, this throws `NotSymmetric`.
    */
   #forTranspositions(
     binding: Binding,
@@ -157,7 +158,7 @@ export class InstanceClosure {
   }
 
   /**
-   * Checks that a transposition maps each of `domains` onto the same parameter's domain in `images`. Returns a
+   * Checks that swapping two names turns each parameter's domain in `domains` into its domain in `images`. Returns a
    * description of the first mismatch, if any.
    */
   #difference(name: string, domains: Domains, images: Domains, transposition: Permutation): string | undefined {

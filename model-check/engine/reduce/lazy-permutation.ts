@@ -1,6 +1,6 @@
 /**
- * Lazy permutations: enumerates the permutations that a function can distinguish, by choosing the image of a name only
- * when the function meets that name.
+ * Enumerates permutations of names lazily. A name is mapped only when the function under test reads it, so permutations
+ * that the function cannot tell apart are tried only once.
  *
  * @module
  */
@@ -9,15 +9,15 @@ import { type Permutation, type SymmetricNames, UNASSIGNED } from "../state/symm
 import { FEW_NAMES } from "../thresholds.ts"
 import { Backtracking } from "./backtracking.ts"
 
-/** A partial permutation that grows during a run, and backtracks between runs. */
+/** A permutation that is built name by name while a function runs. Between runs, it backtracks to the next one. */
 export class LazyPermutation {
   /** The partial permutation: the image of each name, or `UNASSIGNED`. */
   readonly images: Permutation
   /** The inverse permutation: for each name, the name that is mapped to it, or `UNASSIGNED`. */
   readonly preimages: Permutation
   /**
-   * Maps each name to the first name of its *class*, a set of interchangeable names. Permutations that differ only
-   * within classes are equivalent, so just one of them is enumerated. Absent until it is passed to {@link start}.
+   * Divides the names into *classes* of interchangeable names, by mapping each name to the first of its class.
+   * Permutations that differ only within classes are equivalent, so only one of them is tried. Set by {@link start}.
    */
   classes: Int32Array | undefined
   /** Whether some choice had enough options to justify a search for symmetric names (see {@link classes}). */
@@ -26,7 +26,7 @@ export class LazyPermutation {
   readonly #group: SymmetricNames["group"]
   readonly #backtracking = new Backtracking()
   readonly #options: Int32Array
-  /** For each depth of the backtracking, two words: the name and the image that were most recently chosen there. */
+  /** Records each choice as a pair (name, image), indexed by backtracking depth. The next run replays these pairs. */
   readonly #chosen: Int32Array
 
   constructor({ group }: SymmetricNames) {
@@ -38,8 +38,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Starts an enumeration with the empty permutation. `classes` (see {@link classes}) determines the options of each
-   * choice, so the array must not change until the next start.
+   * Starts a new enumeration, with no name mapped yet. The caller must not change `classes` until the next start,
+   * because the options of each choice depend on it.
    */
   start(classes?: Int32Array): void {
     assertInvariant(
@@ -58,12 +58,12 @@ export class LazyPermutation {
     return this.#backtracking.next()
   }
 
-  /** The number of choices that this run has made. */
+  /** Counts the choices so far in this run. Each choice maps one name. */
   get depth(): number {
     return this.#backtracking.depth
   }
 
-  /** The number of leading choices that this run shares with the previous run; −1 in the first run. */
+  /** This run starts with the same choices as the previous run, up to this depth. It is −1 in the first run. */
   get shared(): number {
     return this.#backtracking.shared
   }
@@ -75,8 +75,7 @@ export class LazyPermutation {
   }
 
   /**
-   * For each of these names, chooses which name the permutation maps to it. Among interchangeable candidates, only one
-   * is tried.
+   * Chooses a preimage for each name that has none yet. If several candidates are interchangeable, only one is tried.
    */
   choosePreimages(names: ReadonlyArray<number>): void {
     const { classes, images, preimages } = this
@@ -98,7 +97,7 @@ export class LazyPermutation {
     }
   }
 
-  /** Chooses what the permutation maps each of these names to. Over all runs, every free candidate is tried. */
+  /** Chooses an image for each name that has none yet. Successive runs try every image that is still unused. */
   chooseImages(names: ReadonlyArray<number>): void {
     for (let at = 0; at < names.length; at++) {
       const name = names[at]
@@ -121,8 +120,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // Assign all names of a class before any name of another class. Each choice leaves some higher images free for
-      // the rest of its class, and another class could otherwise take these images.
+      // Map all interchangeable names of one class before starting on the next class. Each choice leaves some higher
+      // images unused for the rest of its class, and another class must not take them first.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }
@@ -130,8 +129,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Completes the permutation by mapping the unassigned names to the unused ones, in order. Calls `onPair` for each two
-   * consecutive unassigned names that belong to the same symmetry group.
+   * Maps all remaining names to the unused images, in ascending order. Within each symmetry group, it calls `onPair`
+   * for neighbours among these names: for a, b and c, with (a, b) and (b, c).
    */
   complete(onPair: (one: number, other: number) => void): void {
     const { images, preimages } = this
@@ -148,14 +147,14 @@ export class LazyPermutation {
     }
   }
 
-  /** Whether a name is in the class of `first`, and has no image yet. */
+  /** Whether `name` is still unmapped, and belongs to the class of interchangeable names that starts with `first`. */
   #isOpen(name: number, first: number | undefined): boolean {
     return this.images[name] === UNASSIGNED && this.classes?.[name] === first
   }
 
   /**
-   * Chooses and returns the name to which `name` is mapped. It must be unused and greater than `last`. At least `left`
-   * greater names must stay unused, for the remaining names that are interchangeable with `name`.
+   * Chooses an unused image greater than `last` for `name`, and returns it. The `left` highest unused images are not
+   * candidates: they are needed for the names that are interchangeable with `name` and still unmapped.
    */
   #chooseImage(name: number, last: number, left: number): number {
     const options = this.#options
@@ -170,7 +169,7 @@ export class LazyPermutation {
     return image
   }
 
-  /** Assigns an image to a name, and records that as the latest choice, for replay. */
+  /** Maps `name` to `image`, and records the choice so that the next run can replay it. */
   #choose(name: number, image: number): void {
     const at = this.depth - 1
     this.#chosen[2 * at] = name

@@ -3,8 +3,8 @@
  * name is a hash of the places in which it occurs. The *delta* of a permutation is the change that it makes to the
  * state's fingerprint.
  *
- * One word of a state vector takes few distinct values, compared with the number of states. So signatures and deltas
- * are computed word by word, and memoised. The cache key is a *content*: a word's id together with its value.
+ * A single word of a state vector takes far fewer values than there are states. So signatures and deltas are computed
+ * and cached word by word. The cache key is called a *content*: it is the pair of a word's ID and its value.
  *
  * @module
  */
@@ -16,31 +16,28 @@ import type { Permutation } from "../state/symmetric-names.ts"
 import { DELTA_CACHE, DENSE_IMAGES, MAX_PERMUTATION_CODE, SIGNATURE_CACHE } from "../thresholds.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 
-/** The entry of `#numberOf` for a fact in which no name occurs. */
+/** In `#numberOf`, marks a field and value that contain no symmetric name. */
 const NEUTRAL = -1
-/** The entry of `#numberOf` for a fact that has not been examined yet. */
+/** In `#numberOf`, marks a field and value that have not been searched for names yet. */
 const UNKNOWN = 0
 /** The estimated size of an {@link Occurrence} without its `dense` array, in bytes. */
 const OCCURRENCE = 400
-/** The offset of the word's id in a content's record. */
+/** Each record of `#contents` describes one value of one state word. The word's ID is at this offset. */
 const WORD_ID = 0
 /** The offset of the state word's value, within a record of `#contents`. */
 const WORD_VALUE = 1
-/**
- * The offset at which the sums start, within a record of `#contents`. For each kind of {@link Sum}, the record has one
- * integer per name.
- */
+/** In a record of `#contents`, the sums start at this offset. Each kind of {@link Sum} has one integer per name. */
 const HEAD = 2
 
-/** Selects the sum of the low 32 bits of a name's signatures in all facts. */
+/** Tells `sum` to add up the low 32 bits of each name's signatures, over all fields of the state. */
 export const SUM_LO = 0
-/** Selects the sum of the high 32 bits of a name's signatures in all facts. */
+/** Tells `sum` to add up the high 32 bits of each name's signatures, over all fields of the state. */
 export const SUM_HI = 1
-/** Selects the number of facts in which a name occurs together with other names. */
+/** Tells `sum` to count, for each name, the fields in which it occurs together with other names. */
 export const SUM_SHARED = 2
 type Sum = typeof SUM_LO | typeof SUM_HI | typeof SUM_SHARED
 const SUMS = 3
-/** The offset, within an entry of `#deltas`, of the number that identifies a state word and its value. */
+/** Each entry of the cache `#deltas` belongs to a record of `#contents`. The record's index is at this offset. */
 const DELTA_CONTENT = 0
 /** The offset, within an entry of `#deltas`, of the integer that encodes the permutation. */
 const DELTA_CODE = 1
@@ -51,7 +48,7 @@ const DELTA_HI = 3
 /** The length of an entry of the delta cache. */
 const DELTA = 4
 
-/** The offset, in an entry of `Occurrence.dense`, of a flag that is 1 once the delta has been computed. */
+/** In an entry of `Occurrence.dense`, the word at this offset is 1 once the entry has been filled. */
 const DENSE_FILLED = 0
 /** The offset, within an entry of `Occurrence.dense`, of the low 32 bits of the change to the fingerprint. */
 const DENSE_LO = 1
@@ -60,7 +57,7 @@ const DENSE_HI = 2
 /** The length of an entry of `Occurrence.dense`. */
 const DENSE = 3
 
-/** A *fact* (a field together with its value number) in which symmetric names occur. */
+/** Describes the symmetric names in one *fact*. A fact is a field with one particular value, given by `number`. */
 export interface Occurrence {
   readonly field: number
   readonly number: number
@@ -70,11 +67,11 @@ export interface Occurrence {
   /** The high 32 bits of the same signatures. */
   readonly hi: ReadonlyArray<number>
   /**
-   * Caches the change to the fingerprint when the names in this field and value are permuted. It is indexed by the
-   * permuted names. Absent if the names can be mapped in more than `DENSE_IMAGES` ways.
+   * Caches how the fingerprint changes when `names` are permuted, indexed by what they are mapped to. Absent if the
+   * array would need more than `DENSE_IMAGES` entries.
    */
   readonly dense: Int32Array | undefined
-  /** Replaces `dense` if that is absent. The key is the comma-separated list of the permuted names. */
+  /** Caches fingerprint changes when there is no `dense` array. A key lists the permuted names, such as `"2,0"`. */
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
@@ -110,14 +107,14 @@ export class NameOccurrences {
   #values: ReadonlyArray<ReadonlyArray<number>> = []
   /** For each word of a vector, the mask of the bits that belong to elements of sets and bags. */
   #elements = new Int32Array(0)
-  /** For each bit of a vector that belongs to an element of a set or bag, at `32 * word + bit`: the element's field. */
+  /** Finds the field of a set or bag element from one of its bits in the vector. The index is `32 * word + bit`. */
   #fieldAt = new Int32Array(0)
   #isElement = new Uint8Array(0)
   #settled = -1
   /**
-   * For each word of a vector, an ID under which its values are cached. The ID changes when the word's list in
-   * `#values` changes, which invalidates those cache entries. Adding a set element to the word keeps the ID, because
-   * the element's bits are 0 in all cached values.
+   * Gives each word of the vector an ID, for use in cache keys. A word gets a new ID when its list in `#values`
+   * changes, which invalidates its cache entries. A new set element needs no new ID, because its bits are 0 in all
+   * cached values.
    */
   #wordIds = new Int32Array(0)
   #lastWordId = 0
@@ -130,20 +127,20 @@ export class NameOccurrences {
    */
   #numbers = new Int32Array(0)
   /**
-   * A hash table with linear probing, from a word's id and value to the content's number. It is never more than half
-   * full.
+   * Finds a record of `#contents` by a word's ID and value. This hash table uses linear probing, and is never more than
+   * half full.
    */
   #table = new Int32Array(0)
   /**
-   * One record for each *content* (a word of the state vector with a particular value), indexed by the content's
-   * number. {@link WORD_ID}, {@link WORD_VALUE} and {@link HEAD} are the offsets within a record.
+   * Caches the sums of signatures, with one record for each value that a state word has had. {@link WORD_ID},
+   * {@link WORD_VALUE} and {@link HEAD} are the offsets within a record.
    */
   #contents: Int32Array<ArrayBuffer>
   readonly #recordLength: number
   #lastContent = 0
   /**
-   * A direct-mapped cache of how a permutation changes the fingerprint, for one word with one value. Absent if there
-   * are too many names to encode a permutation as one small integer.
+   * A direct-mapped cache. Given a permutation and the value of one state word, it holds the change to the fingerprint.
+   * Absent if there are too many names to encode a permutation as one small integer.
    */
   readonly #deltas: Int32Array | undefined
 
@@ -171,7 +168,7 @@ export class NameOccurrences {
     const numbers = this.#numbers
     for (let at = 0; at < words.length; at++) {
       const content = words[at]
-      // Consecutive states are mostly siblings, which differ in few words.
+      // Skip unchanged words. Consecutive states are mostly siblings, and differ in only a few words.
       if (before[at] === content) continue
       before[at] = content
       numbers[at] = this.#numberOfContent(at, content)
@@ -179,8 +176,8 @@ export class NameOccurrences {
   }
 
   /**
-   * For each name, computes the sum that `kind` selects over the whole loaded state, and stores it in `sums`. Addition
-   * is commutative, so the result does not depend on the order of the fields.
+   * Fills `sums` with one total per name, over all fields of the loaded state. `kind` selects what is added up.
+   * Addition is commutative, so the order of the fields does not matter.
    */
   sum(kind: Sum, sums: Int32Array): void {
     const contents = this.#contents
@@ -196,7 +193,7 @@ export class NameOccurrences {
     }
   }
 
-  /** Computes the XOR of the fingerprints of the loaded state and of its image under a permutation. */
+  /** Computes how a permutation changes the loaded state's fingerprint. The XOR difference is left in `lo` and `hi`. */
   delta(permutation: Permutation): void {
     this.lo = this.hi = 0
     let code = 0
@@ -232,7 +229,7 @@ export class NameOccurrences {
     this.hi = hi
   }
 
-  /** All occurrences in the loaded state. */
+  /** Lists the fields of the loaded state that contain symmetric names, with their values. */
   all(): ReadonlyArray<Occurrence> {
     const all: Array<Occurrence> = []
     for (let at = 0; at < this.#words.length; at++) this.#collectWord(at, this.#words[at], all)
@@ -256,7 +253,9 @@ export class NameOccurrences {
     return table[place] = this.#add(word, content)
   }
 
-  /** Adds a record for a new value of a word, with the sums of each name's signatures. Returns the record's index. */
+  /**
+   * Sums each name's signatures for a new value of a state word. Caches the sums in a record, and returns its index.
+   */
   #add(word: number, content: number): number {
     const occurrences = this.#collectWord(word, content, [])
     const number = ++this.#lastContent
@@ -277,10 +276,11 @@ export class NameOccurrences {
     return number
   }
 
-  /** Empties the caches of contents and deltas, and unloads the state. */
+  /** Empties `#contents` and `#deltas`, and forgets the loaded state. */
   #resetCache(): void {
     const { memory, stride } = this.#layout
-    // Keep the table at most half full. It can exceed `SIGNATURE_CACHE` entries, since only `load` checks that limit.
+    // The table must stay at most half full. Allow extra room: only `load` enforces `SIGNATURE_CACHE`, so the number of
+    // entries can overshoot it.
     const room = 2 ** Math.ceil(Math.log2(2 * (SIGNATURE_CACHE + 3 * stride)))
     if (room > this.#table.length) {
       memory.free(this.#table)
@@ -298,7 +298,7 @@ export class NameOccurrences {
     this.#numbers = this.#words.map((content, at) => this.#numberOfContent(at, content))
   }
 
-  /** Appends the occurrences in a word. */
+  /** Finds the symmetric names in word `at` of a vector, whose value is `content`. Appends them to `occurrences`. */
   #collectWord(at: number, content: number, occurrences: Array<Occurrence>): ReadonlyArray<Occurrence> {
     const { mask, shift } = this.#layout
     for (const field of this.#values[at]) this.#collectField(field, content, occurrences)
@@ -311,8 +311,8 @@ export class NameOccurrences {
   }
 
   /**
-   * Appends the occurrence for a field's value in the word `content`, if names occur in the field or the value. Absent
-   * set elements are skipped.
+   * Reads a field from the state word `content`. If the field or its value contains symmetric names, this appends an
+   * entry to `occurrences`. Absent set elements are skipped.
    */
   #collectField(field: number, content: number, occurrences: Array<Occurrence>): void {
     const { keyBase, mask, shift } = this.#layout
@@ -325,7 +325,7 @@ export class NameOccurrences {
     if (one !== undefined) occurrences.push(one)
   }
 
-  /** Builds the occurrence for a fact, if names occur in it. */
+  /** Finds the symmetric names in a field that holds `number`, and caches the result. Undefined if there are none. */
   #occurrenceOf(at: number, field: number, number: number): Occurrence | undefined {
     if (at >= this.#numberOf.length) {
       const longer = new Int32Array(2 * at)
@@ -382,8 +382,8 @@ export class NameOccurrences {
       }
     }
     this.#values = values
-    // A field with only one possible value has no bits. Such fields can be ignored if, taken together, they are
-    // invariant under all permutations.
+    // A field with only one possible value takes no bits, and is the same in every state. Ignore these constant fields
+    // if every permutation leaves them unchanged as a whole.
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
     if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }
@@ -433,7 +433,7 @@ export class NameOccurrences {
     }
   }
 
-  /** The change of the fingerprint when one fact is permuted. */
+  /** Computes how the fingerprint changes when the names in one field and its value are permuted, and caches that. */
   #deltaOf(
     { dense, field, sparse, names, number }: Occurrence,
     permutation: Permutation,

@@ -1,6 +1,6 @@
 /**
- * Computes a state's key for the reduction of obsolete messages. The key is the state without those messages. Only the
- * visited set uses keys; states keep all their messages, so traces are real behaviours.
+ * Merges states that differ only in obsolete messages. The visited set identifies a state by its *key*, which is the
+ * state without those messages. The states themselves keep all their messages, so traces are real behaviours.
  *
  * @module
  */
@@ -15,10 +15,7 @@ export class ObsoleteMessages {
   readonly tables: ReadonlyArray<ObsoleteTable>
 
   readonly #layout: Layout
-  /**
-   * Indexed by a message's field: the table of the message's receiver. Undefined if the receiver declares no obsolete
-   * messages.
-   */
+  /** Maps a message's field to its receiver's table. Undefined if that receiver declares no obsolete messages. */
   readonly #tableOf: Array<ObsoleteTable | undefined> = []
   /** Indexed by a message's field: the message's column in its receiver's table. */
   readonly #columnOf: Array<number> = []
@@ -27,10 +24,10 @@ export class ObsoleteMessages {
    * the next `Layout.settle`, which may move fields.
    */
   #masks = new Int32Array(0)
-  /** For each bit in `#masks`, at `32 * word + bit`, the field of the message. */
+  /** Finds a message's field from one of its bits in the vector. The index is `32 * word + bit`. */
   #fields = new Int32Array(0)
   #settled = -1
-  /** The fields of the obsolete messages that the last call of `#find` found. */
+  /** The output of `#find`: one field for each obsolete message. */
   readonly #found: Array<number> = []
 
   constructor(calls: CallCache, { receivers, variable }: Obsolescence, listener: TableListener) {
@@ -77,7 +74,7 @@ export class ObsoleteMessages {
   /**
    * Wraps a visited set, so that states which differ only in obsolete messages count as one.
    *
-   * @param locate - called with a successor before a model function runs on it, so that an error gets its trace.
+   * @param locate - tells the caller which successor a model function is about to run on, for the trace of an error.
    */
   byKey(set: VisitedSet, locate: (batch: Batch, index: number) => void): VisitedSet {
     const layout = this.#layout

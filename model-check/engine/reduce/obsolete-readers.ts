@@ -1,5 +1,5 @@
 /**
- * Detects, from read sets, the functions of a model that can observe a dropped message.
+ * Dropping an obsolete message is unsound if some function of the model reads it. This module detects such reads.
  *
  * A function may have run before the message was dropped, or even before it was first sent. So all reads of messages
  * are remembered, including the patterns of searches. Each new read is compared with the dropped messages, and each
@@ -18,16 +18,16 @@ import type { TableListener } from "./obsolete-table.ts"
 
 /** Tracks which functions read the messages in one state variable, to detect reads of dropped (obsolete) messages. */
 export class ObsoleteReaders implements TableListener {
-  /** The first reason found why the reduction may be unsound for the model. */
+  /** Explains why dropping obsolete messages may be unsound for this model. Only the first reason is kept. */
   obstacle: string | undefined
   /** The fields of the messages that have been dropped. */
   readonly droppedFields = new Set<number>()
 
   readonly #calls: CallCache
   readonly #slot: number
-  /** Maps the field of each message that was read to a description of the first function that read it. */
+  /** Remembers which function first read each message. The key is the message's field. */
   readonly #fields = new Map<number, string>()
-  /** Maps each pattern search of the messages to a description of the first function that made it. */
+  /** Remembers which function first searched the messages for each pattern. The key is the search's ID. */
   readonly #searches = new Map<number, string>()
 
   /** @param nameOf - describes a function for the report. */

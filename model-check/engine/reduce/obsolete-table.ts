@@ -1,9 +1,10 @@
 /**
- * The table of one receiver's obsolete messages, by local state, and the check of its declaration.
+ * Records which messages are obsolete in each local state of one receiver, and checks that they really are.
  *
- * The search skips a state whose key it has already seen, so it never follows the obsolete messages that only this
- * state contains. The check therefore cannot rely on the explored states alone. It follows each dropped message through
- * the receiver's *local state graph*, which has an edge for every step of the search that changes the local state.
+ * The explored states are not enough for this check. The search skips a state that differs from a visited one only in
+ * obsolete messages, so it never sees what becomes of those messages. The check therefore follows each dropped message
+ * through the receiver's *local state graph*. This graph has an edge for every step of the search that changes the
+ * local state.
  *
  * Invariant: if a message is marked obsolete in a local state, then the receiver ignores it there, and it is also
  * marked obsolete at the target of every known edge from that local state.
@@ -16,11 +17,11 @@ import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { HypotheticalCall } from "../memo/hypothetical-call.ts"
 
-/** The value of a cell that has not been evaluated yet. */
+/** Marks a cell of the table that has not been evaluated yet. */
 export const UNKNOWN = 0
-/** The value of a cell whose message is not obsolete in the cell's local state. */
+/** Marks a cell of the table: the message is not obsolete in this local state. */
 const LIVE = 1
-/** The value of a cell whose message is obsolete in the cell's local state. */
+/** Marks a cell of the table: the message is obsolete in this local state. */
 export const OBSOLETE = 2
 
 /** The estimated size of a row in bytes, without its cells. */
@@ -38,14 +39,14 @@ export interface TableListener {
   obstruct(reason: string): void
 }
 
-/** An edge of the local state graph, with the first step that took it. */
+/** A change of the receiver's local state to `after`. `state` and `instance` identify the first step that made it. */
 interface Edge {
   readonly after: number
   readonly state: number
   readonly instance: number
 }
 
-/** The obsolete messages of one receiver. Rows are its local states, and columns the messages to it. */
+/** Records which messages are obsolete for one receiver. It has a row per local state, and a column per message. */
 export class ObsoleteTable {
   readonly receiver: Receiver
   /** The field that holds the receiver's local state. */
@@ -79,7 +80,8 @@ export class ObsoleteTable {
   }
 
   /**
-   * Fills an unknown cell, for a message that is in flight in the current state.
+   * Decides whether a message is obsolete in a local state, and caches the answer. The message must be in flight in the
+   * current state.
    *
    * @throws a ModelError.
    */
@@ -92,8 +94,8 @@ export class ObsoleteTable {
   }
 
   /**
-   * Records an edge of the local state graph: in the search's state `state`, the step of `instance` changes the local
-   * state from `before` to `after`.
+   * Records that a step changes the receiver's local state from `before` to `after`. The step is that of the action
+   * instance `instance`, taken in the global state `state`.
    *
    * @throws a ModelError.
    */
@@ -110,7 +112,7 @@ export class ObsoleteTable {
     }
   }
 
-  /** Propagates the obsolescence of a message to all local states that are reachable from `start`, checking each. */
+  /** Checks that a message stays obsolete in every local state reachable from `start`, and marks it so in each. */
   #spread(start: number, column: number): void {
     const stack = [start]
     for (let local = stack.pop(); local !== undefined; local = stack.pop()) {
@@ -119,8 +121,8 @@ export class ObsoleteTable {
   }
 
   /**
-   * Checks that a message stays obsolete along an edge. Returns false if it was already known to be obsolete at the
-   * edge's target.
+   * Checks that a message stays obsolete when the receiver moves to the local state `after`. Returns false if that was
+   * already known.
    */
   #carry(before: number, { after, instance, state }: Edge, column: number): boolean {
     const cell = this.cell(after, column)

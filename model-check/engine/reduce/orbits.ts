@@ -5,8 +5,8 @@
  * 1. Names are sorted by signatures that are invariant under permutation (Ip and Dill, *Better verification through
  *    symmetry*, Formal Methods in System Design 9, 1996). A tie is harmless if swapping the tied names is an
  *    automorphism of the state.
- * 2. Otherwise, the partition of the names into *cells* of tied names is refined by the ranks of the names that occur
- *    in the same facts.
+ * 2. Tied names form a *cell*. If a tie is not harmless, the cells are refined: names are told apart by the ranks
+ *    of the other names in the same fields.
  * 3. If ties remain, each name of a cell is individualised in turn, and the least fingerprint wins, as in McKay,
  *    *Practical graph isomorphism* (Congressus Numerantium 30, 1981).
  *
@@ -39,7 +39,7 @@ export class Orbits {
   readonly #lo: Int32Array
   /** The high 32 bits of each name's signature. They are computed only if the low bits leave a tie. */
   readonly #hi: Int32Array
-  /** For each name, the number of fields in which it occurs together with other names. It is computed with `#hi`. */
+  /** For each name, counts the fields in which it occurs together with other names. Filled only when `#hi` is. */
   readonly #shared: Int32Array
   #hasAllSums = false
   /**
@@ -88,7 +88,7 @@ export class Orbits {
     else this.#individualize(this.#occurrences.all())
   }
 
-  /** Refines the partition by signature, and returns whether any rank changed. */
+  /** Sorts tied names by their signatures, and returns whether any rank changed. */
   #refine(): boolean {
     const next = this.#next
     const labelling = this.#labelling
@@ -134,8 +134,8 @@ export class Orbits {
   }
 
   /**
-   * Finds a *cell* (a set of names with equal rank) in which swapping two names changes the state. Returns undefined if
-   * all remaining ties are harmless.
+   * Finds a tie that matters: a set of equally ranked names, two of which cannot be swapped without changing the state.
+   * Returns undefined if there is none.
    */
   #targetCell(): ReadonlyArray<number> | undefined {
     const labelling = this.#labelling
@@ -143,7 +143,7 @@ export class Orbits {
     for (const group of this.#groups) {
       const start = group[0]
       for (let name = start; name < start + group.length; name++) {
-        // Among names of equal rank, each is compared with the first. So skip the first name itself.
+        // Each name is compared with the first name of equal rank. Skip that first name itself.
         if (labelling[name] === start + rank[name]) continue
         let first = start
         while (rank[first] !== rank[name]) first++
@@ -155,14 +155,14 @@ export class Orbits {
     return undefined
   }
 
-  /** The names of a group that have the same rank as this one. */
+  /** Lists the names in `group` that are tied with `name`, including `name` itself. */
   #cellOf(group: ReadonlyArray<number>, name: number): ReadonlyArray<number> {
     return group.filter((other) => this.#rank[other] === this.#rank[name])
   }
 
   /**
-   * Breaks the remaining ties by individualisation and refinement. It visits every ordering of the tied names that may
-   * give a different fingerprint.
+   * Breaks the remaining ties, by putting each tied name first in turn and refining again. This visits every order of
+   * the tied names that may give a different fingerprint.
    */
   #individualize(occurrences: ReadonlyArray<Occurrence>): void {
     do this.#hashNeighbours(occurrences)
@@ -205,7 +205,7 @@ export class Orbits {
     }
   }
 
-  /** Whether transposing two names fixes the state. */
+  /** Whether swapping two names leaves the state unchanged. */
   #isAutomorphism(one: number, other: number): boolean {
     const transposition = this.#transposition
     const occurrences = this.#occurrences

@@ -15,24 +15,21 @@ import { decodeSearch, encodeSearch, isCovered, type ReadSet, sideOf } from "./r
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
- * The label of the memo edge that ends the result of a pattern search. The memo stores such a result as a chain of
- * edges. Each member found adds an edge labelled with its field, which is not negative. A member with `n > 1` copies
- * also adds an edge labelled `-n`. So no other edge of the chain is labelled -1.
+ * Ends the list of matches of a pattern search in the memo. The memo stores that list as a chain of labelled edges.
+ * Each match adds an edge labelled with its field, which is 0 or more. A match with `n > 1` copies adds a second edge,
+ * labelled `-n`. So -1 is free to mark the end.
  */
 const END = -1
 
 /** The offset of the read in an entry of `#trail`. */
 const READ = 0
-/** In an entry of `#trail`: the offset of the number that the read returned. */
+/** Each entry of `#trail` records one read. The read's result is at this offset. */
 const NUMBER = 1
-/**
- * In an entry of `#trail`: the offset of the permutation's depth after the read. The permutation is built lazily, and
- * its depth is the number of choices that it has made.
- */
+/** Each entry of `#trail` records one read. This offset holds how many names the permutation had mapped after it. */
 const DEPTH = 2
-/** In an entry of `#trail`: the offset of the memo node that the run had reached after the read. */
+/** Each entry of `#trail` records one read. This offset holds the memo node that the read led to. */
 const NODE = 3
-/** In an entry of `#trail`: the offset of the value of `PermutedRun.items` after the read. */
+/** Each entry of `#trail` records one read. This offset holds the value of `PermutedRun.items` after it. */
 const ITEMS = 4
 /** The length of an entry of `#trail`. */
 const STEP = 5
@@ -44,8 +41,8 @@ export class PermutedRun implements StateOverride {
   /** The node that the last evaluation reached in the trie of earlier calls (`run-memo.ts`). */
   node = 0
   /**
-   * The number of entries of `ReadSet.items` that the last run has read. It is -1 if the run read a field that has no
-   * entry of its own, because a pattern search had already examined that field.
+   * Counts how many of the entries in `ReadSet.items` the last run used. It is -1 if the run read an element that is
+   * not listed there, because an earlier pattern search covers it.
    */
   items = 0
 
@@ -64,19 +61,19 @@ export class PermutedRun implements StateOverride {
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The pattern searches of sets and bags that this evaluation has made, each encoded by `encodeSearch`. */
+  /** The pattern searches that the current run has made, each encoded by `encodeSearch`. */
   readonly #searched: Array<number> = []
   /**
-   * The *trail*: the reads of this run, up to its first search. The run for the next permutation usually starts with
-   * the same reads, and copies them from the trail instead of repeating them.
+   * Records the reads of this run, up to its first pattern search. The run for the next permutation usually starts with
+   * the same reads, and copies their results from here.
    */
   readonly #trail: Array<number> = []
   #trailLength = 0
   /** An error thrown by a permuted read. It is stored because the function may catch it. */
   #failure: unknown
   /**
-   * The reads that this run has written to the recorder's log. Absent unless that log is needed, by an `onReads`
-   * listener or to find class instances that were modified.
+   * Keeps duplicate reads out of the recorder's log. Absent if this run needs no log. Only an `onReads` listener and
+   * the check for mutated class instances need one.
    */
   #logged: Set<number> | undefined
 
@@ -99,7 +96,7 @@ export class PermutedRun implements StateOverride {
    */
   evaluate(call: MemoizedCall, root: number, permutation?: LazyPermutation): number {
     const memo = this.#memo
-    // Run numbers are stored in 32-bit words, so they start over before they overflow.
+    // `#run` is stored in 32-bit words, so restart the count before it overflows.
     if (++this.#run === 2 ** 30) {
       this.#shown.fill(0)
       this.#run = 1
@@ -109,15 +106,15 @@ export class PermutedRun implements StateOverride {
     this.items = 0
     this.node = root
     this.#resume(permutation)
-    // Look up the reads in the trie of earlier calls for as long as they match, without calling the function.
+    // Try to get the result without calling the function: follow the trie of earlier calls, making the reads it lists.
     while (memo.kind(this.node) === READS) {
       const read = memo.datum(this.node)
       if (read >= 0) this.#read(read)
       else this.#search(read)
     }
     if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
-    // No earlier call has made these reads, so the function must run. Its first reads are answered from `#shown`, and
-    // its further reads extend the trie.
+    // The trie has no result, so call the function. The reads made above are answered from the cache `#shown`, and any
+    // further reads extend the trie.
     let result = 0
     this.#failure = undefined
     this.#logged = this.#layout.holdsInstances || this.#calls.onReads !== undefined ? new Set() : undefined
@@ -140,8 +137,8 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#searched, read)) {
-      // The read is skipped if an earlier pattern search has examined this field. That search put all present elements
-      // into `#shown`, so this element is absent.
+      // No pattern search has covered this field, so read it. A covered field needs no read: the search cached all
+      // present elements in `#shown`, so any other element is absent.
       try {
         number = this.#read(read)
       } catch (cause) {
@@ -173,9 +170,7 @@ export class PermutedRun implements StateOverride {
     return this.#imagesOf(search).names
   }
 
-  /**
-   * Applies a permutation to the pattern and the slot of a pattern search. Returns the number of the resulting search.
-   */
+  /** Permutes the names in a pattern search, both in its pattern and in its slot. Returns the permuted search's ID. */
   searchUnder(search: number, permutation: Permutation): number {
     const images = this.#imagesOf(search)
     const known = images.names.length === 0 ? search : images.get(permutation)
@@ -194,8 +189,8 @@ export class PermutedRun implements StateOverride {
   }
 
   /**
-   * Saves work by copying the first reads of this run from `#trail`, where the previous run has recorded them. A read
-   * can be copied if the permutations of both runs agree on all choices up to that read.
+   * Skips the reads that this run has in common with the previous one, by copying their results from `#trail`. The runs
+   * agree until their permutations first make a different choice.
    */
   #resume(permutation: LazyPermutation | undefined): void {
     const trail = this.#trail
@@ -253,7 +248,7 @@ export class PermutedRun implements StateOverride {
       search = this.searchUnder(search, permutation.preimages)
     }
     const found = this.#reads.members(side, search)
-    // Choose images for the names of all members together, so that members of one class are not tried in every order.
+    // Permute the names of all matches in one call. Otherwise interchangeable matches would be tried in every order.
     if (found.length > 0) permutation?.chooseImagesOfRead(this.#namesInAll(found))
     const members = found.map((field) => {
       const image = permutation === undefined ? field : facts.field(field, permutation.images)
@@ -264,7 +259,7 @@ export class PermutedRun implements StateOverride {
     this.#searched.push(encoded)
     memo.set(this.node, READS, encoded)
     let { node } = this
-    // Sorted, so that equal sets of members lead to the same node, whatever their preimages are.
+    // Sort the matches, so that the same set leads to the same memo node under every permutation.
     for (const field of members.length > 1 ? members.toSorted(ascending) : members) {
       const copies = this.#shown[2 * (2 * field + side) + 1]
       node = memo.next(node, field)

@@ -5,7 +5,7 @@
  * @module
  */
 
-/** Thrown to the caller of a `reachable` predicate if the predicate is true in a permutation of the explored state. */
+/** Reports that a `reachable` predicate is true in a permutation of the explored state. It is thrown to the caller. */
 export class PermutedWitness extends Error {
   /** The permutation that maps the explored state to the witness: for each name, the index of its image. */
   readonly permutation: ReadonlyArray<number>

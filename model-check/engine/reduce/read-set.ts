@@ -1,19 +1,18 @@
 /**
- * The read set of one equivariance proof: the fields and searches of the loaded, unpermuted states that the proof
- * depends on. A *search* looks for the members of a set or bag that match a pattern. The *side* of a read is 0 for the
- * state before a step, and 1 for the state after it.
+ * Collects what one equivariance proof reads from the unpermuted states: fields, and pattern searches of sets and bags.
+ * The *side* of a read is 0 for the state before a step, and 1 for the state after it.
  *
- * A search is one item of the read set, however many elements match it. It is expanded into reads of elements only at
- * the end, for the decision tree. So an element that the proof itself discovers does not force a second proof.
+ * A pattern search counts as one item, however many elements match it. Only at the end is it expanded into one read per
+ * element, for the decision tree. So the proof need not be repeated if it discovers a new element itself.
  *
  * @module
  */
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Encodes a pattern search of a set or bag as the negative number that stands for it in `Recorder.log`. */
+/** Encodes a pattern search for `Recorder.log`. The result is negative, to distinguish it from the read of a field. */
 export const encodeSearch = (side: Side, search: number): number => -1 - (2 * search + side)
-/** The number of the pattern search for which a negative entry of `Recorder.log` stands. */
+/** Returns the ID of the pattern search that {@link encodeSearch} has encoded. */
 export const decodeSearch = (encoded: number): number => (-1 - encoded) >> 1
 /** Which state a read or a pattern search refers to: 0 for the state before a step, and 1 for the state after it. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
@@ -51,14 +50,11 @@ export class ReadSet {
   readonly #layout: Layout
   readonly #searched: Array<number> = []
   /**
-   * Detects repeated reads. For each possible read, it holds the number of the last proof that made the read. The
-   * number is negated if the read was omitted from `items` because a pattern search had already examined its field.
+   * Keeps duplicates out of `items`. For each possible read, it holds the ID of the last proof that made it. A negated
+   * ID means that the read is not in `items`, because a pattern search already covers it.
    */
   #listedIn: Int32Array<ArrayBuffer>
-  /**
-   * Keeps duplicates out of the recorder's log. For each possible read, it holds the number of the last proof that
-   * logged the read.
-   */
+  /** Keeps duplicates out of the recorder's log. For each read, it holds the ID of the last proof that logged it. */
   #loggedIn: Int32Array<ArrayBuffer>
   /**
    * Caches the result of each pattern search in this proof: the fields of the members that it found. The keys come from
@@ -76,7 +72,7 @@ export class ReadSet {
 
   /** Empties the read set for the next equivariance proof. */
   clear(): void {
-    // Proof numbers are stored in 32-bit words, so they start over before they overflow.
+    // `#proof` is stored in 32-bit words, so restart the count before it overflows.
     if (++this.#proof === 2 ** 30) {
       this.#listedIn.fill(0)
       this.#loggedIn.fill(0)
@@ -98,10 +94,7 @@ export class ReadSet {
     return this.#recorder.loaded(side, field)
   }
 
-  /**
-   * Whether the read of a field has its own entry in `items`. It has none if an earlier pattern search examined the
-   * field.
-   */
+  /** Whether `items` lists the read of this field. A field is not listed if an earlier pattern search covers it. */
   lists(side: Side, field: number): boolean {
     return this.#listedIn[2 * field + side] === this.#proof
   }
@@ -121,7 +114,7 @@ export class ReadSet {
     return members
   }
 
-  /** Replaces the recorder's log with these reads. */
+  /** Overwrites the recorder's log with this read set. Each pattern search is expanded into reads of its elements. */
   log(): void {
     const recorder = this.#recorder
     const { log } = recorder

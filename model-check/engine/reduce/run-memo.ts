@@ -1,8 +1,9 @@
 /**
- * The memo of the equivariance proof: a trie of the runs of each function, proved or not.
+ * Memoises the function calls of equivariance proofs. Each function has a trie that leads from reads to results.
  *
- * A decision tree holds only proved results, keyed by everything that their proofs have read. This trie holds each run
- * keyed by its own reads, so a function is called once per distinct run, as in a search without symmetry reduction.
+ * The decision trees cannot do this job. They hold only proved results, keyed by everything that the proof has read.
+ * The trie also holds unproved results, and keys each by the reads of its own run. So a function is called once per
+ * distinct sequence of reads, as in a search without symmetry reduction.
  *
  * An edge of the trie is labelled with the number that a read found in a field. A pattern search of a set or bag adds a
  * chain of edges, one for each member that it found. Absent elements add no edges, so the trie does not depend on which
@@ -19,26 +20,26 @@ export const UNRECORDED = 0
 
 /** The kind of a node beyond which no run is known. */
 export const UNKNOWN = 0
-/** The kind of a node at which the function reads. The datum is the read, in the recorder's format. */
+/** A node kind: the function makes a read here. The node's datum is that read, encoded as in `Recorder.log`. */
 export const READS = 1
-/**
- * The kind of a node at which the function returns. The node's datum is the function's result, as it is for the kinds
- * `PROVED` and `DEPENDENT`.
- */
+/** A node kind: the function returns here. The node's datum is the result, as it is for `PROVED` and `DEPENDENT`. */
 export const RETURNS = 2
 /**
- * The kind of a node at which the function returns a result that is proved equivariant in every state that leads to the
- * node.
+ * A node kind: the function returns here, and its result is proved equivariant. The proof holds in every state that
+ * leads to this node.
  */
 export const PROVED = 3
-/** Like `RETURNS`, but the proof of the result depends on more than the reads that lead here. */
+/**
+ * A node kind: the function returns here, but proving its result equivariant took reads that the function itself did
+ * not make. So the proof does not carry over to other states that lead to this node.
+ */
 export const DEPENDENT = 4
 
 /** The offset of the kind in a node's record. */
 const KIND = 0
 /** The offset of the datum: a read or a result, depending on the kind. */
 const DATUM = 1
-/** The offset of the label of the edge that leads to the node. */
+/** Each node stores the label of its incoming edge at this offset. */
 const EDGE = 2
 /** The offset of the node's first child. */
 const CHILD = 3
@@ -54,8 +55,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Set once the memo is full. It is never reset, because the memo has lost what it learned about the runs that did not
-   * fit. Adding such a run later could wrongly record its result as proved symmetric.
+   * Set once the memo is full, and never reset. The memo knows nothing about the runs that did not fit. If it added one
+   * of them later, it could wrongly mark that run's result as proved.
    */
   #isFull = false
 
@@ -88,7 +89,7 @@ export class RunMemo {
     const child = this.add()
     if (child === UNRECORDED) return child
     this.#nodes[NODE * child + EDGE] = edge
-    // `add` may have replaced the array, so `nodes` is stale.
+    // Write to `this.#nodes`, not to `nodes`: `add` may have replaced the array.
     if (listed < LISTED_CHILDREN) this.#nodes[link] = child
     else this.#children.set(node, edge, child)
     return child

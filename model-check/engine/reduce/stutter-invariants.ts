@@ -1,8 +1,9 @@
 /**
- * Stutter invariants. A message reduction skips the steps that only consume a message without effect. A step property
- * does not read that message, so it would see such a step as a stutter. To cover the skipped steps, each step property
- * gets an invariant. The invariant says that a stuttering step from the current state is neither a counterexample nor a
- * witness of the property.
+ * Checks step properties on the steps that a message reduction skips.
+ *
+ * Such a step only consumes a message, without any other effect. A step property does not read that message, so to the
+ * property the step is a stuttering step. Each step property therefore gets a *stutter invariant*. It says that
+ * stuttering in the current state is neither a counterexample nor a witness of the property.
  *
  * @module
  */

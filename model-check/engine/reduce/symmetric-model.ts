@@ -1,5 +1,6 @@
 /**
- * A compiled model whose results are all checked for equivariance, for callers with a search of their own.
+ * A compiled model that checks every result of a model function for symmetry. It is for callers that run their own
+ * search.
  *
  * @module
  */

@@ -23,7 +23,7 @@ export const SAMPLED = { limit: 100, isExhaustive: false }
 const wordsOf = (text: string): Names => text.split(/[^\p{L}\p{N}_]+/u)
 
 /**
- * Groups of names under which all steps from these states are equivariant.
+ * Guesses which groups of names are symmetric, by testing that the steps from `states` are equivariant.
  *
  * @param known - names whose group is already known.
  */
@@ -33,12 +33,12 @@ export const inferSymmetry = (
   known: ReadonlySet<string> = new Set(),
 ): ReadonlyArray<Names> => {
   const { layout, model, transitions } = compiled
-  // Names inside class instances are not inferred.
+  // Give up if the state holds class instances: inference does not look for names inside them.
   if (layout.holdsInstances) return []
   const paths = layout.slots.map(({ path }) => path)
   const uses = transitions.instances.map(({ elementFields, call }) => ({
-    // An action instance that takes a set element as an argument is not static: it exists only once that element has
-    // been seen.
+    // An instance is static if it exists from the start. One that takes a set element as an argument is created only
+    // when that element is first seen.
     isStatic: elementFields.length === 0,
     occurrences: [call.callee.name, call.callee.parameters],
   }))
@@ -75,9 +75,7 @@ export const inferSymmetry = (
     }
   }
   let pairs = 0
-  /**
-   * Partitions names into symmetric groups. Each name joins the first group whose first name it can be swapped with.
-   */
+  /** Splits names into symmetric groups. A name joins a group if it can be swapped with that group's first member. */
   const split = (names: Names): ReadonlyArray<Names> => {
     const groups: Array<[string, ...Array<string>]> = []
     for (const name of names) {

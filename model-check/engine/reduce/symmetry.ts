@@ -24,7 +24,9 @@ export const symmetricGroups = (
 ): ReadonlyArray<ReadonlyArray<string>> =>
   symmetry === false ? [] : [...symmetric, ...symmetry === true ? alike : []].filter(({ length }) => length > 1)
 
-/** The names in the groups that {@link symmetricGroups} selects; `undefined` if it selects no group. */
+/**
+ * Builds the {@link SymmetricNames} for a model and its `symmetry` option. Undefined if there is nothing to permute.
+ */
 export const symmetricNamesOf = (model: AnyModel, symmetry: boolean | undefined): SymmetricNames | undefined => {
   const groups = symmetricGroups(model, symmetry)
   return groups.length === 0 ? undefined : new SymmetricNames(groups, undefined, model.nameEncoding)
@@ -37,8 +39,8 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
     get count() {
       return set.count
     },
-    // The orbits' fingerprints go into new arrays. The batch must keep each state's own fingerprint, from which the
-    // fingerprints of that state's successors are derived.
+    // Put the orbit fingerprints in new arrays instead of overwriting the batch. The search still needs each state's
+    // own fingerprint, to compute those of its successors.
     insert: ({ count, found, hi, lo }, vector) => {
       const [orbitLo, orbitHi] = [new Int32Array(count), new Int32Array(count)]
       for (let index = 0; index < count; index++) {
@@ -85,8 +87,9 @@ export const assertSymmetric = (facts: FactPermutation, states: ReadonlyArray<In
       )
     }
   }
-  // Record which lists of names are sorted before permuting any of them. Lists under one property name are treated as
-  // sets only if all of them are sorted, and only sets are sorted again after permuting (see `symmetric-names.ts`).
+  // Before permuting anything, record which lists of names are sorted. A sorted list may represent a set, and must then
+  // be sorted again after permuting. That applies only if all lists under the same property name are sorted (see
+  // `symmetric-names.ts`).
   all.forEach((values, index) =>
     guarded(index, [], () => {
       for (const [field, number] of values) facts.noteOrder(field, number)

@@ -1,5 +1,5 @@
 /**
- * The audit of a view: a bounded search of the model without its view.
+ * Tests whether a model's view is sound, by running a bounded search without the view.
  *
  * A view is sound if mapping each state to its representative is a bisimulation: a reachable state and its
  * representative satisfy the same predicates, and the same actions lead from both to the same representatives. The
@@ -25,8 +25,8 @@ import { CompiledModel, type CompiledState, type CompiledStep } from "../step/co
 import { VIEW_AUDIT_DEPTH, VIEW_AUDIT_MAX, VIEW_AUDIT_MIN, VIEW_AUDIT_SHARE } from "../thresholds.ts"
 
 /**
- * The base cost of one transition in the audit's budget. The number of slots in the layout is added to it, so that the
- * audit takes about the same time whether states are large or small.
+ * Each transition costs this much of the audit's budget, plus 1 for each slot of the state. Large states cost more, so
+ * that the audit takes about the same time for any state size.
  */
 const TRANSITION = 10
 
@@ -35,7 +35,7 @@ type Holds = (...given: ReadonlyArray<any>) => unknown
 /** A function of a property, with its arguments bound. */
 interface Predicate {
   readonly callee: ModelCall
-  /** Identifies the predicate independently of the numbers in its arguments, which a view may change. */
+  /** Identifies the predicate. It omits any numbers that the view may change in the predicate's arguments. */
   readonly label: string
   readonly elementFields: ReadonlyArray<number>
   readonly isAboutSteps: boolean
@@ -47,14 +47,12 @@ interface Predicate {
  * identified by their representatives under the view.
  */
 interface Behaviour {
-  /**
-   * Maps each observation (a string that describes a predicate's result or a step) to the function that produced it.
-   */
+  /** Each key describes one predicate result or one step, as text. Its value is the property or action responsible. */
   readonly observations: ReadonlyMap<string, ModelCall>
   readonly steps: ReadonlyArray<CompiledStep>
 }
 
-/** A state of the model without its view, and a path to it. */
+/** A state that the audit has reached, without applying the view. `from` leads back to an initial state. */
 interface Node {
   readonly state: CompiledState
   readonly from?: { readonly node: Node; readonly step: CompiledStep }
@@ -75,8 +73,8 @@ const functionsOf = (property: Property): readonly [DependentParameters, Readonl
 }
 
 /**
- * Labels an instance of an action or property, so that it can be matched between a state and its representative. The
- * view may renumber set elements. So if any argument is a set element, the label omits the numbers in the arguments.
+ * Returns a label for an action or property instance, to match it between a state and that state's representative. If
+ * any argument is a set element, the label omits all numbers in the arguments, because the view may renumber them.
  */
 const labelOf = ({ kind, name, parameters }: ModelCall, elementFields: ReadonlyArray<number>): string =>
   encode([kind, name, elementFields.length === 0 ? parameters : withoutNumbers(parameters)])
@@ -97,11 +95,13 @@ class ViewAudit {
   readonly #model: AnyModel
   readonly #compiled: CompiledModel
   readonly #predicates: Array<Predicate> = []
-  /** The deadlock property, if there is one. It depends on whether a step changes the state at all. */
+  /**
+   * The deadlock property, if there is one. For its sake, the audit also compares whether any step changes the state.
+   */
   readonly #deadlock: ModelCall | undefined
-  /** The steps from each state that has been compared with its representative, keyed by the state's fingerprint. */
+  /** Caches the steps from each state that the audit has checked. The key is the state's fingerprint. */
   readonly #steps = new Map<string, ReadonlyArray<CompiledStep>>()
-  /** The behaviour of each representative, keyed by its fingerprint; `undefined` if it is outside the constraint. */
+  /** Caches the behaviour of each representative, by fingerprint. It is `undefined` outside the model's constraint. */
   readonly #expected = new Map<string, Behaviour | undefined>()
   readonly #representatives = new Map<string, CompiledState>()
   #spent = 0
@@ -155,7 +155,7 @@ class ViewAudit {
     return TRANSITION + this.#compiled.layout.slots.length
   }
 
-  /** Compares a state with its representative, once, and returns the steps to follow from it. */
+  /** Returns the steps to follow from a state. On the first visit, it compares the state with its representative. */
   #visit(node: Node): ReadonlyArray<CompiledStep> {
     const key = this.#key(node.state)
     const steps = this.#steps.get(key) ?? this.#compare(node)
@@ -172,9 +172,9 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // Two kinds of error do not show that the view is unsound. The first is an error in the representative, which the
-      // main search reports. The second is a value outside its domain, because a domain only has to contain the values
-      // that remain after the view has renumbered them.
+      // Ignore two kinds of error, which do not make the view unsound. If the representative fails, the main search
+      // reports that. And a value may exceed its domain here, because domains need only hold the values that remain
+      // after the view has renumbered them.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,

@@ -1,9 +1,9 @@
 /**
  * The constants of a model: the objects that its code holds on to, such as `const IDLE = { _tag: "Idle" }`.
  *
- * A function receives a copy of such an object from the state, where plain JavaScript would give it the object itself.
- * The identity audit needs the originals to find out whether that matters. An object counts as a constant if it is in
- * an initial state or an argument, or if two runs of one call both write it.
+ * A function that reads such an object from the state gets a copy. In plain JavaScript it would get the object itself,
+ * so `===` could give another result. The identity audit needs the originals to test for that. An object counts as a
+ * constant if it is in an initial state or an argument, or if two runs of one call both write it.
  *
  * @module
  */
@@ -15,10 +15,7 @@ import { holdsInstance } from "./snapshot.ts"
 
 type Arguments = { readonly [name: string]: unknown }
 
-/**
- * Maps the arguments of an action or property instance, which are copies, to the original objects that the model
- * supplied.
- */
+/** Actions and properties receive copies of their arguments. This maps those copies back to the model's own objects. */
 export const givenArguments = new WeakMap<Arguments, Arguments>()
 
 /**
@@ -32,8 +29,9 @@ const isSnapshot = (value: object): boolean => isImmutable(value) || holdsInstan
 const hashOf = (encoding: string): number => keyOf(0, [], encoding)[0]
 
 /**
- * An object's identity cannot be sent to another thread or stored, so each part of a search finds the constants itself.
- * These are the hashes of the constants that a part has `found`, and of the values for which it has `lacked` one.
+ * Summarises a search's constants for other threads and for checkpoints. Object identity cannot be sent or stored, so
+ * each search must find the constants itself, and only hashes are exchanged. `found` lists the constants that the
+ * search knows. `lacked` lists the values that it looked up without finding a constant.
  */
 export interface PortableConstants {
   readonly found: ReadonlySet<number>
@@ -43,11 +41,11 @@ export interface PortableConstants {
 /** The constants that a search has seen so far. */
 export class Constants {
   /**
-   * Selects the writes in which to look for constants: those of an `initial` state, those of a `call` that the identity
-   * audit has sampled, or none.
+   * Says whose writes are being searched for constants: an `initial` state's, or those of a `call` that the identity
+   * audit has sampled. Undefined if neither.
    */
   watching: "initial" | "call" | undefined
-  /** Whether the watched call has revealed a constant too late: see the constructor. */
+  /** Set if the current call has revealed a constant too late: calls that read an equal value were already audited. */
   isLate = false
 
   readonly #onLate: () => void
@@ -55,21 +53,21 @@ export class Constants {
    * The constant that was last seen with each encoding at each location, keyed first by encoding and then by location.
    */
   readonly #byLocation = new Map<string, Map<Location, object>>()
-  /** Maps the encoding of a value to the constant with that encoding that was last seen at any location. */
+  /** Maps an encoded value to the constant most recently seen with that value, at any location. */
   readonly #latest = new Map<string, object>()
   /**
-   * The encodings that the identity audit has looked up. A constant that is found later with one of these encodings
-   * came too late for that audit, which `#onLate` reports.
+   * The encoded values for which the identity audit has asked for a constant. If one of them turns out to be a constant
+   * later, that audit was incomplete, and `#onLate` is called.
    */
   readonly #sought = new Set<string>()
   /**
-   * The objects in each value that the first run of the watched call has written. If the second run writes one of these
-   * objects again, that object is a constant.
+   * A call is run twice to find its constants: an object that both runs write is a constant. This holds the objects
+   * from the first run, with one set per written value.
    */
   readonly #first: Array<ReadonlySet<object>> = []
   #merged: PortableConstants | undefined
   #runs = 0
-  /** The number of objects that initial states have added. */
+  /** Counts the objects in initial states that were registered as constants. */
   #initial = 0
 
   /** @param onLate - called when a constant is found too late: calls on an equal value have already been audited. */
@@ -90,13 +88,13 @@ export class Constants {
     this.#first.length = 0
   }
 
-  /** Records that calls on a value were audited without the constant that it equals. */
+  /** Reports that a constant was found too late: calls that read an equal value were already audited without it. */
   markLate(): void {
     this.isLate = true
     this.#onLate()
   }
 
-  /** Starts a run of the watched call. The first is the call itself, and the second a repetition or a trial. */
+  /** Counts another run of the current call. Run 1 is the real call, and run 2 is an audit's repetition of it. */
   beginRun(): void {
     this.#runs++
   }
@@ -122,7 +120,7 @@ export class Constants {
     this.#add(value, at, () => true)
   }
 
-  /** Whether a known constant has this encoding. If such a constant is found only later, `onLate` is called. */
+  /** Whether a known constant has this encoding. Remembers the question, to call `onLate` if one turns up later. */
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
     if (this.#sought.size < MAX_ENTRIES && !this.#sought.has(key)) {
@@ -132,7 +130,7 @@ export class Constants {
     return isKnown
   }
 
-  /** The constants of this search, and of those that were merged into it. */
+  /** Summarises the known constants for another thread or a checkpoint, including those merged from other searches. */
   portable(): PortableConstants {
     const lacked = this.#sought.difference(this.#latest)
     return {
@@ -141,7 +139,10 @@ export class Constants {
     }
   }
 
-  /** Adds the constants of another part of the search. Returns whether one part has lacked a constant of another. */
+  /**
+   * Merges the constants from another thread or a checkpoint. Returns true if either side looked in vain for a constant
+   * that the other has found.
+   */
   merge(other: PortableConstants): boolean {
     const { found, lacked } = this.portable()
     this.#merged = {
@@ -151,7 +152,7 @@ export class Constants {
     return !found.isDisjointFrom(other.lacked) || !lacked.isDisjointFrom(other.found)
   }
 
-  /** The constant from which a snapshot at this location was most likely copied. */
+  /** Given a value from the state, returns the constant that it was most likely copied from, if any. */
   find(snapshot: object, at: Location): object | undefined {
     const key = at.owner.encode(snapshot)
     const constant = this.#byLocation.get(key)?.get(at) ?? this.#latest.get(key)
@@ -165,7 +166,7 @@ export class Constants {
       const key = at.owner.encode(value)
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
-      // A full table no longer says which encodings were sought.
+      // Once `#sought` is full, it misses look-ups. Assume then that the audit has looked up every value.
       const wasSought = this.#sought.has(key) || this.#sought.size === MAX_ENTRIES ||
         this.#merged?.lacked.has(hashOf(key)) === true
       if (found !== value && wasSought && this.watching === "call") this.markLate()

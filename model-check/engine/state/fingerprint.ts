@@ -23,8 +23,9 @@ const digest = new Uint8Array(sha256.outputLen)
 const digestView = new DataView(digest.buffer)
 
 /**
- * The bytes to hash for an encoding: UTF-8, or UTF-16 if it has lone surrogates, which UTF-8 would all replace with one
- * character. The two cannot collide: in UTF-16 the second byte is 0, and no encoding has U+0000 in that position.
+ * Converts an encoded value to bytes for hashing, normally as UTF-8. A string with lone surrogates uses UTF-16 instead,
+ * because UTF-8 would replace them all with the same character. The two forms cannot collide: the second byte is 0 in
+ * UTF-16, and never in UTF-8, since no encoded value has U+0000 there.
  */
 const bytes = (encoded: string): Uint8Array =>
   encoded.isWellFormed()
@@ -32,7 +33,7 @@ const bytes = (encoded: string): Uint8Array =>
     : Uint8Array.from({ length: 2 * encoded.length }, (_, at) => encoded.charCodeAt(at >> 1) >> (8 * (at & 1)))
 
 /**
- * The key of a variable's value.
+ * Hashes a variable and its value to a 64-bit key. A state's fingerprint is the XOR of such keys.
  *
  * @param variable - its path, since a dotted name could be ambiguous.
  * @param value - already encoded.
@@ -40,7 +41,7 @@ const bytes = (encoded: string): Uint8Array =>
 export const key = (seed: number, variable: ReadonlyArray<string | number>, value: string): Key => {
   const name = encode([seed, variable])
   const hash = EMPTY._cloneInto(reused)
-  // A UTF-16 code unit has at most 3 bytes of UTF-8.
+  // Use the shared buffer if the text is sure to fit. One UTF-16 code unit takes at most 3 bytes in UTF-8.
   if (3 * (name.length + value.length) <= input.length && name.isWellFormed() && value.isWellFormed()) {
     hash.update(input.subarray(0, utf8.encodeInto(name + value, input).written))
   } else hash.update(bytes(name)).update(bytes(value))

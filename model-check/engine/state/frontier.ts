@@ -25,7 +25,7 @@ export interface Frontier {
   readonly current: Page
   /** Words per record. */
   readonly stride: number
-  /** Appends an uninitialised record, and returns the page whose last record it is. */
+  /** Appends an uninitialised record, and returns its page. The new record is the last one on that page. */
   push(): Page
   /** Appends the first `count` of the given records. */
   pushAll(records: Int32Array, count: number): void
@@ -47,8 +47,8 @@ export class PagedFrontier implements Frontier {
 
   /**
    * @param capacity - the states per page.
-   * @param twin - another frontier with the same page size, with which this one shares its spare pages. One of the two
-   * drains while the other fills.
+   * @param twin - another frontier with the same page size. The two share their spare pages, because one drains while
+   * the other fills.
    */
   constructor(layout: Layout, order: "bfs" | "dfs", capacity = FRONTIER_PAGE, twin?: PagedFrontier) {
     this.#spare = twin === undefined ? [] : twin.#spare
@@ -125,7 +125,7 @@ export class PagedFrontier implements Frontier {
     return this.#pages.slice(this.#front)
   }
 
-  /** The half of the queued pages that would be expanded last. */
+  /** The newer half of the queued pages. A breadth-first search would expand them last. */
   get half(): ReadonlyArray<Page> {
     const waiting = this.#pages.length - this.#front
     return waiting < 2 ? [] : this.#pages.slice(-(waiting >> 1))

@@ -1,5 +1,5 @@
 /**
- * Decides whether it is sound that the identity of a state ignores insertion order.
+ * Two states that differ only in insertion order count as the same state. This module checks that this is sound.
  *
  * Functions always receive the first interned copy of a value, in that copy's order. This is unsound only if two
  * conditions both hold. First, a location *varies*: the same keys are written there in two orders. Second, some result
@@ -28,8 +28,9 @@ import { AUDITS, type SkippedCalls, type Suspicion, VaryingLocations } from "./v
 export type Dependence = Pick<OrderDependent, "asked" | "variable" | "orders">
 
 /**
- * An implication that the order audit has found. If the insertion order varies at all `premises`, then either it varies
- * at `target` too, or a result is ambiguous, which is reported as the error `dependence`.
+ * A finding of the order audit, which takes effect once the insertion order varies at every location in `premises`. If
+ * `target` is set, the order then varies there too. If `dependence` is set, a function's result is then ambiguous,
+ * which is an error.
  */
 interface Rule<L> {
   readonly premises: ReadonlyArray<L>
@@ -37,7 +38,7 @@ interface Rule<L> {
   readonly dependence?: Dependence | undefined
 }
 
-/** The orders and rules of one search, for other threads and for checkpoints. */
+/** What one search has learned about insertion orders, in a form that other threads and checkpoints can use. */
 export interface PortableOrders {
   readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders"> & { readonly trials?: number }>
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
@@ -54,12 +55,12 @@ export interface PortableOrders {
   /** The findings of the identity audit. Absent from the checkpoints of 0.8.0 and before. */
   readonly suspicions?: ReadonlyArray<Suspicion>
   readonly hasLateConstant?: boolean
-  /** The calls that the audits have left out, by function. Absent, like `constants`, from checkpoints up to 0.9.0. */
+  /** The calls that the audits skipped, by function. Checkpoints up to 0.9.0 have neither this nor `constants`. */
   readonly skipped?: ReadonlyMap<string, SkippedCalls>
   readonly constants?: PortableConstants
 }
 
-/** The maximum number of orders per location that are sent to other threads or stored in a checkpoint. */
+/** At most this many insertion orders per location are sent to other threads or stored in a checkpoint. */
 const MAX_PORTABLE = 1_024
 /** The estimated size of a {@link Rule}, in bytes. */
 const RULE = 300
@@ -79,29 +80,26 @@ const kindOf = (container: object, { keysChange }: Location): ContainerKind => {
 /** Drops a call's arguments, which may hold class instances and so cannot be sent to another thread. */
 const withoutArguments = ({ kind, name }: ModelCall): ModelCall => ({ kind, name, parameters: {} })
 
-/** The insertion orders of a model and of the models that it refines. */
+/** Tracks the insertion orders in the values of a model. The abstract models of a refinement share this object. */
 export class InsertionOrders {
   /**
-   * Set during a trial (a call repeated on reordered values). It collects the locations to which the trial writes an
-   * order that has not been seen there. Such orders are hypothetical, so they are not recorded as seen.
+   * Set only while the order audit repeats a call on reordered values. If that call writes a new order, its location is
+   * added here. The order is not recorded as seen, because the model itself may never produce it.
    */
   reordered: Set<Location> | undefined
   /** False for a model that is known not to depend on insertion order. */
   readonly isOn: boolean
   /** See {@link VaryingLocations.auditsAll}. */
   readonly auditsAll: boolean
-  /**
-   * The highest rank of any location. A rank is a location's priority for trials (calls on reordered values): see
-   * `RANKS`.
-   */
+  /** The highest priority that any location has for the order audit: see `RANKS`. */
   rank = 0
-  /** The number of trials (calls repeated on reordered values) that were made for locations whose order varies. */
+  /** Counts the calls that were repeated on reordered values because some location's order varies. */
   trials = 0
   /** Creates the error to throw when a result depends on an insertion order that varies. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
   /**
-   * Maps arguments to their locations, for the order audit. An argument is listed if it is an object that may stand for
-   * several equal values with different insertion orders.
+   * Tells the order audit the location of an argument. It lists only object arguments that may stand for several equal
+   * values with different insertion orders.
    */
   readonly parameters = new Map<unknown, Location>()
   /** Whether `-0` has been written anywhere. */
@@ -110,8 +108,8 @@ export class InsertionOrders {
 
   readonly #memory: Memory
   /**
-   * Maps a location that holds zeros to its *companion*: an artificial location that is marked as varying once `-0` has
-   * been written to the real one. See `negative-zeros.ts`.
+   * Tracks where `-0` has been written. Each real location maps to an artificial one, which is marked as varying on the
+   * first write of `-0`. See `negative-zeros.ts`.
    */
   readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
@@ -142,14 +140,14 @@ export class InsertionOrders {
   }
 
   /**
-   * Whether this search repeats an earlier one, to audit its calls for the insertion orders that were later found to
-   * vary. See {@link VaryingLocations.isReview}.
+   * Whether this search is a second pass, which audits earlier calls for insertion orders that were found to vary only
+   * later. See {@link VaryingLocations.isReview}.
    */
   get isReview(): boolean {
     return this.#varying.isReview
   }
 
-  /** What the audits have found and left out. */
+  /** The findings of the order and identity audits, and the calls that the audits skipped. */
   get findings(): VaryingLocations {
     return this.#varying
   }
@@ -168,14 +166,14 @@ export class InsertionOrders {
   }
 
   /**
-   * Declares how to convert the class instances of a slot to plain data. The converter is stored until the slot first
-   * holds an object, because the slot's location is created only then.
+   * Registers the converter that turns a slot's class instances into plain data. It is kept for later, because the
+   * slot's location is created only when the slot first holds an object.
    */
   declare(name: string, instances: InstanceConverter): void {
     if (instances !== knownInstances) this.#instances.set(name, instances)
   }
 
-  /** Whether a slot or a parameter has a location. */
+  /** Whether a location has been created yet for the slot or parameter with this name. */
   has(name: string): boolean {
     return this.#roots.has(name)
   }
@@ -213,7 +211,7 @@ export class InsertionOrders {
     for (const at of negativeZerosIn(value, location)) this.#vary(this.#signOf(at))
   }
 
-  /** Whether a zero at a location may stand for `-0`. */
+  /** Whether `-0` has been written to this location. States store it as `0`, so any zero here may really be `-0`. */
   mayBeNegativeZero(location: Location): boolean {
     return this.#signOf(location).varies
   }
@@ -224,7 +222,7 @@ export class InsertionOrders {
     return sign
   }
 
-  /** The counts of a function's calls that the audits have left out. The audits increase them. */
+  /** Returns the counters of skipped calls for one function. An audit increments its counter when it skips a call. */
   skippedCallsOf(name: string): SkippedCalls {
     const skipped = this.#skipped.get(name) ?? { purity: 0, order: 0, identity: 0, aliasing: 0 }
     this.#skipped.set(name, skipped)
@@ -239,7 +237,7 @@ export class InsertionOrders {
   }
 
   /**
-   * Adds a rule.
+   * Adds a finding of the order audit. It takes effect as soon as the order varies at all its `premises`.
    *
    * @throws OrderDependent
    */
@@ -349,8 +347,9 @@ export class InsertionOrders {
   }
 
   /**
-   * Records the insertion orders inside a class instance. Converting an instance to plain data is slow. So an instance
-   * that is not a snapshot is skipped, unless earlier values at this location had containers whose order may matter.
+   * Records the insertion orders inside a class instance. That needs its plain data, which only a snapshot has ready.
+   * Converting any other instance is slow, so it is skipped unless this location has held containers whose order may
+   * matter.
    */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)

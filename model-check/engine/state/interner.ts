@@ -2,7 +2,7 @@
  * The interner: assigns each value a number, and keeps one copy of it.
  *
  * Vectors, fingerprint keys, decision trees and tables refer to values only by number. Numbers never change, so several
- * layouts can share an interner, each placing only the values that it needs.
+ * layouts can share an interner. Each layout makes room only for the values that it needs.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { snapshot } from "./snapshot.ts"
 /** The fixed overhead of an interned value, in bytes. */
 const VALUE_BYTES = 150
 /**
- * The estimated bytes that an interned value needs per character of its encoding. This covers the encoding, the map
+ * Estimates the memory of an interned value, in bytes per character of its encoding. This covers the encoding, the map
  * key, and the object itself.
  */
 const PER_CHARACTER = 3
@@ -34,12 +34,12 @@ export class OutsideDomain extends Error {
 }
 
 /**
- * Assigns numbers to the values of each slot (a part of the state that is read and written as a whole). For a set or a
- * bag, it numbers the elements instead. Each slot counts from 0.
+ * Numbers the distinct values of each state slot, starting from 0 in every slot. For a set or a bag, it numbers the
+ * elements instead.
  */
 export interface Interner {
   /**
-   * The number of a value of a slot, assigned if it is new.
+   * Returns the number of a value in a slot. A new value gets the next free number.
    *
    * @param onlyKnown - whether to return -1 for a new value instead.
    * @throws {@link OutsideDomain} or {@link UnencodableValue}
@@ -52,7 +52,7 @@ export interface Interner {
 /**
  * Creates the encoder for the values and elements of all slots.
  *
- * @returns a function that throws an {@link UnencodableValue} which names the slot.
+ * @returns the encoder. If it throws {@link UnencodableValue}, the error names the slot.
  */
 export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: unknown) => string => {
   const encoders = slots.map(({ instances }) => encoder(instances))
@@ -71,7 +71,7 @@ export const slotEncoder = (slots: ReadonlyArray<Slot>): (slot: number, value: u
 /** The interned values of one slot. */
 interface SlotValues {
   readonly values: Array<unknown>
-  /** Maps the hash-consing ID of each object to the object's number. */
+  /** Maps an object's hash-consing ID to its index in `values`. Equal objects have the same ID. */
   readonly objects: Map<number, number>
   /** Maps each primitive value to its number. */
   readonly primitives: Map<unknown, number>
@@ -97,7 +97,8 @@ export class LocalInterner implements Interner {
   number(slot: number, value: unknown, onlyKnown = false): number {
     const { objects, primitives, values } = this.#known[slot]
     const isObject = typeof value === "object" && value !== null
-    // Like the encoding, a `Map` treats 0 and -0 as equal, and NaN as equal to itself.
+    // A primitive needs no ID, and is its own map key. `Map` compares keys as the encoding does: 0 equals -0, and NaN
+    // equals NaN.
     const name = isObject ? this.#idOf(slot, value) : 0
     const known = isObject ? objects.get(name) : primitives.get(value)
     if (known !== undefined) return known
@@ -117,8 +118,8 @@ export class LocalInterner implements Interner {
   }
 
   /**
-   * Takes a snapshot of a new value, and validates it. `name` is the value's hash-consing ID, or 0 for a primitive. If
-   * the snapshot gets a different ID, the value has changed between two reads, and is rejected.
+   * Makes an immutable copy of a new value, and validates it. `name` is the value's hash-consing ID, or 0 for a
+   * primitive. If the copy's ID differs, the value changed while it was being read, and is rejected.
    */
   #snapshot(index: number, value: unknown, name: number): unknown {
     const slot = this.#slots[index]

@@ -64,7 +64,7 @@ export const layerOf = (value: object, location: Location): Layer => {
     registerPlainData(instance, plain)
     return instance
   }
-  // The plain data of a snapshot is already recorded. Any other instance must be converted with the Schema of its slot.
+  // An interned copy already has its plain data cached. Convert any other instance with its slot's Schema.
   const plain = holdsInstance(value) ? plainOf(value) : (plainForm = location.owner.instances(value)).plain
   return { location, size: 0, parts: [plain], locate: () => location, build }
 }
@@ -74,9 +74,10 @@ export const isInstance = (value: object): boolean =>
   !(isPlain(value) || Array.isArray(value) || value instanceof Set || value instanceof Map || value instanceof Date)
 
 /**
- * Splits a class instance into the entries of its plain data, whereas {@link layerOf} gives that data as a single part.
- * If an entry is a copy of one of the instance's fields, the field itself is used as the part. Rebuilding an instance
- * from plain data copies its fields, so `build` afterwards assigns the given parts to those fields.
+ * Splits a class instance into one part per entry of its plain data. ({@link layerOf} returns that data as one part.)
+ *
+ * Object identity is preserved in both directions. If an entry is a copy of a field of the instance, the part is the
+ * field itself. And `build` assigns the parts to those fields, because rebuilding an instance would only copy them.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)
@@ -98,7 +99,8 @@ const fieldLayer = (instance: object, at: Location): Layer => {
 }
 
 /**
- * Replaces the objects among the parts of a value. If none changes, the value keeps its identity.
+ * Calls `replace` on each direct child of `value` that is an object, and rebuilds the value from the results. If no
+ * child changes, it returns `value` itself.
  *
  * @param options - with `zeros`, parts that are zero are replaced too. With `copies`, the value is copied even if no
  * part changes.

@@ -5,10 +5,10 @@
  * a one-bit field per element, allocated when the element is first seen; a bag has a field per element that holds its
  * count. Fields are therefore added and widened during the search.
  *
- * A new value or element is numbered immediately, but gets its position only when the layout
- * {@link Layout.settle | settles}. Until then no field moves, and no vector contains the new item, so existing vectors
- * stay valid. The search settles the layout at a safe point, where no code holds a field position. Owners of stored
- * vectors subscribe, and migrate them at that point.
+ * A new value or element gets its number immediately, but gets room in the vector only when the layout
+ * {@link Layout.settle | settles}. Until then no field moves and no vector contains the new item, so existing vectors
+ * stay valid. The search settles the layout at a safe point, where no code holds a field position. Code that stores
+ * vectors registers a callback, and repacks them at that point.
  *
  * @module
  */
@@ -38,15 +38,15 @@ const FIELD_BYTES = 600
 const copiesOf = (element: string, copies: number): string => `a2:${element}${encode(copies)}`
 
 /**
- * Thrown to abort a trial (a call on reordered values) when the trial writes a value that is not interned yet. If that
- * value were interned, all functions would later receive it in the trial's artificial order.
+ * Aborts a call on reordered values if it writes a value that is not interned yet. Interning that value would fix the
+ * audit's artificial order as the one that all later calls receive.
  */
 const NEW_VALUE = new Error("a call on reordered values wrote a new value")
 
-/** An owner of stored vectors, which relocates them when the layout changes. */
+/** Something that stores vectors, such as the frontier. It must repack them when the layout changes. */
 interface VectorOwner {
   readonly relocate: (relocate: Relocate) => void
-  /** An upper bound on the extra bytes that the owner needs to relocate its vectors, given the new words per vector. */
+  /** Returns an upper bound on the extra bytes needed to repack the stored vectors to `stride` words each. */
   readonly bytes: (stride: number) => number
 }
 
@@ -56,12 +56,14 @@ export const pathInState = ({ path, place }: Slot): Slot["path"] => place === un
 /** Packs and unpacks the states of one model. */
 export class Layout {
   readonly slots: ReadonlyArray<Slot>
-  /** The memory account for everything that grows with the packed states. */
+  /** Tracks the memory used by everything that grows with the packed states, against the limit. */
   readonly memory: Memory
   /** Words per vector. */
   stride = 1
   fieldCount = 0
-  /** A version number for data derived from field positions. It changes whenever a field moves or widens. */
+  /**
+   * Incremented whenever existing fields move or widen. Code that caches field positions compares it to detect that.
+   */
   moves = 0
   /**
    * The number of times that {@link settle} has positioned new or widened fields. The format of vectors stays the same
@@ -73,11 +75,13 @@ export class Layout {
   /** For each field: the position of its lowest bit in its word. */
   shift: Int32Array<ArrayBuffer>
   /**
-   * For each field: the mask of its width. A field that has no position yet has the mask 0, and so reads as 0 in every
-   * vector.
+   * For each field: a mask with one low bit set per bit of its width. The mask is 0 until the field has a position, so
+   * a new field reads as 0 in every vector.
    */
   mask: Int32Array<ArrayBuffer>
-  /** For each field: 1 if it is *sparse*, which means that it is wide or may widen, and otherwise 0 (*dense*). */
+  /**
+   * For each field: 1 if it is wide or may widen later, and otherwise 0. Such fields are *sparse*, the rest *dense*.
+   */
   sparse: Int32Array<ArrayBuffer>
   /** For each field: where its fingerprint keys start in `keyLo` and `keyHi`. */
   keyBase: Int32Array<ArrayBuffer>
@@ -106,7 +110,7 @@ export class Layout {
   onWrite: ((slot: number, number: number, value: unknown) => void) | undefined
 
   readonly #locations: Array<Location | undefined> = []
-  /** Distinguishes the locations of an abstract model from those of the model that refines it. */
+  /** Prefixes the location names of an abstract model, so that they do not clash with those of the refining model. */
   readonly #prefix: string
   readonly #seed: number
   readonly #interner: Interner
@@ -117,8 +121,8 @@ export class Layout {
    */
   readonly encode: (slot: number, value: unknown) => string
   /**
-   * Per field: how far its fingerprint keys have been computed. For a value field, this is the number of values with a
-   * key. For a bag element, it is the highest count with a key.
+   * Tracks which fingerprint keys of each field have been computed. For a value field, it counts the values that have a
+   * key. For a bag element, it is the highest count that has one.
    */
   readonly #known: Array<number> = []
   /** For each field that belongs to an element of a set or a bag: that element. */
@@ -127,12 +131,9 @@ export class Layout {
   readonly #sorted: Array<Array<number>> = []
   /** For each field of an element: the element's encoding. */
   readonly #encodings: Array<string> = []
-  /**
-   * For each field of a set or bag element: its *rank*, which is its index in the slot's `#sorted` list. Ranks are
-   * computed lazily.
-   */
+  /** Maps the field of a set or bag element to its index in the slot's `#sorted` list. Computed lazily. */
   readonly #ranks: Array<number> = []
-  /** For each slot: whether `#ranks` has the current sort position of each of its elements. */
+  /** For each slot: whether its entries in `#ranks` are up to date. */
   readonly #isRanked: Array<boolean> = []
   /** For each field: its width in bits once the layout has settled. */
   readonly #bits: Array<number> = []
@@ -184,10 +185,10 @@ export class Layout {
   }
 
   /**
-   * Calls `relocate` when the layout settles, if vectors must move.
+   * Registers a callback that repacks the caller's stored vectors. {@link settle} calls it if they must be repacked.
    *
-   * @param bytes - for owners of many vectors: an upper bound on the extra memory needed to relocate to a stride. The
-   * total is checked before anything moves, so that relocation cannot fail halfway.
+   * @param bytes - returns an upper bound on the extra memory needed to repack to `stride` words per vector. Pass it if
+   * you store many vectors. The total is checked before anything moves, so that repacking cannot fail halfway.
    */
   onRelocate(relocate: (relocate: Relocate) => void, bytes: (stride: number) => number = () => 0): void {
     this.#owners.push({ relocate, bytes })
@@ -203,7 +204,7 @@ export class Layout {
     return this.#unsettled.size === 0
   }
 
-  /** The width of a field in bits; `Infinity` if it has no position yet, so that no table is built on it. */
+  /** The width of a field in bits. A field without a position reports `Infinity`, so that no look-up table uses it. */
   bits(field: number): number {
     const mask = this.mask[field]
     return mask === 0 && this.#unsettled.has(field) ? Infinity : 32 - Math.clz32(mask)
@@ -224,7 +225,7 @@ export class Layout {
     return this.slots.findIndex((slot) => isSameValue(slot.path, path))
   }
 
-  /** Enters a field in a table that maps each bit of a vector, at `32 * word + bit`, to the field that owns the bit. */
+  /** Writes `field` into `fieldAt` for each bit that the field occupies. `fieldAt` is indexed by `32 * word + bit`. */
   indexBits(field: number, fieldAt: Int32Array): void {
     const first = 32 * this.word[field] + this.shift[field]
     fieldAt.fill(field, first, first + 32 - Math.clz32(this.mask[field]))
@@ -235,13 +236,15 @@ export class Layout {
     return this.#interner.value(this.slotOf[field], number)
   }
 
-  /** Decodes the number in any field: a value, the field's element, or undefined if the element is absent. */
+  /**
+   * Decodes a field that holds `number`. For a set or bag element, returns the element, or undefined if it is absent.
+   */
   content(field: number, number: number): unknown {
     if (this.isValue(field)) return this.value(field, number)
     return number > 0 ? this.elementOf(field) : undefined
   }
 
-  /** The location of a slot's values or elements. */
+  /** Returns the {@link Location} that records the insertion orders in a slot's values or elements. */
   location(slot: number): Location {
     const known = this.#locations[slot]
     if (known !== undefined) return known
@@ -267,31 +270,31 @@ export class Layout {
     return number
   }
 
-  /** How many values or elements of a slot have a number. */
+  /** Counts the distinct values or elements that have been seen in a slot so far. */
   discovered(slot: number): number {
     const field = this.valueField[slot]
     return field < 0 ? this.elementFields[slot].length : this.#known[field]
   }
 
-  /** The element of a set or a bag that a field is for. */
+  /** Returns the set or bag element whose presence or count this field stores. */
   elementOf(field: number): unknown {
     return this.#elements[field]
   }
 
   /**
-   * The number of a value of a field, assigned if it is new.
+   * Interns a value for a field, and returns the number to store in the field.
    *
    * @throws {@link OutsideDomain}
    */
   number(field: number, value: unknown): number {
     const slot = this.slotOf[field]
     const number = this.#written(slot, value)
-    // Other layouts that share the interner may have assigned numbers too.
+    // Catch up on all values up to this one. Another layout that shares the interner may have added some.
     while (this.#known[field] <= number) this.#learn(slot, field)
     return number
   }
 
-  /** The fingerprint key of a value in a slot, or of `copies` copies of an element, whether or not it is interned. */
+  /** Computes the fingerprint key of a value or element without interning it. For a bag, `copies` is the count. */
   keyOf(slot: number, value: unknown, copies: number): Key {
     const { kind, path } = this.slots[slot]
     const encoded = this.encode(slot, value)
@@ -312,8 +315,8 @@ export class Layout {
   }
 
   /**
-   * Interns the part of a variable's `value` that belongs to one slot, and returns its number. For a list, that part is
-   * the length or one item.
+   * Given the `value` of a whole variable, interns what slot `index` stores of it, and returns the number. A list is
+   * spread over several slots, each of which stores the length or one item.
    *
    * @throws {@link OutsideDomain}
    */
@@ -377,7 +380,7 @@ export class Layout {
     const encoded = this.encode(slot, element)
     const isBag = this.slots[slot]?.kind === "bag"
     const field = this.#addField(slot, isBag ? COUNT_BITS : 1)
-    // A growing count may need a wider field, and only sparse fields can widen.
+    // A bag's count may outgrow its field. Mark the field as sparse, because only sparse fields may widen.
     if (isBag) this.sparse[field] = 1
     else this.#setKey(field, 1, encoded)
     this.#elements[field] = element
@@ -425,8 +428,8 @@ export class Layout {
 
   #settle(): void {
     this.settled++
-    // Fields are placed first-fit. The old bits of a widened field are never reused, so equal words always mean equal
-    // states.
+    // Place each field in the first word with room. Never reuse the old bits of a widened field, so that equal words
+    // always mean equal states.
     const used = [...this.#usedBits]
     const places = Array.from(this.#unsettled, (field) => {
       const bits = this.#bits[field]
@@ -479,7 +482,7 @@ export class Layout {
     out[1] = hi
   }
 
-  /** A vector as plain data. */
+  /** Unpacks a vector into a plain state object. */
   plain(words: Int32Array, base: number): PlainState {
     const state: { [variable: string]: unknown } = {}
     this.slots.forEach((slot, index) => {
@@ -496,8 +499,7 @@ export class Layout {
         ? this.value(field, this.get(words, base, field))
         : this.members(words, base, index)
       if (place === undefined) define(parent, name, value)
-      // A list's length slot precedes its item slots. The items determine the length, so this slot only creates the
-      // array.
+      // For a list's length slot, just create the empty array. The item slots come next, and fill it to that length.
       else if (place === "length") define(parent, name, [])
       else (parent[name] as Array<unknown>).push(...value as ReadonlyArray<unknown>)
     })

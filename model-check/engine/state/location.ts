@@ -1,5 +1,6 @@
 /**
- * Locations: the paths into the values of a slot, with the insertion orders that were seen there.
+ * A *location* is a path into a slot's values, such as `network[].message.votes`. It records the insertion orders that
+ * were seen at that path.
  *
  * A *container* is a `Set`, a `Map` or a plain object. All items of an array, `Set` or `Map` share one location, and
  * each variant of a tagged union has its own.
@@ -21,19 +22,19 @@ import type { Memory } from "../memory.ts"
 export type ContainerKind = "struct" | "table" | "collection"
 
 /**
- * The *rank* of a location, by its kind of container. The rank is the location's priority for trials, which repeat a
- * call on reordered values. A location whose order varies has the rank of a collection.
+ * Gives each kind of container a priority for the order audit, called its *rank*. Once a location's order varies, it
+ * has the rank of a collection, whatever its kind.
  */
 export const RANKS: { readonly [kind in ContainerKind]: number } = { struct: 1, table: 2, collection: 3 }
 
-/** The path segment of the items of a container. */
+/** The path segment for all items of an array, `Set` or `Map`, as in `network[].message`. */
 export const ITEM = "[]"
 /** The prefix of a path segment that names a variant of a tagged union. The variant's `_tag` follows it. */
 const VARIANT = "#"
 
 /**
- * A location has at most this many children for keys. Further keys share one child, which bounds the number of
- * locations in large values.
+ * Limits the number of locations in a large value. Up to this many keys of an object get their own child location. All
+ * further keys share one.
  */
 const MAX_CHILDREN = 64
 /**
@@ -54,11 +55,11 @@ export interface Owner {
   readonly encode: (value: unknown) => string
 }
 
-/** The {@link Location.name} of the location at a path. */
+/** Formats a location's path for messages, such as `network[].message.votes`. */
 export const nameOfPath = (path: ReadonlyArray<string>): string =>
   path.filter((key) => !key.startsWith(VARIANT)).join(".").replaceAll(`.${ITEM}`, ITEM)
 
-/** One path into the values of a slot or a parameter. */
+/** A path into the values of a slot or a parameter, with the insertion orders that were seen there. */
 export class Location {
   /** An ID that is unique within this thread. */
   readonly id = ++locations
@@ -70,10 +71,7 @@ export class Location {
   kind: ContainerKind | undefined
   /** Whether the same keys can occur here in different orders. */
   varies = false
-  /**
-   * The number of trials (calls repeated on reordered values) that involved this location since its order was found to
-   * vary.
-   */
+  /** Counts the calls that the order audit has repeated for this location since its order was found to vary. */
   trials = 0
   /** The highest priority for the order audit (see `RANKS`) among this location and its descendants. */
   rank = 0
@@ -95,7 +93,7 @@ export class Location {
     this.parent = parent
   }
 
-  /** The path for messages, such as `network[].message.votes`. */
+  /** The path as error messages show it, such as `network[].message.votes`. */
   get name(): string {
     return nameOfPath(this.path)
   }

@@ -15,8 +15,8 @@ import type { Location } from "./location.ts"
 const SIGN = "#sign of "
 
 /**
- * The path of a location's *companion*: an artificial location that is marked as varying once `-0` has been written to
- * the real location.
+ * Returns the path of an artificial location that tracks `-0` for a real one. It is marked as varying once `-0` has
+ * been written to the real location.
  */
 export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
 

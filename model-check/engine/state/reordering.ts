@@ -8,15 +8,15 @@ import { isObject } from "../../../src/model/values/plain.ts"
 import { type Layer, layerOf, permuted } from "./layer.ts"
 import type { Location } from "./location.ts"
 
-/** One occurrence of a container with at least two entries that can be reordered. */
+/** A set, map or object within a value, with at least two entries to reorder. Each occurrence gets its own record. */
 export interface Container {
   readonly location: Location
   readonly value: object
   /** The number of entries whose order can be changed. */
   readonly size: number
   /**
-   * The look-ups that were made in this container while a proxy watched it (a *spy*: see {@link Reorder}). Undefined
-   * for plain objects, and after more than `MAX_LOOK_UPS` look-ups.
+   * The `has`, `get` and `size` look-ups that a function made in this container, as recorded by a proxy. Undefined for
+   * plain objects, and after more than `MAX_LOOK_UPS` look-ups.
    */
   lookUps: Array<LookUp> | undefined
 }
@@ -32,10 +32,10 @@ export interface LookUp {
 export type Reordering = ReadonlyMap<Container, ReadonlyArray<number>>
 
 /**
- * Copies a value under a reordering. The parts that it does not affect keep their identity.
+ * Copies a value, and reorders the containers that `reordering` lists. Unaffected parts are shared, not copied.
  *
- * @param iterated - if given, each container that is not in this set is wrapped in a *spy*: a proxy that adds the
- * container to the set when its order is observed.
+ * @param iterated - collects the containers whose order a function observes. To detect that, each container that is not
+ * in the set yet is wrapped in a proxy, called a *spy*.
  */
 export type Reorder = (reordering: Reordering, iterated?: Set<Container>) => unknown
 
@@ -43,10 +43,7 @@ export type Reorder = (reordering: Reordering, iterated?: Set<Container>) => unk
 export const keysOf = ({ value }: Container, permutation?: ReadonlyArray<number>): ReadonlyArray<unknown> =>
   permuted<unknown>(value instanceof Set || value instanceof Map ? [...value.keys()] : Object.keys(value), permutation)
 
-/**
- * Tells a spy (a proxy that detects iteration) where to report: the container that it wraps, and the current trial's
- * set of iterated containers.
- */
+/** Tells a proxy where to report. When a function iterates over the proxy, `container` is added to `iterated`. */
 interface Watch {
   readonly container: Container
   readonly iterated: Set<Container>
@@ -84,9 +81,8 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
       if (key === "has") return has
       if (key === "get") return get
       if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
-      // Any other access counts as iteration, even a read of the type. A deep comparison reads the type, and then
-      // rejects the proxy. Once the collection counts as iterated, later trials get a real collection instead of a
-      // proxy.
+      // Count any other access as iteration, even a check of the object's type. A deep comparison checks the type, and
+      // then finds the proxy unequal. Marking the collection as iterated makes later trials use a real one instead.
       noteIteration(watch())
       const member: unknown = Reflect.get(collection, key)
       return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
@@ -105,7 +101,7 @@ const MAX_CACHED = 2_048
 /** For containers up to this size, all orders are cached. For larger ones, only the original and the reverse are. */
 const SMALL = 3
 
-/** The cache index of a permutation, or undefined if the permutation is too rare to cache. */
+/** Returns the index under which to cache a copy with this order. Undefined if the order is too rare to cache. */
 const codeOf = (permutation: ReadonlyArray<number> = []): number | undefined => {
   const { length } = permutation
   if (length <= SMALL) return permutation.reduce((code, from) => SMALL * code + from, 0)
@@ -119,9 +115,7 @@ class Copies {
   readonly #value: object
   readonly #plain: Array<object | undefined> = []
   readonly #spied: Array<object | undefined> = []
-  /**
-   * The reordering of the latest trial that received a cached copy. It detects a second request from the same trial.
-   */
+  /** Identifies the last trial that got a cached copy, by its reordering. Used to notice when that trial asks again. */
   #reordering: Reordering | undefined
   #watch: Watch | undefined
 
@@ -138,7 +132,8 @@ class Copies {
   make(parts: Layer["parts"], permutation: ReadonlyArray<number> | undefined, watch?: () => Watch): object {
     const built = this.layer.build(parts, permutation)
     const copy = watch === undefined ? built : spyOn(built, watch)
-    // Give the copy the original's ID and location, so that the engine need not iterate it if it is written back.
+    // A function may write this copy back to the state. Give it the original's ID and location, so that the engine
+    // recognises it without iterating over it.
     markImmutableCopy(copy, this.#value)
     cacheLocation(copy, this.at.id)
     return copy
@@ -146,8 +141,8 @@ class Copies {
 
   /** Returns a reordered copy of the container with its original parts. Unlike {@link make}, it caches the copy. */
   reuse(reordering: Reordering, permutation: ReadonlyArray<number> | undefined, watch?: Watch): object {
-    // If the value occurs twice in one trial, its second occurrence gets a fresh copy, because the cached proxy can
-    // report iteration for only one occurrence.
+    // Use the cache only once per trial. The value may occur twice in the state, and the cached proxy can report
+    // iteration for only one occurrence.
     const code = reordering === this.#reordering ? undefined : codeOf(permutation)
     if (code === undefined) return this.make(this.layer.parts, permutation, watch && (() => watch))
     this.#reordering = reordering
@@ -160,7 +155,7 @@ class Copies {
 
 /** Selects the containers that {@link Reorderer.reorderable} should reorder, and collects them in `found`. */
 export interface Finder {
-  /** Locations whose priority for the order audit (see `RANKS`) is lower than this are skipped. */
+  /** Skip a location if its priority for the order audit is below this: see `RANKS`. */
   readonly minRank: number
   readonly isWanted: (container: Container) => boolean
   readonly found: Array<Container>
@@ -171,8 +166,8 @@ export class Reorderer {
   readonly #cache = new Map<object, Copies>()
 
   /**
-   * Adds the containers of a snapshot that `finder` selects to `finder.found`. Returns a function that copies the
-   * snapshot with these containers reordered, or undefined if none was selected.
+   * Searches a value for the containers that `finder` wants, and adds them to `finder.found`. Returns a function that
+   * copies the value with those containers reordered, or undefined if there are none.
    */
   reorderable(value: unknown, at: Location, finder: Finder): Reorder | undefined {
     if (!isObject(value) || value instanceof Date) return undefined

@@ -1,9 +1,9 @@
 /**
  * Snapshots: immutable copies of values that come from a user's function or constant.
  *
- * The engine needs its own copy: the original may be a view that later shows another state, or belong to a caller who
- * mutates it, and the next function must not be able to change the copy. `Object.freeze` does not protect the contents
- * of a `Set`, `Map` or `Date`, so their mutating methods are made to throw.
+ * The engine needs its own copy for three reasons. The original may be a proxy that later shows another state. Its
+ * owner may mutate it. And the next function must not be able to change it. `Object.freeze` does not protect the
+ * contents of a `Set`, `Map` or `Date`, so their mutating methods are made to throw.
  *
  * A class instance is rebuilt from its encoded form. It is not frozen, because it may cache computed values, so
  * mutation is detected instead of prevented.
@@ -25,7 +25,7 @@ const forbid = (value: object, methods: ReadonlyArray<string>): void => {
 
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
-/** Per snapshot that is or contains a class instance: a test that it has not been mutated. */
+/** Class instances cannot be frozen. So each snapshot that holds one has a test here, which detects mutation. */
 const unchanged = new WeakMap<object, () => boolean>()
 
 /** Defines an own property under any key, including `__proto__`. */
@@ -47,7 +47,7 @@ export const holdsInstance = (value: unknown): boolean =>
 export const isUnchanged = (value: unknown): boolean =>
   typeof value !== "object" || value === null || (unchanged.get(value)?.() ?? true)
 
-/** Copies plain data; its parts are copied by `part`. */
+/** Copies one level of plain data, and calls `part` to copy each child. */
 const copy = (value: object, part: (value: unknown) => unknown): object => {
   // Spreading turns the holes of a sparse array into `undefined`, which `map` would otherwise skip. It is much faster
   // than `Array.from` with a mapping function.
@@ -87,7 +87,7 @@ const isBuiltIn = (value: object): boolean => {
  */
 export const snapshot = <A>(value: A, instances: InstanceConverter = knownInstances): A => {
   if (value === 0) return 0 as A
-  // Existing snapshots are shared: most values are built from parts of older ones.
+  // Return an existing snapshot as it is. Most values are built from parts of older ones, which need no new copy.
   if (typeof value !== "object" || value === null || isImmutable(value) || unchanged.has(value)) return value
   if (!isBuiltIn(value)) {
     const { plain, revive } = instances(value)
@@ -116,7 +116,7 @@ export const snapshot = <A>(value: A, instances: InstanceConverter = knownInstan
   return Object.freeze(copied) as A
 }
 
-/** The snapshot of a new, unshared plain object. If its values are immutable snapshots, it is not copied. */
+/** Turns a new, unshared plain object into a snapshot. It is frozen in place if all its values are immutable. */
 export const seal = <A extends { readonly [key: string]: unknown }>(record: A): A => {
   for (const key in record) {
     const value = record[key]

@@ -1,5 +1,5 @@
 /**
- * Symmetric names, and the action of their permutations on values.
+ * Applies permutations of symmetric names, such as process IDs, to values.
  *
  * A permutation acts on strings, on keys, and on the words of longer strings, such as the name of an action (`p1.vote`)
  * or of a channel (`p1 → p2`).
@@ -28,19 +28,19 @@ export type Permutation = Int32Array<ArrayBuffer>
 export const UNASSIGNED = -1
 
 /**
- * A placeholder for {@link SymmetricNames.signature}, which describes how one name occurs in a value. It replaces that
- * name, and is followed by the index of the first name in the same group.
+ * In a {@link SymmetricNames.signature}, this placeholder replaces the name being described. A number follows it, which
+ * identifies the name's group.
  */
 const SELF = "\u0000self "
 /**
- * A placeholder for {@link SymmetricNames.signature}. It replaces every name except the one being described, and is
- * followed by the index of the first name in the replaced name's group.
+ * In a {@link SymmetricNames.signature}, this placeholder replaces all names but the one being described. A number
+ * follows it, which identifies the replaced name's group.
  */
 const OTHER = "\u0000other "
 
 /**
- * The list key (normally the property name above a list) that marks a list as one side of a {@link Bipartition}. No
- * variable or parameter has this name.
+ * Pass this as `listKey` for a list that holds one side of a {@link Bipartition}. It cannot clash with an ordinary
+ * `listKey`, because no variable or parameter has this name.
  */
 export const BIPARTITION = "\u0000bipartition"
 
@@ -65,8 +65,8 @@ export interface PermutationBudget {
 }
 
 /**
- * Merges lists that share a name: permutations of overlapping lists generate all permutations of their union. A merged
- * list keeps the order of its parts where they agree, because a list in that order may represent a set.
+ * Merges overlapping lists of names, because their permutations together generate all permutations of the union.
+ * Merging keeps the order of both lists where they agree, because that order decides which lists count as sorted sets.
  */
 const disjoint = (lists: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<ReadonlyArray<string>> => {
   const overlaps = (one: ReadonlyArray<string>, other: ReadonlyArray<string>) =>
@@ -84,7 +84,7 @@ const disjoint = (lists: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<Re
   return disjoint(lists.with(earlier, merged).toSpliced(later, 1))
 }
 
-/** Disjoint groups of names, each of which is permuted within itself. */
+/** The symmetric names of a model, in disjoint groups. A permutation maps each name to one in the same group. */
 export class SymmetricNames {
   readonly lists: ReadonlyArray<ReadonlyArray<string>>
   readonly budget: PermutationBudget
@@ -100,13 +100,13 @@ export class SymmetricNames {
   /** Caches {@link SymmetricNames.#split}. */
   readonly #splits = new Map<string, ReadonlyArray<string | number>>()
   /**
-   * The model's division of names into two sides, such as a network partition. Absent if it needs no special handling,
-   * because permuting the stored side as an ordinary set gives the right result.
+   * Describes a variable that splits the names into two sides, such as a network partition. Only one side is stored.
+   * Absent if that side can be permuted like an ordinary set.
    */
   readonly #bipartition: Bipartition | undefined
   /**
-   * Whether lists of names represent sets, for each *list key* (the nearest property name above a list). An entry
-   * becomes false when an unsorted list is seen, and true when a permuted list has to be sorted again.
+   * Records which lists of names represent sets. Lists are grouped by the nearest property name above them, their *list
+   * key*. An entry becomes false when an unsorted list is seen, and true when a permuted list has to be sorted again.
    */
   areSets = new Map<string, boolean>()
 
@@ -131,8 +131,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // A network partition is stored as the set of names on one of its sides. Where permuting that set like any other
-    // gives the right result, do so: existing checkpoints hold fingerprints that were computed this way.
+    // A network partition is stored as the set of names on one side. Treat it as an ordinary set whenever that gives
+    // the right result, because the fingerprints in existing checkpoints were computed that way.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||
@@ -145,15 +145,15 @@ export class SymmetricNames {
   }
 
   /**
-   * The key in {@link areSets} for the lists in a variable: the last part of the variable's path that is not a
-   * symmetric name.
+   * Returns the key under which {@link areSets} tracks a variable's lists. That is the last part of the variable's
+   * path, ignoring symmetric names.
    */
   keyOfVariable(path: ReadonlyArray<string>): string {
     const isBipartition = path.length === 1 && path[0] === this.#bipartition?.variable
     return isBipartition ? BIPARTITION : path.findLast((part) => !this.indices.has(part)) as string
   }
 
-  /** The key in {@link areSets} for the lists in a parameter of an action or property. */
+  /** Returns the key under which {@link areSets} tracks the lists in a parameter of an action or property. */
   keyOfParameter(owner: string, parameter: string): string {
     return owner === this.#bipartition?.action && parameter === this.#bipartition.parameter ? BIPARTITION : parameter
   }
@@ -195,9 +195,10 @@ export class SymmetricNames {
   }
 
   /**
-   * The image of a value under a permutation.
+   * Applies a permutation to all names in a value.
    *
-   * @param listKey - the key under which the value is stored: see {@link areSets}.
+   * @param listKey - the nearest property name above the value. It decides whether lists count as sets: see
+   * {@link areSets}.
    */
   permuted(
     value: unknown,
@@ -211,7 +212,7 @@ export class SymmetricNames {
     })
   }
 
-  /** The image of the arguments of an action or property. */
+  /** Applies a permutation to the arguments of the action or property `owner`. */
   permutedArguments(owner: string, args: ModelCall["parameters"], permutation: Permutation): ModelCall["parameters"] {
     return Object.fromEntries(
       Object.entries(args).map((
@@ -237,7 +238,7 @@ export class SymmetricNames {
     const sorted = (parts: ReadonlyArray<string>) => `{${parts.toSorted().join()}}`
     if (Array.isArray(value)) {
       if (listKey === BIPARTITION) return sorted(this.#sides(value).map((side) => sorted(all(side))))
-      // A list that may be a set is described without its order, which a permutation could change.
+      // If the list may represent a set, leave its order out of the signature, because a permutation could change it.
       return this.areSets.get(listKey) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
     }
     if (value instanceof Set) return sorted(all(value))
@@ -269,7 +270,7 @@ export class SymmetricNames {
   noteOrder(value: unknown, listKey: string, instances: InstanceConverter = knownInstances): void {
     if (!isObject(value)) return
     if (Array.isArray(value) && listKey === BIPARTITION) {
-      // A bipartition must be stored in canonical form, as the side that lacks the first name. Reject any other list,
+      // Of the two sides of a partition, the model must store the one without the first name. Reject any other list,
       // because permuting it would not be a group action.
       if (encode(this.#sides(value)[1]) !== encode(value)) throw new OrderMatters(value)
     } else if (Array.isArray(value)) {
@@ -288,8 +289,8 @@ export class SymmetricNames {
   }
 
   /**
-   * The key in {@link areSets} for the lists under the property `key`. It is `key` itself, unless `key` is a symmetric
-   * name, in which case the enclosing `listKey` still applies.
+   * Returns the key under which {@link areSets} tracks the lists in the property `key`. Normally that is `key`. If
+   * `key` is itself a symmetric name, the enclosing `listKey` is used instead.
    */
   #listKeyBelow(listKey: string, key: string): string {
     return this.indices.has(key) ? listKey : key
@@ -334,7 +335,7 @@ export class SymmetricNames {
     return image
   }
 
-  /** Given one side of the bipartition, returns both sides. The side with the first name comes first. */
+  /** Given one side of a partition of the names, returns both sides, starting with the one that has the first name. */
   #sides(side: ReadonlyArray<unknown>): readonly [ReadonlyArray<string>, ReadonlyArray<string>] {
     const { of } = this.#bipartition as Bipartition
     const isWithFirst = (name: string) => side.includes(name) === side.includes(of[0])
@@ -347,7 +348,10 @@ export class SymmetricNames {
     return result
   }
 
-  /** Splits a string into the indices of its names and the non-empty strings between them. */
+  /**
+   * Splits a string at its symmetric names, and replaces each by its index. If `p1` has index 0, `"p1.vote"` gives
+   * `[0, ".vote"]`.
+   */
   #split(text: string): ReadonlyArray<string | number> {
     const known = this.#splits.get(text)
     if (known !== undefined) return known
@@ -365,8 +369,8 @@ export class SymmetricNames {
   }
 
   /**
-   * Sorts a list of names into declaration order. Each group is sorted separately, and keeps its positions in the list.
-   * If a name occurs inside a longer string, the whole list is sorted as text instead.
+   * Sorts a list of names into declaration order. Names of different groups do not trade places: each group is sorted
+   * within the positions that it occupies. If a name occurs inside a longer string, the whole list is sorted as text.
    */
   #sorted(items: ReadonlyArray<string>): ReadonlyArray<string> {
     const groupOf = (item: string) => this.group[this.indices.get(item) ?? UNASSIGNED]

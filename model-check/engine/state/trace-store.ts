@@ -11,7 +11,7 @@ export type Step = readonly [parent: number, instance: number]
 
 /** Parent pointers, from which the path to any state can be rebuilt. */
 export interface TraceStore {
-  /** Adds the next state. `parent` is -1 for an initial state; `instance` is then its index. */
+  /** Adds the next state. For an initial state, pass -1 as `parent`, and its index among them as `instance`. */
   push(parent: number, instance: number): void
   /** Replaces the parent of a state when a better path is found. */
   set(state: number, parent: number, instance: number): void
@@ -24,7 +24,7 @@ export class ChunkedTraceStore implements TraceStore {
   readonly #chunks: Array<Int32Array | undefined> = []
   readonly #memory: Memory
   #count = 0
-  /** The number of leading chunks that {@link spill} has freed. */
+  /** Counts the chunks that {@link spill} has freed. They are always the oldest ones. */
   #spilled = 0
   /** Reads the entry of a state whose chunk has been freed. */
   #readSpilled: ((state: number) => Step) | undefined
@@ -64,8 +64,8 @@ export class ChunkedTraceStore implements TraceStore {
   }
 
   /**
-   * The parent and the action instance of each of the first `count` states, in one array. It must not be called after a
-   * chunk has been spilled.
+   * Copies the first `count` entries into one array, as pairs of parent and action instance. It must not be called once
+   * {@link spill} has freed a chunk.
    */
   steps(count: number): Int32Array<ArrayBuffer> {
     const steps = new Int32Array(2 * count)

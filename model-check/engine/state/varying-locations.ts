@@ -1,6 +1,7 @@
 /**
- * The locations whose insertion order is known to vary, shared by the searches of one check. A search that knows them
- * from the start audits every call that reads them. The findings of the identity audit are collected here too.
+ * Collects the locations whose insertion order is known to vary, and the findings of the identity audit. All searches
+ * of one check share them. A later search thus knows these locations from the start, and audits every call that reads
+ * them.
  *
  * @module
  */
@@ -20,22 +21,22 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * The calls that must be audited again after a value is found in a second insertion order. These are the `earlier`
- * calls of this search, or `all` calls if the finding was merged from another search.
+ * Says which calls need another audit once an insertion order is found to vary. If this search found it, those are its
+ * `earlier` calls. If the finding was merged from another search, they are `all` calls.
  */
 export type MissedCalls = "earlier" | "all"
 
-/** The audits that repeat calls. */
+/** The audits that test a model function by calling it again. */
 export const AUDITS = ["purity", "order", "identity", "aliasing"] as const
 
-/** The number of a function's calls that each audit has left out, although it might have found a mistake in them. */
+/** Counts, per audit, how many calls of one function it skipped. A mistake in those calls may have gone unnoticed. */
 export type SkippedCalls = { [audit in (typeof AUDITS)[number]]: number }
 
 /** A growing set of locations, by their paths. */
 export class VaryingLocations {
   readonly paths: Array<Location["path"]>
   readonly onMissed: (calls: MissedCalls) => void
-  /** The first suspicion for each combination of function and cause. */
+  /** The functions that the identity audit suspects. Only the first finding per function and cause is kept. */
   readonly suspicions = new Map<string, Suspicion>()
   /**
    * Whether the identity audit found one of the model's constant objects too late. Calls that read an equal value had
@@ -43,13 +44,13 @@ export class VaryingLocations {
    */
   hasLateConstant = false
   /**
-   * Set while an earlier search is repeated to audit its calls (`check/order-review.ts`). Calls are then audited only
-   * for the locations whose insertion order varies.
+   * Set during a second pass over a search, which audits its calls again (`check/order-review.ts`). That pass tests
+   * only the locations whose insertion order varies.
    */
   isReview = false
-  /** The option `auditAll`: the audits take no sample. */
+  /** The option `auditAll`. If it is set, the audits do not limit themselves to a sample of the calls. */
   readonly auditsAll: boolean
-  /** For each search: the calls that its audits have left out, by function, such as `action save`. */
+  /** Counts the calls that the audits skipped. Each search has one map, keyed by function, such as `action save`. */
   readonly skipped: Array<ReadonlyMap<string, SkippedCalls>> = []
   readonly #keys: Set<string>
 

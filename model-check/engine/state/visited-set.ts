@@ -18,8 +18,8 @@ export interface Batch {
   readonly lo: Int32Array
   readonly hi: Int32Array
   /**
-   * The output, per successor: `FRESH` if it is new, `FULL` if there is no room for it, and otherwise its state number,
-   * or `KNOWN` if the set stores no numbers.
+   * `insert` writes one result per successor here. A new state gets `FRESH`, or `FULL` if there is no room for it. A
+   * known state gets its state number, or `KNOWN` if the set stores no numbers.
    */
   readonly found: Int32Array
 }
@@ -44,7 +44,7 @@ export interface VisitedSet {
    * Looks up a batch, and inserts the new states.
    *
    * @param vector - gives the vector of a successor, for sets that store whole vectors.
-   * @throws `Paused` if successors must be looked up remotely. The results are in the batch before the search resumes.
+   * @throws `Paused` if the look-up must wait for a remote reply. The batch holds the results when the search resumes.
    */
   insert(batch: Batch, vector: (index: number) => Int32Array): void
 }
@@ -61,12 +61,12 @@ const SEGMENTS_LOG2 = 6
 /** The lowest load factor at which a segment doubles. */
 const MIN_GROWTH_LOAD = 0.65
 /**
- * The load factors at which segments double are spread over a range of this width, above `MIN_GROWTH_LOAD`, so that the
- * segments do not all grow at the same time.
+ * Staggers the growth of segments, so that they do not all double at once. Each doubles at its own load factor, between
+ * `MIN_GROWTH_LOAD` and `MIN_GROWTH_LOAD + SPREAD`.
  */
 const SPREAD = 0.2
 
-/** An independently resized table for the fingerprints with the same top bits. */
+/** One part of the fingerprint set, which grows on its own. A fingerprint's top bits select its segment. */
 interface Segment {
   table: Int32Array<ArrayBuffer>
   numbers: Int32Array<ArrayBuffer> | undefined
@@ -168,7 +168,9 @@ export class FingerprintSet implements VisitedSet {
     return Math.floor((MIN_GROWTH_LOAD + SPREAD * segmentIndex / 2 ** SEGMENTS_LOG2) * 2 ** log2)
   }
 
-  /** The number of doublings to apply in one resize: enough for the expected number of states. */
+  /**
+   * Decides how many times to double a segment in one resize. It may jump straight to the size for `#expected` states.
+   */
   #doublings(segmentIndex: number, log2: number, bytes: number): number {
     if (this.count < PRESIZE_SHARE * this.#expected) return 1
     let last = log2 + 1

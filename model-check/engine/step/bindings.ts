@@ -1,6 +1,6 @@
 /**
- * Bindings: the argument combinations of an action or property, extended whenever a set that a parameter ranges over
- * gains an element.
+ * Enumerates the *bindings* of an action or property: all combinations of its arguments. If a parameter ranges over a
+ * set, each new element of that set adds more bindings.
  *
  * @module
  */
@@ -28,13 +28,13 @@ export type Admit = (value: unknown) => void
 /** One argument of a binding. */
 interface Argument {
   readonly value: unknown
-  /** The field of the set or bag element that is the argument, or -1 if the parameter ranges over no set or bag. */
+  /** If the argument is a set or bag element, this is its field. Otherwise it is -1. */
   readonly field: number
-  /** The value that the model gave, if `value` is a copy of it. */
+  /** The model's original object, if `value` is a copy. */
   readonly given?: unknown
 }
 
-/** One argument per parameter, in their order. */
+/** One combination of arguments, with an entry for each parameter. */
 type Row = ReadonlyArray<Argument>
 
 /** Most bindings take no set or bag element as an argument, and share this list to save memory. */
@@ -48,7 +48,7 @@ const observe = ({ orders }: Layout, parameter: string, values: ReadonlyArray<un
   for (const value of values.filter(isObject)) orders.observe(orders.at([parameter]), snapshot(value))
 }
 
-/** Registers arguments as inputs of the order audit, if insertion orders have been recorded for their parameter. */
+/** Tells the order audit about a parameter's arguments. Does nothing if no insertion order was recorded for it. */
 const track = ({ orders }: Layout, parameter: string, values: Row): void => {
   if (!orders.has(parameter)) return
   for (const { value } of values) if (isObject(value)) orders.parameters.set(value, orders.at([parameter]))
@@ -67,7 +67,10 @@ const slotOfEach = (layout: Layout, label: string, each: Each<unknown>): number 
   throw new InvalidDefinition({ reason })
 }
 
-/** The arguments of a parameter that ranges over a set or bag. `onAdded` is called whenever the list gains one. */
+/**
+ * Lists the arguments for a parameter that ranges over a set or bag. The list grows as matching elements are
+ * discovered, and `onAdded` is called after each.
+ */
 const elementArguments = (layout: Layout, label: string, each: Each<unknown>, onAdded: () => void): Array<Argument> => {
   const slot = slotOfEach(layout, label, each)
   const matches = matcher(each.pattern, (value) => layout.encode(slot, value))
@@ -156,7 +159,7 @@ const combinations = (
 }
 
 /**
- * Tests whether the domain of a dependent parameter depends on the insertion order of the other arguments.
+ * Tests that a parameter's domain is the same whatever the insertion order in the arguments it is computed from.
  *
  * @param row - the arguments of the independent parameters, which `callee.parameters` holds by name.
  */
@@ -189,7 +192,7 @@ const auditDomain = (
   })
 }
 
-/** The parameters in the order of their declaration, each with the position of its argument in a row. */
+/** Lists the parameters in declaration order. `position` is the index of the parameter's argument in a {@link Row}. */
 type Declared = ReadonlyArray<{ readonly name: string; readonly position: number }>
 
 /** Converts a row of arguments to an object keyed by parameter name. The row may lack the dependent parameters. */
@@ -207,7 +210,7 @@ const argumentsOf = (declared: Declared, row: Row): Bound => {
   return sealed
 }
 
-/** The fields of the set and bag elements among the arguments of a row. */
+/** Returns the field of each argument that is a set or bag element. */
 const elementFieldsOf = (declared: Declared, row: Row): ReadonlyArray<number> => {
   let fields = NO_FIELDS
   for (const { position } of declared) {
@@ -223,8 +226,8 @@ const elementFieldsOf = (declared: Declared, row: Row): ReadonlyArray<number> =>
  * Dependent parameters are bound last, for each combination of the independent ones. An empty domain yields no binding.
  *
  * @param of - the owner of the parameters, for errors.
- * @param onBinding - called for each binding, with its arguments and the fields of those arguments that are set or bag
- * elements. The binding applies only in states that contain these elements.
+ * @param onBinding - called with the arguments of each binding. If some are set or bag elements, it also gets their
+ * fields. The binding applies only in states that contain these elements.
  * @param onSampled - called for each sampled parameter, with a function that adds values to it.
  * @returns whether every object in the arguments is a new copy, and so is not `===` to any other argument or constant.
  * @throws {@link DomainNotEnumerable}, {@link InvalidDefinition}
@@ -246,7 +249,7 @@ export const bind = (
   let bindings = 0
   let isFirst = true
   const bound = (row: Row): void => {
-    // Bindings added later, as sets grow, are limited only by memory.
+    // Enforce the limit only on the first enumeration. Bindings added later, as sets grow, are limited only by memory.
     if (++bindings > MAX_BINDINGS && isFirst) {
       throw new DomainNotEnumerable({ of, reason: `its parameters have more than ${MAX_BINDINGS} bindings` })
     }

@@ -18,7 +18,7 @@ const SUCCEEDED = "touchstone/succeeded "
  */
 const REJECTED = "touchstone/rejected "
 
-/** The milestone that records whether one call of a callback succeeded or rejected its request. */
+/** Returns the milestone to record for one call of a callback. It says whether the call succeeded or rejected. */
 export const milestoneOf = ({ callback, hasSucceeded }: Attempt): string =>
   (hasSucceeded ? SUCCEEDED : REJECTED) + callback
 

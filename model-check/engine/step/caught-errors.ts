@@ -1,8 +1,8 @@
 /**
  * Handles the errors that steps have caught in users' callbacks: see `src/model/caught-error.ts`.
  *
- * An error that does not fail the check is serialised as a milestone. Milestones already survive memoisation, and
- * travel between threads and machines and into checkpoints.
+ * An error that does not fail the check is recorded as a milestone, because milestones are already memoised, sent to
+ * other threads and machines, and stored in checkpoints.
  *
  * @module
  */
@@ -20,10 +20,9 @@ import { milestoneOf } from "./callback-coverage.ts"
 const PREFIX = "touchstone/caught "
 
 /**
- * Adds milestones for the errors that an enabled step has caught, and for the successes and rejections of its
- * callbacks.
+ * Adds milestones for what happened in the callbacks of an enabled step: each success, rejection and caught error.
  *
- * @throws CallbackFailed for an unexpected programming error; the original error if a callback mutated the state.
+ * @throws CallbackFailed for an unexpected programming error. If a callback mutated the state, its error is rethrown.
  */
 export const admitCaught = (update: Update, expectsFailures: boolean, milestones: Set<string>): void => {
   const caught = update[CAUGHT]
@@ -37,8 +36,8 @@ export const admitCaught = (update: Update, expectsFailures: boolean, milestones
       continue
     }
     const { callback, cause, error, kind } = one
-    // A mutation throws only in the checker, which freezes states. The deployed protocol would not take this error
-    // path, so the error is reported instead of explored.
+    // Rethrow if the callback tried to mutate the state. That throws only in the checker, which freezes states. The
+    // deployed protocol would never take this error path, so it must not be explored.
     if (isMutationError(cause)) throw cause
     if (kind === "programming-error" && !expectsFailures) {
       const at = userLocationOf(cause)
@@ -48,7 +47,7 @@ export const admitCaught = (update: Update, expectsFailures: boolean, milestones
   }
 }
 
-/** The caught errors among the milestones, the most serious first, in an order that does not depend on the search. */
+/** Extracts the caught errors from milestones, the most serious first. The order does not depend on the search. */
 export const caughtIn = (milestones: ReadonlySet<string>): ReadonlyArray<CaughtError> =>
   [...milestones].filter((milestone) => milestone.startsWith(PREFIX)).toSorted().map((milestone): CaughtError => {
     const [kind, callback, error] = JSON.parse(milestone.slice(PREFIX.length))

@@ -1,5 +1,5 @@
 /**
- * The compiled model: the steps of a model in any state, for callers that run their own exploration.
+ * Computes the steps of a model from any state, for callers that run their own exploration.
  *
  * It uses the same layout and decision trees as the search, so a model function runs once per distinct sequence of
  * reads. States are immutable values, and stay valid indefinitely.
@@ -20,8 +20,8 @@ import { after, type Written } from "./outcomes.ts"
 import { compile, type ProverFactory, type Transitions } from "./transitions.ts"
 
 /**
- * A state of a {@link CompiledModel}: one number per field, at a fixed index. Missing trailing fields are 0, so compare
- * states with {@link CompiledModel.fingerprint}.
+ * A state of a {@link CompiledModel}, as an array with one number per field. Trailing zeros may be missing, so equal
+ * states can differ in length. Compare them with {@link CompiledModel.fingerprint}.
  *
  * @category Compiled models
  */
@@ -75,9 +75,9 @@ export class CompiledModel {
   readonly #gates: Gates
   /** The number of instances that have been added to `#gates` and `#instances`. */
   #bound = 0
-  /** The number of locations whose insertion order was known to vary when the decision trees were last emptied. */
+  /** The value of {@link variations} when the memoised results were last discarded. */
   #variations = 0
-  /** Maps the encoding of an action's name and arguments to the number of that instance. */
+  /** Finds an action instance's index from its encoded name and arguments. */
   readonly #instances = new Map<string, number>()
   /** The current state, packed for model functions. */
   #words = new Int32Array(0)
@@ -151,7 +151,7 @@ export class CompiledModel {
   }
 
   /**
-   * Returns the action instances that may be enabled in a state, and the packed state. The vector is valid until
+   * Packs a state, and lists the action instances that may be enabled in it. The returned `words` are valid until
    * another state is packed.
    */
   look(state: CompiledState): { readonly instances: Int32Array; readonly words: Int32Array } {
@@ -163,8 +163,8 @@ export class CompiledModel {
   }
 
   /**
-   * Adds an action instance with these arguments. This matters for a sampled parameter, whose listed values are only
-   * samples of a larger domain: any other value of that domain is added to the list.
+   * Makes sure that an action can be taken with these arguments, if a parameter lists only samples of a larger domain.
+   * Any other value of that domain is added to the parameter's list.
    */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.transitions.admit(action, parameters)
@@ -223,9 +223,9 @@ export class CompiledModel {
   }
 
   /**
-   * The number of locations whose insertion order has varied so far. Callers must include it in the key of a visited
-   * state. When it grows, earlier states must be explored again, because only a sample of their calls was audited for
-   * order dependence.
+   * Counts the locations whose insertion order is known to vary. When this count grows, visited states must be explored
+   * again: only a sample of their calls was tested for a dependence on that order. So callers must include the count in
+   * the key of a visited state.
    *
    * @internal
    */

@@ -12,24 +12,28 @@ import type { Layout } from "../state/layout.ts"
 import { compile } from "./transitions.ts"
 
 /**
- * Calls a function on a proxy of a state, like the proxy that a property receives. The proxy is reused, so the result
- * must not retain it.
+ * Calls `of` on a proxy of a state, as the checker does for a property. The proxy is reused, so the result must not
+ * hold on to it.
  */
 export type Evaluate = <A>(state: PlainState, name: string, of: (state: AnyState) => A) => A
 
-/** A function's reads of one slot: its value or, for a set or bag, the elements found present and absent. */
+/**
+ * What a function has read from one slot. `found` holds the slot's value. For a set or bag, `found` and `missed` hold
+ * the elements that were present and absent.
+ */
 export interface Read {
   /** Whether the read was in the state before the step. */
   readonly isBefore: boolean
   readonly slot: Slot
   readonly found: ReadonlyArray<unknown>
   readonly missed: ReadonlyArray<unknown>
-  /** Whether the function searched the set or bag, in which case `missed` is not exhaustive. */
+  /** Whether the function searched the set or bag by pattern. If so, `missed` does not list every absent match. */
   readonly isSearched: boolean
 }
 
 /**
- * Compiles a model without its actions. The result can load a plain state into the proxies that model functions read.
+ * Prepares to run functions on plain states, by compiling the model without its actions. The returned `load` puts a
+ * state behind the proxy that a function reads.
  */
 const viewer = (model: AnyModel) => {
   const transitions = compile({ ...model, actions: {} })
@@ -40,9 +44,9 @@ const viewer = (model: AnyModel) => {
 }
 
 /**
- * Evaluates functions of the states of a model.
+ * Creates a function that evaluates expressions on plain states of a model.
  *
- * @returns a function that throws a ModelError if the evaluated function throws or reads an undeclared key.
+ * @returns the evaluator. It throws a ModelError if an expression throws or reads an undeclared key.
  */
 export const evaluator = (model: AnyModel): Evaluate => {
   const { load, calls } = viewer(model)
@@ -80,7 +84,8 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
 }
 
 /**
- * The read set of a function on a state or a step. The function is pure, so these reads explain its result.
+ * Runs a function on a state or a step, and returns what it has read. The function is pure, so these reads explain its
+ * result.
  *
  * @throws a ModelError if the function throws or reads an undeclared key.
  */

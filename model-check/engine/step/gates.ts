@@ -2,9 +2,9 @@
  * Gates select the action instances to evaluate in a state. If an instance takes an element of a set or a bag as an
  * argument, the field of the first such element is the instance's *gate*.
  *
- * A set of messages may have thousands of possible elements, of which a state contains a few. An instance whose element
- * is absent is disabled, so instead of evaluating each instance, the vector is scanned for the elements that are
- * present. Instances that range over no set are evaluated in every state.
+ * A set of messages may have thousands of possible elements, but a state contains only a few. An instance is disabled
+ * if its element is absent. So the vector is scanned for the elements that are present, and only their instances are
+ * evaluated. Instances that range over no set are evaluated in every state.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Lets a scan skip the gates (set or bag elements) whose action instances are all known to be disabled. */
+/** Lets a scan skip a set or bag element if all action instances that take it are known to be disabled. */
 export interface GateFilter {
   /**
    * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no action
@@ -23,28 +23,26 @@ export interface GateFilter {
 }
 
 /**
- * Indexes action instances by their gate: the set or bag element that must be present for an instance to be enabled. It
- * holds only instances that are evaluated individually.
+ * Finds the action instances that may be enabled in a state. It indexes them by their *gate*, a set or bag element that
+ * must be present. Instances that are evaluated together in a cluster are not listed here.
  */
 export class Gates {
   readonly #layout: Layout
-  /** The number of action instances without a gate. They are always the first entries of {@link instances}. */
+  /** Counts the action instances that need no set or bag element. They always come first in {@link instances}. */
   ungated = 0
-  /** For each field of a set or bag element: the action instances that have this element as their gate. */
+  /** Maps the field of a set or bag element to the action instances that need this element to be present. */
   readonly #behind: Array<Array<number> | undefined> = []
   /** For each vector word: the mask of the bits that belong to gates. */
   #masks: Int32Array<ArrayBuffer>
-  /** Per bit of the vector: the field of the gate that it belongs to. */
+  /** Finds a gate's field from one of its bits in the vector. The index is `32 * word + bit`. */
   #fields: Int32Array<ArrayBuffer>
   /** The gates not yet indexed in `#masks` and `#fields`. */
   #added: Array<number> = []
-  /** The value of `layout.moves` when the gates were last indexed; -1 forces a new index. */
+  /** The value of `layout.moves` when `#masks` and `#fields` were last updated. Setting it to -1 forces a rebuild. */
   #moves = -1
   /** The action instances that the last {@link scan} found. */
   #open: Int32Array<ArrayBuffer>
-  /**
-   * For each entry of `#open`: how many copies its set or bag has of the element that the action instance ranges over.
-   */
+  /** Parallel to `#open`: how many copies of each instance's set or bag element the scanned state holds. */
   #copies: Int32Array<ArrayBuffer>
 
   constructor(layout: Layout) {
@@ -55,9 +53,7 @@ export class Gates {
     this.#copies = layout.memory.words(64)
   }
 
-  /**
-   * Adds an action instance behind the gate of an element's field. If `field` is undefined, the instance has no gate.
-   */
+  /** Adds an action instance. `field` is the set or bag element that it needs, or undefined if it needs none. */
   add(field: number | undefined, instance: number): void {
     if (field === undefined) {
       if (this.ungated === this.#open.length) this.#grow()
@@ -66,7 +62,7 @@ export class Gates {
     } else if ((this.#behind[field] ??= []).push(instance) === 1) this.#added.push(field)
   }
 
-  /** Whether any action instance is behind a gate. */
+  /** Whether any action instance needs a set or bag element to be present. */
   get hasGated(): boolean {
     return this.#behind.length > 0
   }
@@ -78,7 +74,7 @@ export class Gates {
   }
 
   /**
-   * Collects the candidate action instances for the state at `words[base]` into {@link instances}.
+   * Finds the action instances that may be enabled in the state at `words[base]`, and lists them in {@link instances}.
    *
    * @returns their count.
    */
@@ -114,8 +110,8 @@ export class Gates {
   }
 
   /**
-   * For each entry of {@link instances}: the number of copies of the action instance's set or bag element in the
-   * scanned state. It is 1 for an instance that takes no element.
+   * Parallel to {@link instances}: how many copies of each instance's set or bag element the scanned state holds. It is
+   * 1 for an instance that takes no element.
    */
   get copies(): Int32Array {
     return this.#copies
