@@ -8,8 +8,8 @@ import { assertInvariant } from "../assert-invariant.ts"
 import type { Layout } from "../state/layout.ts"
 
 /**
- * The total width of these fields in bits, or `Infinity` if one of them has no position yet. Unlike `denseBits`, it
- * accepts sparse fields, although they may move.
+ * Adds up the widths of these fields, in bits. Returns `Infinity` if a field has no position yet. Unlike `denseBits`,
+ * it also accepts sparse fields, whose position in the vector may change.
  */
 export const bitsOf = (layout: Layout, fields: Iterable<number>): number => {
   let bits = 0
@@ -18,8 +18,8 @@ export const bitsOf = (layout: Layout, fields: Iterable<number>): number => {
 }
 
 /**
- * Runs of adjacent bits, as `[word, shift, mask, position]` for each run. The first three numbers locate the bits in
- * the vector, and `position` is where they go in the gathered integer.
+ * Says which bits to extract from a state vector. Each run of adjacent bits takes four numbers: `word`, `shift` and
+ * `mask` locate the run in the vector, and `position` is its place in the resulting integer.
  */
 export type Runs = Int32Array
 
@@ -43,7 +43,7 @@ export const runsOf = (layout: Layout, fields: Iterable<number>): Runs => {
   return Int32Array.from(runs.flatMap(({ bits, position, shift, word }) => [word, shift, (1 << bits) - 1, position]))
 }
 
-/** Gathers runs of bits from the state at `words[base]` into one number. */
+/** Extracts runs of bits from the state at `words[base]`, and packs them into one integer. */
 export const gathered = (runs: Runs, words: Int32Array, base: number): number => {
   let cellIndex = 0
   for (let run = 0; run < runs.length; run += RUN) {
@@ -53,10 +53,10 @@ export const gathered = (runs: Runs, words: Int32Array, base: number): number =>
   return cellIndex
 }
 
-/** Gathers several numbers from the state at `words[base]`, into `cellIndices`. */
+/** Computes a state's cell index in each of several look-up tables, and writes the indices to `cellIndices`. */
 export type Gather = (words: Int32Array, base: number, cellIndices: Int32Array) => void
 
-/** Creates a function that gathers one number for each list of runs. */
+/** Creates a `Gather` function for several look-up tables. `all` gives the bits that index each table. */
 export const gatherer = (all: ReadonlyArray<Runs>): Gather => (words, base, cellIndices) => {
   for (let at = 0; at < all.length; at++) cellIndices[at] = gathered(all[at], words, base)
 }

@@ -1,12 +1,12 @@
 /**
- * Instance groups: one call decides all instances of an action that agree on the arguments that the call reads.
+ * Instance groups, which evaluate many instances of an action with a single call.
  *
- * The instances of an action with many bindings start as one group. A group is a memoised call with a decision tree of
- * its own, and runs the action on shared arguments (`shared-arguments.ts`). Its result is either an outcome, which
- * holds for all its instances, or a *split*: the action read an argument on which they differ, so the subgroups that
- * agree on it are evaluated instead. Small subgroups are evaluated instance by instance.
+ * An action with many bindings starts with all its instances in one group. The group runs the action once, on proxies
+ * for the arguments (`shared-arguments.ts`), and memoises the result in its own decision tree. If the action reads only
+ * arguments on which the instances agree, its outcome holds for all of them. Otherwise the group *splits* by the
+ * argument that differs, and each subgroup is evaluated instead. Small subgroups are evaluated instance by instance.
  *
- * A *member* of a split or of a joint tree is the number of an instance, or `−1 − n` for group `n`.
+ * Splits and joint trees list their *members* as integers: an instance as its number, and group `n` as `−1 − n`.
  *
  * @module
  */
@@ -23,12 +23,12 @@ import type { Transitions } from "./transitions.ts"
 
 /** The estimated size of a group in bytes, without its decision tree. */
 const GROUP_BYTES = 1_200
-/** The estimated size in bytes of listing one action instance in a group or a split. */
+/** The estimated bytes that a group or a split needs for each action instance that it lists. */
 const MEMBER_BYTES = 24
 
 /**
- * Signals that an action failed when it was called once for a whole group, on stand-in arguments. The action is then
- * called with each instance's real arguments, which gives the exact error, if there is one.
+ * Signals that an action failed when it ran for a whole group of instances, with proxies as arguments. The action is
+ * then run for each instance with the real arguments. That gives the exact error, if there is one.
  */
 class CallFailed extends Error {}
 
@@ -36,7 +36,7 @@ class CallFailed extends Error {}
 interface Family {
   readonly action: number
   readonly root: Part
-  /** The remaining budget for splits. Splitting a group costs its number of action instances. */
+  /** How much more splitting this action may do. Each split subtracts the number of instances in the split group. */
   room: number
 }
 
@@ -47,25 +47,25 @@ export interface Group {
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
   /**
-   * The memoised call of the action. If all instances have the same outcome (the number of an interned result), the
-   * call returns `2 · outcome`. If the group must be split, it returns `2 · index + 1` for an index into `splits`.
+   * Runs the action once for the whole group, with memoisation. An even result is `2 · outcome`, and all instances
+   * share that outcome. An odd result is `2 · index + 1`, and means that the group splits as in `splits[index]`.
    */
   readonly call: MemoizedCall
   /**
-   * The ways in which this group has been split. `part` is the part of the arguments on which the action instances
-   * differ. `members` lists the resulting subgroups and single instances, and is computed on demand.
+   * The splits of this group so far. In each, `part` is the argument (or part of one) on which the instances differ.
+   * `members` lists the resulting subgroups and single instances, and is computed on demand.
    */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /**
-   * Set once the action has failed on the group's stand-in arguments. From then on, the instances are evaluated
-   * individually whenever the group's decision tree has no result.
+   * Whether the action has failed when it ran for the whole group. From then on, a miss in the group's decision tree is
+   * handled by evaluating each instance separately.
    */
   hasFailed: boolean
 }
 
 /**
- * The result of evaluating a group: either the outcome (the interned result of the action) that all its instances
- * share, or the subgroups and single instances to evaluate instead.
+ * The result of evaluating a group. A number is the outcome that all its instances share. An array lists the subgroups
+ * and single instances to evaluate instead.
  */
 export type Decision = number | ReadonlyArray<number>
 
@@ -79,7 +79,8 @@ export class InstanceGroups {
   readonly #roots = new Map<number, number>()
 
   /**
-   * Groups the action instances that take no set or bag element as an argument. `gates.ts` selects the other instances.
+   * Creates the initial groups. An action instance that takes a set or bag element is never grouped: `gates.ts` handles
+   * it.
    *
    * @param isOn - whether grouping is enabled.
    */
@@ -100,8 +101,8 @@ export class InstanceGroups {
   }
 
   /**
-   * The largest groups that are worth evaluating. A group that splits before it reads the state is replaced by its
-   * subgroups.
+   * Returns the groups with which to start evaluating a state. A group that splits before it reads the state would
+   * split in every state, so its subgroups are returned instead.
    */
   useful(): ReadonlyArray<number> {
     const { trees } = this.#transitions.calls
@@ -145,8 +146,8 @@ export class InstanceGroups {
   }
 
   /**
-   * The call that determines an action instance's result in the state at `words[base]`. This is a group's call if that
-   * group has one result for all its instances. Otherwise it is the instance's own call.
+   * Finds the memoised call that gives an action instance its outcome in the state at `words[base]`. If a group has one
+   * outcome for all its instances there, this is the group's call. Otherwise it is the instance's own call.
    */
   deciding(instance: number, words: Int32Array, base: number): MemoizedCall {
     const { instances, calls: { trees } } = this.#transitions
@@ -163,7 +164,7 @@ export class InstanceGroups {
   }
 
   #split({ family, instances, shared }: Group, part: Part): ReadonlyArray<number> {
-    // The budget is spent, so the instances are evaluated individually.
+    // This action has used up its budget for splits, so evaluate the instances individually.
     if (family.room < instances.length) return instances
     this.#transitions.layout.memory.take(MEMBER_BYTES * instances.length)
     family.room -= instances.length
@@ -174,8 +175,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether an instance must be evaluated on its own. This is the case if its arguments contain class instances, or
-   * have insertion orders to audit, because a shared call neither checks for mutation nor audits orders.
+   * Whether an action instance must stay out of groups. A group's call does not check its arguments for mutation, or
+   * for dependence on insertion order. Class instances need the first check, and some other objects need the second.
    */
   #needsOwnCall(instance: number): boolean {
     const args = this.#argumentsOf(instance)
@@ -210,7 +211,7 @@ export class InstanceGroups {
     return -this.#groups.push(group)
   }
 
-  /** Runs a group's action on shared arguments. The result is encoded as described at {@link Group.call}. */
+  /** Runs the action once for a whole group. Returns an outcome or a split, encoded as in {@link Group.call}. */
   #evaluate({ family: { action }, call, shared, splits }: Group): number {
     const transitions = this.#transitions
     const use: ArgumentUse = {}
@@ -219,20 +220,21 @@ export class InstanceGroups {
       try {
         const returned = transitions.call(action, shared.standIn(use))
         if (use.differing === undefined) return transitions.outcomeOfUpdate(action, call.callee, returned)
-        // The action read an argument on which the instances differ, but caught the resulting `ABORT`. Its return value
-        // is meaningless.
+        // The action read an argument on which the instances differ, and then caught the `ABORT` that the read threw.
+        // Discard its return value.
         abandonIfPromise(returned)
       } catch (cause) {
-        // Other errors are reproduced by calling the action again with its real arguments. These two would not recur.
+        // Rethrow a limit or a binding failure, because it would not recur. Any other error recurs when the action is
+        // called again with its real arguments.
         if (cause instanceof LimitReached || cause instanceof BindingFailed) throw cause
         if (cause !== ABORT) return -1
       }
       return 0
     })
     if (outcome < 0 || countUnsupported() > unsupported) throw new CallFailed()
-    // If an earlier step stored an argument in the state, the real argument is `===` to the value read back. The proxy
-    // that stands in for the argument is not. So split the group if the call used both such a proxy and an object from
-    // the state.
+    // Also split if the action used a proxy for an argument and read an object from the state. It may have compared the
+    // two with `===`. An earlier step may have stored the real argument in the state, so the comparison could be true
+    // for the real argument, but never for the proxy.
     const part = use.differing ?? (use.replaced && this.#mayHaveReadObject(call) ? use.replaced : undefined)
     if (part === undefined) return 2 * outcome
     const split = splits.findIndex((known) => known.part === part)
@@ -240,8 +242,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether the last call may have read an object from the state. Always true for a direct call (one without a decision
-   * tree), because its reads may not be logged.
+   * Whether the last call may have read an object from the state. A call without a decision tree may not log its reads,
+   * so the answer is then always true.
    */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, calls: { recorder: { log } } } = this.#transitions

@@ -24,15 +24,15 @@ import { DENSE_RANGE, MAX_JOINT_WORDS, REST, SORT_MOVES } from "../thresholds.ts
 import { InstanceGroups } from "./instance-groups.ts"
 import type { Transitions } from "./transitions.ts"
 
-/** Members (action instances and groups) that read the same field next. */
+/** A branch of a joint tree: action instances and groups whose decision trees all read the same field next. */
 interface Branch {
   readonly field: number
   readonly members: Array<number>
-  /** For each entry of `members`: the node of that member's own decision tree that reads `field`. */
+  /** The current node in each member's own decision tree, parallel to `members`. All these nodes read `field`. */
   readonly nodes: Array<number>
   /** The branch that precedes this one on the path from the root. */
   readonly parent: Branch | undefined
-  /** The value of the parent's field that leads from the parent to this branch. */
+  /** The value that `parent.field` must have for a walk to reach this branch. */
   readonly value: number
 }
 
@@ -45,8 +45,8 @@ interface Joined {
 }
 
 /**
- * The value that a field has on a path through a joint tree, or -1 if the path does not read the field. The path runs
- * from the root to the branch `last`, whose own field has the value `value`.
+ * Looks up the value of `field` on the path from a joint tree's root to the branch `last`. Returns -1 if the path does
+ * not read that field. `value` is the value of `last.field`.
  */
 const valueOnPath = (field: number, last: Branch, value: number): number => {
   let found = value
@@ -66,10 +66,7 @@ const INSTANCE_BYTES = 16
 export class JointTrees {
   /** The action instances that the last {@link walk} found, in ascending order. */
   instances: Int32Array<ArrayBuffer>
-  /**
-   * For each entry of `instances`: the instance's outcome (the number of its cached result), or -1 if the caller must
-   * evaluate the instance.
-   */
+  /** The outcome of each entry of `instances`, or -1 if the caller must evaluate that instance. */
   outcomes: Int32Array<ArrayBuffer>
 
   readonly #transitions: Transitions
@@ -81,21 +78,21 @@ export class JointTrees {
   readonly #sizes: Array<number> = []
   /** For each joint tree: its root node, or 0 if the root is not built yet. */
   readonly #roots: Array<number> = []
-  /** The value of `DecisionTrees.changes` for which the joint trees are valid. */
+  /** The value of `DecisionTrees.changes` at the last reset. If that counter has moved on, all nodes are stale. */
   #changes = -1
   /**
-   * The number of calls of {@link walk} that will still bypass the joint trees after their nodes were discarded.
-   * Rebuilding the nodes is wasted work while the decision trees keep changing.
+   * How many more calls of {@link walk} will bypass the joint trees. This pause follows each reset, because rebuilding
+   * the nodes is wasted work while the decision trees keep changing.
    */
   #cooldown = 0
   /** The nodes of all joint trees. Index 0 means "not built", and the empty node `NOTHING` is always present. */
   #pool: Int32Array<ArrayBuffer>
   #used = NOTHING + JOINT_HEADER
-  /** The branches by number. Number 0 is unused, because `#children` treats it as an empty entry. */
+  /** All branches, indexed by ID. ID 0 is unused, because `#children` uses 0 to mark an empty entry. */
   readonly #branches: Array<Branch | undefined> = [undefined]
-  /** Per branch: its field. */
+  /** The field that each branch reads. */
   #fields: Int32Array<ArrayBuffer>
-  /** Maps a branch and a value of its field to the node that follows. */
+  /** The edges of the trees. Maps a branch and the value of its field to the child node. */
   readonly #children: ChildTable
   #bytes = 0
   /**
@@ -103,7 +100,7 @@ export class JointTrees {
    * of instances bounds the size of the stack.
    */
   #waiting: Int32Array<ArrayBuffer>
-  /** The groups that the last walk could not decide from the joint tree, and that {@link decide} must evaluate. */
+  /** The groups for which the last walk found no result in the joint tree. {@link decide} evaluates them. */
   readonly #undecided: Array<number> = []
   /** The number of groups in `#undecided` that have been evaluated. */
   #decided = 0
@@ -162,20 +159,20 @@ export class JointTrees {
    * caller must call {@link decide}.
    */
   walk(tree: number, words: Int32Array, base: number): number {
-    // Discard the groups of an earlier walk that was paused and never completed.
+    // An earlier walk may have been paused and never resumed. Discard the groups that it left to evaluate.
     if (this.isUndecided) this.#undecided.length = this.#decided = 0
     const count = this.#found = this.#walk(tree, words, base)
     if (!this.isUndecided) this.#sort(count)
     return count
   }
 
-  /** Whether the last walk has found groups whose trees have no result yet. */
+  /** Whether the last walk left some groups of action instances for {@link decide} to evaluate. */
   get isUndecided(): boolean {
     return this.#undecided.length > 0
   }
 
   /**
-   * Completes the last walk by evaluating its undecided groups.
+   * Completes the last walk, by evaluating the groups for which it found no result.
    *
    * @returns how many action instances have been found in all.
    * @throws `Paused`; the next call continues.
@@ -240,8 +237,8 @@ export class JointTrees {
         let child = this.#children.get(branch, value)
         if (child === 0) {
           child = this.#join(this.#branches[branch] as Branch, value)
-          // The child cannot be built yet. Evaluating the members teaches their trees this path, so a later walk can
-          // build it.
+          // The child node cannot be built yet, so evaluate the branch's members one by one. That adds the missing path
+          // to their decision trees, and a later walk can then build the node.
           if (child === 0) {
             count = this.#addUnevaluated((this.#branches[branch] as Branch).members, count)
             continue
@@ -270,12 +267,12 @@ export class JointTrees {
     })
   }
 
-  /** Sorts the output by action instance, so that steps are taken in declaration order. */
+  /** Sorts the results of a walk by action instance, so that steps are taken in declaration order. */
   #sort(count: number): void {
     const { instances, outcomes } = this
-    // Insertion sort is fastest for the usual few, nearly sorted instances, but quadratic otherwise.
+    // Use insertion sort, because there are usually few instances, and they are nearly sorted.
     for (let from = 1, moves = 0; from < count; from++) {
-      // Switch to `#sortMany` once the number of moves exceeds a linear bound.
+      // Insertion sort is quadratic at worst, so switch to `#sortMany` if it makes too many moves.
       if (moves > SORT_MOVES * (from + SORT_MOVES)) return this.#sortMany(count)
       const instance = instances[from]
       const outcome = outcomes[from]
@@ -291,8 +288,8 @@ export class JointTrees {
   }
 
   /**
-   * Sorts a long output. It stores the outcomes in `#sorting`, sorts the action instances, and then reads the outcomes
-   * back.
+   * Sorts the results of a walk when there are many. Only `instances` is sorted: the outcomes are saved in `#sorting`
+   * first, and read back in the new order.
    */
   #sortMany(count: number): void {
     const { instances, outcomes } = this
@@ -319,14 +316,14 @@ export class JointTrees {
 
   #buildRoot(tree: number): number {
     const members = this.#added[tree]
-    // For each member, node 0 stands for the root of its decision tree.
+    // Start each member at the root of its own decision tree, which is node 0.
     const start: Branch = { field: -1, members, nodes: members.map(() => 0), parent: undefined, value: 0 }
     return this.#roots[tree] = this.#join(start, 0)
   }
 
   /**
-   * Handles members for which the joint tree has no result. An action instance is added to the output for the caller to
-   * evaluate, and a group is queued for {@link decide}. Returns the new length of the output.
+   * Defers the members for which the joint tree has no result. An action instance is added to `instances` for the
+   * caller to evaluate. A group is queued for {@link decide}. Returns the new number of entries in `instances`.
    */
   #addUnevaluated(members: ReadonlyArray<number>, found: number): number {
     let count = found
@@ -340,7 +337,10 @@ export class JointTrees {
     return count
   }
 
-  /** Builds the child of a branch for a value; 0 if a member's tree has not learned that path, or the pool is full. */
+  /**
+   * Builds the node that follows a branch when the branch's field has this value. Returns 0 if a member's decision tree
+   * has not learned that path, or if the pool is full.
+   */
   #join(from: Branch, value: number): number {
     const { trees } = this.#transitions.calls
     const joined: Joined = { enabled: [], directs: [], branches: new Map() }
@@ -378,8 +378,8 @@ export class JointTrees {
   }
 
   /**
-   * Adds a member to a node that is being built. `next` is where the member's own tree continues. Returns false if that
-   * tree has not learned the path.
+   * Adds an action instance or a group to a joint node under construction. `next` is the next node in the member's own
+   * decision tree. Returns false if that tree has not learned the path.
    */
   #place(joined: Joined, member: number, next: number, parent: Branch, value: number): boolean {
     if (next > 0) {
@@ -391,15 +391,13 @@ export class JointTrees {
       return true
     }
     if (member >= 0) {
-      // A negative `next` is a leaf of the decision tree, and encodes the instance's result as `−1 − outcome`. The
-      // instance is added only if it is enabled.
+      // A negative `next` is a leaf, encoded as `−1 − outcome`. Add the instance unless that outcome is `DISABLED`.
       if (next < -1 - DISABLED) joined.enabled.push(member, -1 - next)
       return next !== 0
     }
     const group = this.#groups.group(member)
-    // If `next` is 0, the group's decision tree has not learned this path, so the node cannot be built yet. The
-    // exception is a group whose shared call has failed. Its tree will never grow, so its instances are added one by
-    // one.
+    // If `next` is 0, the group's decision tree lacks this path, so the node cannot be built yet. But if the action has
+    // failed for the group, that tree will never grow. Add the group's instances one by one in that case.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
@@ -408,8 +406,8 @@ export class JointTrees {
   }
 
   /**
-   * Adds a subgroup or an action instance of a group that has just split. Its decision tree starts with reads that the
-   * group has already made. Those reads are answered with the values on the current path of the joint tree.
+   * Adds a subgroup or an action instance to a node, after its group has split. The member's own decision tree first
+   * repeats reads that the group has already made. Skip those reads, using the values on the path to this node.
    */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.calls
@@ -431,12 +429,13 @@ export class JointTrees {
   #forget(): void {
     this.#changes = this.#transitions.calls.trees.changes
     this.#roots.fill(0)
-    // Nothing was built since the last reset.
+    // Return early if no node was built since the last reset.
     if (this.#used === NOTHING + JOINT_HEADER) return
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#used = NOTHING + JOINT_HEADER
-    // Wait in proportion to the cost of rebuilding, since the decision trees may change again.
+    // The decision trees may change again, so bypass the joint trees for a while. The more branches there are to
+    // rebuild, the longer the pause.
     this.#cooldown = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)

@@ -11,7 +11,7 @@ import type { Address, Heap, HeapArray } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 import { gathered, type Runs, runsOf } from "./gather.ts"
 
-/** The total width of these fields in bits; `Infinity` if one is sparse or has no position yet. */
+/** Adds up the widths of these fields, in bits. Returns `Infinity` if a field is sparse or has no position yet. */
 export const denseBits = (layout: Layout, fields: Iterable<number>): number => {
   let bits = 0
   for (const field of fields) bits += layout.sparse[field] === 0 ? layout.bits(field) : Infinity

@@ -30,12 +30,12 @@ export interface Observer {
    * Called for each new state, with the step that reached it. The vector at `words[base]` is valid only during the
    * call.
    *
-   * @param from - -1 for an initial state; `instance` is then its index.
+   * @param from - the parent state. For an initial state it is -1, and `instance` is the index of that initial state.
    */
   found?(state: number, from: number, instance: number, words: Int32Array, base: number): void
   /**
-   * Called for every step, including self-loops. Defining it slows the search, which can then no longer skip steps to
-   * known states. If the search reaches a state again by a shorter path, it reports that state's steps again.
+   * Called for every step, including self-loops. Defining this method slows the search, because steps to known states
+   * can no longer be skipped. A state's steps are reported again if the search later finds a shorter path to it.
    *
    * @param isFault - whether the step is a fault.
    */

@@ -27,17 +27,14 @@ import type { Transitions } from "./transitions.ts"
 interface Table {
   readonly instances: ReadonlyArray<number>
   /**
-   * For each word of the state vector: a mask of the gates of this table's action instances. A gate is the field of the
-   * set element that an instance takes. Each new row starts with a copy of these masks, so it skips no element at
-   * first.
+   * Bit masks, one per word of the state vector, that select the set elements taken by this table's action instances.
+   * Each new row starts with a copy of the masks, so that it skips no element at first.
    */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
 
-/**
- * The key of table 0, as an empty list of bit ranges. Table 0 is a dummy for the action instances that have no table.
- */
+/** Table 0 is a dummy for the action instances that have no table. Its key is made of no bits of the state. */
 const NO_TABLE = new Int32Array(0)
 
 /** The length of a table's rows, in words. */
@@ -50,46 +47,44 @@ export class OutcomeTables {
   #candidates: ReadonlyArray<number> = []
   #tables: ReadonlyArray<Table> = []
   /**
-   * The rows of all tables. A row starts with one mask per word of the state vector. The masks select the *open gates*:
-   * the set elements that may enable an action instance. The row continues with one cell per instance, which is the
-   * instance's `outcome + 1`, or 0 if unknown.
+   * The rows of all tables. A row has two parts. First come bit masks, one per word of the state vector, which select
+   * the set elements that may enable an action instance. Then comes one cell per instance. A cell holds `outcome + 1`,
+   * so that 0 can mean "unknown".
    *
-   * The *fallback row*, at offset 0, has all gates open and never holds an outcome. It is used for instances without a
-   * table, and in place of new rows once this array has reached its size limit.
+   * The *fallback row*, at offset 0, selects every element and never holds an outcome. Instances without a table use
+   * it. It also replaces new rows once this array has reached its size limit.
    */
   #cells: Int32Array<ArrayBuffer>
   #used = 1
-  /** Maps a table's number and the packed values of its fields to the offset of the row in `#cells`. */
+  /** Finds a row in `#cells`. The key is a table's ID and the packed values of that table's fields. */
   readonly #rows: ChildTable
-  /** Per table: the offset of the current state's row. Instances without a table use entry 0, the fallback row. */
+  /** The offset of the current state's row in each table. Entry 0 is the fallback row, for instances with no table. */
   #entered = new Int32Array(1)
   #gather: Gather = gatherer([NO_TABLE])
   /** The length of a state vector, in words, when the tables were built. */
   #stride = 0
-  /** For each action instance: the number of its table, counted from 1, or 0 if it has none. */
+  /** The ID of each action instance's table. IDs start at 1, and 0 means that the instance has no table. */
   #tableOf = new Int32Array(0)
   /** For each action instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
   /** For each action instance in a table: the columns of all instances in that table that take the same set element. */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
   /**
-   * For each word of the state vector: the bits of the set elements that the scan for enabled action instances must
-   * never skip, because some instance that takes the element has no table.
+   * Bit masks, one per word of the state vector, of the set elements that are never skipped. An element is included if
+   * some action instance takes it and has no table.
    */
   #alwaysOpen: Int32Array<ArrayBuffer>
-  /**
-   * Per action instance: 1 if its table covers its whole read set, not only the reads on paths where it is disabled.
-   */
+  /** For each action instance: 1 if its table's key includes all its reads, so that enabled steps can be cached too. */
   #isWhole = new Uint8Array(0)
-  /** The value of `Transitions.epoch` at the last check. The tables cover the read sets only while it is unchanged. */
+  /** The value of `Transitions.epoch` at the last check. If the epoch has changed, a table may lack a new read. */
   #epoch = -1
   /** The value of `layout.moves` when the tables were built. */
   #moves = -1
-  /** Maps the tree of each tabulated action instance to that instance. */
+  /** Maps a decision tree to its action instance, for the instances that have a table. */
   readonly #byTree = new Map<number, number>()
-  /** The tabulated action instances whose trees have changed since the last check. */
+  /** The action instances that have a table, and whose read sets have changed since the last check. */
   readonly #changed = new Set<number>()
-  /** The number of action instances that `#check` has seen. Later instances are not reflected in `#alwaysOpen` yet. */
+  /** How many action instances `#check` has seen. `#alwaysOpen` does not yet include the elements of newer ones. */
   #checked = 0
 
   constructor(transitions: Transitions) {
@@ -114,7 +109,7 @@ export class OutcomeTables {
     this.#candidates = candidates
     this.#gather = gatherer([NO_TABLE, ...this.#tables.map(({ fields }) => runsOf(layout, fields))])
     this.#stride = layout.stride
-    // The fallback row at offset 0 is as long as the longest row, so that any column can be read in it.
+    // Reserve the fallback row at offset 0. Make it as long as the longest row, so that any column can be read in it.
     this.#used = this.#tables.reduce((max, table) => Math.max(max, lengthOf(table)), layout.stride + 1)
     this.#cells = memory.words(2 * this.#used).fill(-1, 0, layout.stride)
     this.#entered = new Int32Array(this.#tables.length + 1)
@@ -126,8 +121,8 @@ export class OutcomeTables {
     this.#byTree.clear()
     this.#changed.clear()
     this.#checked = 0
-    // If there are no tables, no set element may be skipped. Otherwise start with an empty mask: `#check` then adds the
-    // elements of the instances that have no table.
+    // `#alwaysOpen` marks the set elements that are never skipped. Without tables, that is all of them. With tables,
+    // start with none: `#check` then marks the elements of the instances that have no table.
     this.#alwaysOpen.fill(this.#tables.length === 0 ? -1 : 0)
     this.#tables.forEach(({ instances: members }, table) => {
       const columns = new Map<number | undefined, Array<number>>()
@@ -147,14 +142,14 @@ export class OutcomeTables {
     this.#check()
   }
 
-  /** Rebuilds the tables if fields have moved, and evicts the action instances that now read other fields. */
+  /** Rebuilds the tables if fields have moved. Otherwise evicts each action instance that has outgrown its table. */
   revalidate(): void {
     // The tables' keys and masks refer to bit positions in the state vector, so they are invalid once a field moves.
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
     else this.#check()
   }
 
-  /** Selects the rows for the state at `words[base]`, which becomes the current state. */
+  /** Makes the state at `words[base]` the current state, and looks up its row in each table. */
   enter(words: Int32Array, base: number): void {
     const entered = this.#entered
     this.#gather(words, base, entered)
@@ -165,10 +160,7 @@ export class OutcomeTables {
     }
   }
 
-  /**
-   * For one word of the state vector: a mask of the set elements that may enable an action instance in the current
-   * state.
-   */
+  /** Returns a bit mask for one word of the current state. It selects the set elements that may enable an action. */
   open(word: number): number {
     let open = this.#alwaysOpen[word]
     // If the state vector has grown since the tables were built, the rows have no masks for the new words.
@@ -186,8 +178,8 @@ export class OutcomeTables {
    * copy are cached.
    */
   outcome(instance: number, copies: number): number {
-    // Rows are not indexed by the element's count, so they apply only to a single copy. Instances that were added after
-    // the tables were built have no column.
+    // The cached outcomes assume exactly one copy of the element, because its count is not part of a row's key. Also,
+    // an instance has no column if it was added after the tables were built.
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
     const row = this.#entered[this.#tableOf[instance]]
     return this.#cells[row + this.#columnOf[instance]] - 1
@@ -233,9 +225,9 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      // A table must cover the guard fields: the fields that the instance reads when it is disabled. If the bit limit
-      // allows, the table also covers the instance's other reads, apart from set and bag elements. It can then often
-      // cache the results of enabled steps too.
+      // A table's key must include the guard fields, which the instance reads when it is disabled. If the bit limit
+      // allows, add the instance's other reads too, except set and bag elements. The table can then often cache enabled
+      // steps as well.
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
@@ -245,7 +237,7 @@ export class OutcomeTables {
       else same.instances.push(number)
     }
     const tables: Array<{ readonly fields: ReadonlySet<number>; readonly instances: Array<number> }> = []
-    // Merge instances into a wider table that covers their fields, because every table costs a look-up in every state.
+    // Every table costs a look-up in every state. So let instances join a wider table if it has all their fields.
     const wideFirst = [...byReadSet.values()].toSorted((one, other) => other.fields.size - one.fields.size)
     for (const { fields, instances } of wideFirst) {
       const wider = tables.find((table) => fields.isSubsetOf(table.fields))
@@ -253,7 +245,7 @@ export class OutcomeTables {
       else tables.push({ fields, instances })
     }
     return tables
-      // Skip tables for a single instance, whose tree is just as fast.
+      // Drop a table that has only one instance, because that instance's decision tree is just as fast.
       .filter(({ instances }) => instances.length > 1)
       .toSorted((one, other) => other.instances.length - one.instances.length)
       .slice(0, MAX_OUTCOME_TABLES)
@@ -265,8 +257,8 @@ export class OutcomeTables {
   }
 
   /**
-   * Makes a row skip the set element that an action instance takes. It does so only if the row shows that all of the
-   * table's instances for that element are disabled.
+   * Clears an action instance's set element from a row's mask, if the row shows that all instances with that element
+   * are disabled. The scan for enabled instances then skips it.
    */
   #close(instance: number, row: number): void {
     for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
@@ -275,8 +267,8 @@ export class OutcomeTables {
     const { instances, layout: { shift, word } } = this.#transitions
     const gate = instances[instance].elementFields[0]
     const at = row + word[gate]
-    // Clear only the mask bit for the lowest bit of the element's count. A bag with two or more copies has a higher bit
-    // set, so the scan still finds the element there.
+    // Clear only the lowest bit of the element's count, because the row applies only to a single copy. A count of two
+    // or more has a higher bit set, so the scan still finds the element then.
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
@@ -295,8 +287,8 @@ export class OutcomeTables {
         for (const read of reads) if (read >> 1 !== gate && !fields.has(read >> 1)) return false
         return true
       }
-      // The instance has lost its decision tree, or its guard now reads a field that the table lacks. So remove it from
-      // the table. Some rows may already skip its set element, so mark the element as never skipped.
+      // Remove the instance from its table if its decision tree was abandoned, or if its guard reads a field that the
+      // table lacks. Some rows may already skip the instance's set element, so mark that element as never skipped.
       if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride
@@ -333,8 +325,8 @@ export class OutcomeTables {
   }
 
   /**
-   * The fields that an action instance reads when it turns out to be disabled, except the field of the set element that
-   * it takes.
+   * Returns the fields that an action instance reads on the paths where it is disabled. The result omits the set
+   * element that the instance takes as an argument.
    */
   #guardFields(number: number): Set<number> {
     const { elementFields: [gate], call: { tree } } = this.#transitions.instances[number]
@@ -344,15 +336,15 @@ export class OutcomeTables {
   }
 
   /**
-   * The fields that an action instance reads, except those of set and bag elements. For the delivery of a message, they
-   * are the state of the receiving process.
+   * Returns the fields that an action instance reads, except set and bag elements. For example, if the instance
+   * delivers a message, these fields are the state of the receiving process.
    */
   #values(number: number): Set<number> {
     const { instances, layout, calls: { trees } } = this.#transitions
     return new Set(fieldsIn(trees.reads(instances[number].call.tree)).values().filter((field) => layout.isValue(field)))
   }
 
-  /** In the masks `open`, sets the bits of the set element that an action instance takes, if it takes one. */
+  /** If an action instance takes a set element as an argument, sets that element's bits in the masks `open`. */
   #openGate(instance: number, open: Int32Array): void {
     const { elementFields: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return

@@ -18,7 +18,7 @@ const NUMBER_BYTES = 8
  */
 export type Written = ReadonlyArray<number>
 
-/** The value of a field that held `before`, after `number` is written. */
+/** Applies one write to a field's old value. A negative `number` is an increment: -2 adds two copies to a bag. */
 export const after = (before: number, number: number): number => number < 0 ? before - number : number
 
 /** A reusable buffer that collects the writes of a step in any order, and keeps them sorted by field. */
@@ -73,7 +73,7 @@ export class Writes {
   }
 }
 
-/** Whether the fields in the first `length` numbers of a list of writes are strictly increasing. */
+/** Whether a list of writes is sorted by field, without duplicates. Only the first `length` numbers are checked. */
 const isSorted = (list: Written, length: number): boolean => {
   for (let at = 2; at < length; at += 2) if (list[at - 2] >= list[at]) return false
   return true

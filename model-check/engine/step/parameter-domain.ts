@@ -14,7 +14,7 @@ import { enumerate } from "../../../src/model/variables/domain.ts"
 /** Arguments, by name. */
 export type Bound = { readonly [name: string]: unknown }
 
-/** The values of a parameter, or the set or bag in the state over whose elements it ranges. */
+/** What a parameter ranges over: either a list of values, or the elements of a set or bag in the state. */
 export type Domain = ReadonlyArray<unknown> | Each<unknown>
 
 /** The path of the set or bag over which a parameter ranges. */
@@ -55,7 +55,7 @@ const evaluateDomain = (label: string, domainOf: (others: Bound) => unknown, oth
   }
 }
 
-/** The domain of a dependent parameter: its values, which may repeat, or the set that it ranges over. */
+/** Computes a dependent parameter's domain from the other arguments. A list of values may contain duplicates. */
 export const listedDomain = (
   of: string,
   name: string,
@@ -86,7 +86,7 @@ export const listedDomain = (
   return once
 }
 
-/** The domain of a dependent parameter: its distinct values, or the set that it ranges over. */
+/** Computes a dependent parameter's domain from the other arguments, and removes any duplicate values. */
 export const domainOf: typeof listedDomain = (of, name, dependent, others) => {
   const domain = listedDomain(of, name, dependent, others)
   return isEach(domain) ? domain : enumerate(domain, `parameter ${name} of ${of}`)

@@ -19,9 +19,9 @@ export class Recent {
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
-   * @param classOf - maps a state to a number that identifies its *labels*, which the liveness check has recorded for
-   * it. With this function, a successor is a duplicate only if its parent has the same labels and depth as the cached
-   * successor's parent. The liveness check must see every other step, even to a known state.
+   * @param classOf - given if liveness is checked. It maps a state to an ID for the values of its liveness predicates.
+   * A repeated successor is then dropped only if both parents have the same ID and the same depth. The liveness check
+   * must see all remaining steps, even those to known states.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")
@@ -52,9 +52,7 @@ export class Recent {
     return (this.#halves = heap.adopt(this.#halves)).byteOffset
   }
 
-  /**
-   * Drops the successors whose fingerprints are cached from the batch, and caches the others. Returns how many remain.
-   */
+  /** Filters a batch: drops each successor that is in the cache, and caches the rest. Returns how many remain. */
   drop(batch: Successors, { current: { words }, stride }: Frontier): number {
     const { count, hi, instances, lo, outcomes, parents } = batch
     const halves = this.#halves
@@ -79,7 +77,7 @@ export class Recent {
       const differs = (halves[bucket] ^ nextLo ^ saltLo) | (halves[bucket + 1] ^ nextHi ^ saltHi)
       halves[bucket] = nextLo ^ saltLo
       halves[bucket + 1] = nextHi ^ saltHi
-      // Adds 1 if `differs` is non-zero, without a branch, which would be unpredictable.
+      // Add 1 if `differs` is non-zero. This avoids an `if`, which the CPU would often mispredict.
       remaining += (differs | (0 - differs)) >>> 31
     }
     return remaining

@@ -17,7 +17,7 @@ const COUNTERS = 300
 /** The estimated size of one entry of `Counters.renumberings`, in bytes. */
 const RENUMBERING = 40
 
-/** The counters in one value or element. */
+/** The counters that occur in one field's value, or in one set or bag element. */
 interface Counters {
   /**
    * The distinct counters, as flat pairs of a scale and a value.
@@ -30,8 +30,8 @@ interface Counters {
   /** Whether the value contains a non-zero number that the view ignores, and so replaces with 0. */
   readonly erases: boolean
   /**
-   * Caches the results of renumbering this value. The key encodes the amounts that are subtracted from its counters.
-   * The result is the interned number of the new value or, for a set or bag element, the field of the new element.
+   * Caches the renumbered versions of this value. The key encodes how much is subtracted from each counter. The cached
+   * result is the new value's interned number. For a set or bag element, it is the new element's field.
    */
   readonly renumberings: Map<number | string, number>
 }
@@ -41,8 +41,8 @@ const NO_COUNTERS: Counters = { numbers: [], erases: false, renumberings: new Ma
 const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind === "order" ? 1 : 0)
 
 /**
- * The counter values that differ between a state and the representative of its equivalence class. Each entry is a pair
- * of the counter's owner (a process, counted from 1, or 0 if shared) and a value.
+ * Lists the counter values that change when a state is replaced by its representative under a view. Each entry is a
+ * pair of an owner and a value. The owner is a process, counted from 1, or 0 for shared counters.
  *
  * A changed `order` counter has two entries: its old value and its new value. An owner's `difference` counters all
  * shift together, so they have a single entry, with the value `"difference"`.
@@ -53,30 +53,30 @@ export type Renumbered = ReadonlyArray<readonly [owner: number, number: number |
 export class Representation {
   readonly #layout: Layout
   readonly #multiplesOf: number
-  /** For each slot (a variable, or a part of one): the rules by which the view renumbers the numbers in that slot. */
+  /** For each slot, the view's rules for renumbering the counters in that slot. */
   readonly #scopes: ReadonlyArray<Scope>
-  /** The fields that may hold a counter. Only the first `#examined` fields have been considered. */
+  /** The fields that may hold a counter. `#load` extends this list when the layout gains fields. */
   readonly #fields: Array<number> = []
   #examined = 0
   /**
-   * Caches the counters that each value contains, by field and then by the value's interned number. The field of a set
-   * or bag element always stands for that one element, so it uses only index 0.
+   * Caches the counters in each value, as `#counters[field][interned number of the value]`. A set or bag element has a
+   * field of its own, and uses only index 0.
    */
   readonly #counters: Array<Array<Counters | undefined>> = []
 
-  /** The fields that hold counters in the state that `#load` read last. Only the first `#count` entries are valid. */
+  /** The fields that hold counters in the most recently loaded state. Only the first `#count` entries are valid. */
   readonly #held: Array<number> = []
   /** For each entry of `#held`: the counters in that field. */
   readonly #heldCounters: Array<Counters> = []
   #count = 0
   /**
-   * For each owner (a process, or 0 for shared counters): the amount to subtract from its `difference` counters, in the
-   * state that `#load` read last.
+   * How much to subtract from the `difference` counters of the most recently loaded state. There is one entry per
+   * process, and entry 0 is for shared counters.
    */
   readonly #surplus: Float64Array
   /**
-   * For each owner (a process, or 0 for shared counters): the distinct values of its `order` counters in ascending
-   * order, in the state that `#load` read last.
+   * The sorted, distinct values of the `order` counters in the most recently loaded state. There is one list per
+   * process, and list 0 is for shared counters.
    */
   readonly #ordered: ReadonlyArray<Array<number>>
 
@@ -97,7 +97,7 @@ export class Representation {
   write(words: Int32Array, writes: Writes): void {
     if (!this.#load(words)) return
     const layout = this.#layout
-    /** The fields of the renumbered elements, each with its count. */
+    /** The set and bag elements to add after renumbering, as flat pairs of a field and a count. */
     const added: Array<number> = []
     for (let at = 0; at < this.#count; at++) {
       const field = this.#held[at]
@@ -110,8 +110,8 @@ export class Representation {
         added.push(result, number)
       }
     }
-    // Add the renumbered elements only after all old ones are cleared: an element may take the field of one that has
-    // moved, or merge with another.
+    // Add the renumbered elements only after all old ones are cleared. A new element may equal an old one that is being
+    // removed, and two elements may become equal.
     for (let at = 0; at < added.length; at += 2) {
       const field = added[at]
       const copies = (writes.get(field) ?? layout.get(words, 0, field)) + added[at + 1]
@@ -119,7 +119,7 @@ export class Representation {
     }
   }
 
-  /** The numbers that differ between a state and its representative. */
+  /** Lists the counter values that change when a state is replaced by its representative. */
   renumbered(words: Int32Array): Renumbered {
     if (!this.#load(words)) return []
     return this.#ordered.flatMap((numbers, owner): Renumbered => [
@@ -171,7 +171,7 @@ export class Representation {
     return changes
   }
 
-  /** The value that a counter has in the representative of the state that `#load` read last. */
+  /** Renumbers one counter of the most recently loaded state: returns its value in the representative state. */
   #lowered(scale: number, number: number): number {
     return (scale & 1) === 0
       ? number - this.#surplus[scale >> 1]
@@ -179,15 +179,15 @@ export class Representation {
   }
 
   /**
-   * Renumbers the counters in the content of a field. Returns the interned number of the new value or, for a set or bag
-   * element, the field of the new element. Returns `undefined` if nothing changes.
+   * Renumbers the counters in one field, and returns the new value's interned number. For a set or bag element, it
+   * returns the new element's field instead. Returns `undefined` if nothing changes.
    */
   #renumber(field: number, number: number, { erases, renumberings, numbers }: Counters): number | undefined {
     let key: number | string = 0
     for (let at = 0; at < numbers.length; at += 2) {
       const less = numbers[at + 1] - this.#lowered(numbers[at], numbers[at + 1])
       const isDigit = Number.isInteger(less) && less >= 0 && less < VIEW_RADIX
-      // Small amounts are packed into one number, which is a faster key than a string.
+      // Build the cache key from the amounts subtracted. Use a number while they fit, as that is faster than a string.
       key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * VIEW_RADIX + less : `${key} ${at}:${less}`
     }
     // Key 0 means that nothing is subtracted.

@@ -13,7 +13,7 @@ import type { Bound } from "./parameter-domain.ts"
 
 type Container = { readonly [key: string]: unknown }
 
-/** Aborts a call of a user's function when it reads a part of the arguments on which the action instances differ. */
+/** Thrown to abort an action that runs for a group of instances, when it reads an argument on which they differ. */
 export const ABORT = new Error("the instances of this action differ in this argument")
 
 /** A path into the arguments. There is one object per path, so parts can be compared by identity. */
@@ -45,14 +45,14 @@ export class Part {
 const shapeOf = (value: unknown): number | string | undefined =>
   Array.isArray(value) ? value.length : isPlain(value) ? JSON.stringify(Object.keys(value)) : undefined
 
-/** How far the action instances agree on a part: on its `value`, only on its `shape`, or not at all. */
+/** What a group's action instances have in common in one argument: its value, only its shape, or nothing. */
 type Agreement = "value" | "shape" | "none"
 
-/** Records how one call has used its shared arguments. */
+/** Records what an action did with its proxy arguments during one call. */
 export interface ArgumentUse {
   /**
-   * The first part of the arguments that the call read although the action instances differ on it. The read throws
-   * {@link ABORT}, but the function may catch that, so the part is also recorded here.
+   * Set when the call first reads an argument, or part of one, on which the action instances differ. That read throws
+   * {@link ABORT}. The action might catch the error, so the read is also recorded here.
    */
   differing?: Part
   /**
@@ -65,8 +65,8 @@ export interface ArgumentUse {
 let unsupportedUses = 0
 
 /**
- * How often user code has applied an unsupported operation, such as a write, to the proxy of an argument. If this count
- * grows during a call, the call's result is invalid, even if the function caught the error.
+ * Counts the unsupported operations, such as writes, that user code has applied to proxy arguments. If the count grows
+ * during a call, the call's result is invalid, even if the function caught the error.
  */
 export const countUnsupported = (): number => unsupportedUses
 
@@ -76,9 +76,9 @@ const unsupported = (): never => {
 }
 
 /**
- * Creates the target for the proxy of an argument. Printing such a proxy must count as an unsupported operation,
- * because `util.inspect` bypasses the traps and would show the empty target. `util.inspect` always reads the target's
- * `Symbol.toStringTag` first, so a getter for that tag detects it.
+ * Creates the target object for a proxy argument, and makes printing it count as an unsupported operation.
+ * `util.inspect` bypasses a proxy's traps, and would show the empty target. But it always reads the target's
+ * `Symbol.toStringTag` first, so a getter there detects it.
  */
 const targetOf = (empty: object): Container =>
   Object.defineProperty(empty, Symbol.toStringTag, { configurable: true, get: unsupported }) as Container
@@ -111,13 +111,12 @@ export class SharedArguments {
   }
 
   /**
-   * Splits the action instances into classes by one part of their arguments. Arrays and objects are split by shape
-   * (length or keys) if proxies are allowed and the shapes differ. Everything else is split by value. Each class lists
-   * the positions of its instances in the group.
+   * Partitions the group's action instances by one argument, or part of one. Each resulting list holds positions in the
+   * group. Arrays and objects are compared by shape (length or keys) if proxies are allowed and the shapes differ.
+   * Everything else is compared by value.
    */
   partition(part: Part): ReadonlyArray<ReadonlyArray<number>> {
-    // If all instances have the same shape here (array length or object keys), splitting by shape would separate
-    // nothing. Split by value in that case.
+    // Split by shape (array length or object keys) only if the shapes differ. Otherwise split by value.
     const byShape = this.#isDeep && this.#agreement(part) === "none"
     const shapes = new Map<unknown, Array<number>>()
     const values = new Map<unknown, Array<number>>()

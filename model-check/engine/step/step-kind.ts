@@ -8,7 +8,7 @@
  */
 import { CHANGE, FAIR_STEP, FAULTY, STUTTER } from "../abi.ts"
 
-/** Converts a bit mask of ordinary step kinds to the mask of the same kinds of fault steps. */
+/** Converts a bit mask of step kinds to its fault version. For example, `faulty(CHANGE)` is a state-changing fault. */
 export const faulty = (kinds: number): number => kinds << FAULTY
 
 /**

@@ -31,7 +31,7 @@ import { kindOf } from "./step-kind.ts"
 import { type Cluster, STUTTER_WORDS, TransitionTable } from "./transition-table.ts"
 import type { Transitions } from "./transitions.ts"
 
-/** The step selected from a state, in a search that takes only one. */
+/** The step that a `Choice` has selected, in a search that takes only one step from each state. */
 export interface Chosen {
   /** The action instance that takes the step, or -1 if there is none. */
   readonly instance: number
@@ -45,7 +45,7 @@ export interface Chosen {
 /**
  * Selects one step from the state at `words[base]`, so that the other action instances need not be evaluated.
  *
- * @param open - its first `count` entries are the instances that may be enabled.
+ * @param open - the action instances that may be enabled. Only the first `count` entries are valid.
  */
 export type Choice = (open: Int32Array, count: number, words: Int32Array, base: number) => Chosen
 
@@ -67,7 +67,7 @@ export class Successors implements Batch {
   count = 0
   /** A bit mask of the kinds of steps (`step-kind.ts`) that are enabled in the most recently expanded state. */
   kinds = 0
-  /** The stuttering steps of the last listed state, as pairs of action instance and outcome, if they are recorded. */
+  /** The stuttering steps of the last expanded state, as (instance, outcome) pairs. Recorded only on request. */
   readonly stutters: Array<number> = []
   lo: Int32Array<ArrayBuffer> = new Int32Array(0)
   hi: Int32Array<ArrayBuffer> = new Int32Array(0)
@@ -103,19 +103,14 @@ export class Successors implements Batch {
   /** The index in `table.gates.instances` of the next action instance to list. A paused listing resumes there. */
   #gated = 0
   /**
-   * The number of entries in `table.joint.instances`: the action instances that take no set element and may be enabled
-   * in the current state. It is -1 until they have been looked up.
+   * How many candidate action instances the joint tree has found for the current state, in `table.joint.instances`. It
+   * is -1 until the tree has been walked.
    */
   #walked = -1
-  /**
-   * The number of entries that `table.gates.scan` has found for the current state: the action instances that may be
-   * enabled. It is -1 before the scan.
-   */
+  /** How many candidate action instances `table.gates.scan` has found for the current state; -1 before the scan. */
   #open = -1
   #enabled = 0
-  /**
-   * When the count of expanded states reaches this number, the action instances are regrouped into new look-up tables.
-   */
+  /** The look-up tables are rebuilt when the number of expanded states reaches this value. */
   #rebuildAt = STABLE_MIN
 
   constructor(
@@ -183,8 +178,8 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
-      // A rebuild collects and resets the tables' visit counters, so schedule the next one before they can overflow. If
-      // a decision tree changes, `#revalidate` schedules an earlier rebuild.
+      // Schedule the next rebuild before the tables' visit counters can overflow; each rebuild collects and resets
+      // them. If a decision tree changes, `#revalidate` schedules an earlier rebuild.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -199,7 +194,7 @@ export class Successors implements Batch {
     this.isPaused = true
   }
 
-  /** Looks up a state in the table of each cluster of action instances, and fills the cells that miss. */
+  /** Looks up the state's successor list in each cluster's table. On a miss, it computes the list and caches it. */
   #findLists(record: number, words: Int32Array, at: number): void {
     const { clusters, gather, cellIndices } = this.table
     gather(words, at + HEADER, cellIndices)
@@ -246,7 +241,7 @@ export class Successors implements Batch {
     this.#areClustersListed = true
   }
 
-  /** Lists the steps of the action instances that are in no cluster's table and take no set element as an argument. */
+  /** Lists the steps of the unclustered action instances, except those that take a set element as an argument. */
   #listUngated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { joint, unclustered } = this.table
     if (this.#walked < 0) this.#walked = joint.walk(unclustered, words, at + HEADER)
@@ -267,7 +262,7 @@ export class Successors implements Batch {
     }
   }
 
-  /** Repeats the successor that was just listed for each following action instance with the same outcome. */
+  /** Copies the last listed successor for the next action instances, as long as they have the same outcome. */
   #listRepeats(weight: 0 | 1): void {
     const { enabled, joint } = this.table
     const { areFair } = this.#transitions
@@ -278,8 +273,7 @@ export class Successors implements Batch {
     let next = this.#next
     for (let at = this.#ungated + 1; at < this.#walked && joint.outcomes[at] === outcome; at++, next++) {
       const instance = joint.instances[at]
-      // An instance with different fairness has a different kind of step. Leave it to `#listUnclustered`, which records
-      // the kind.
+      // Stop at an instance whose fairness differs. Its step is of another kind, which `#listUnclustered` must record.
       if (areFair[instance] !== isFair) break
       enabled[instance] += weight
       instances[next] = instance
@@ -300,8 +294,8 @@ export class Successors implements Batch {
   #listGated(record: number, words: Int32Array, at: number, weight: 0 | 1): void {
     const { gates, outcomes } = this.table
     if (this.#open < 0) {
-      // The scan's output starts with the instances that take no set element. `#listUngated` has listed those, so skip
-      // them.
+      // Skip the first entries of the scan. They are the instances that take no set element, and `#listUngated` has
+      // already listed them.
       this.#gated = gates.ungated
       this.#open = gates.scan(words, at + HEADER, outcomes)
     }
@@ -330,7 +324,7 @@ export class Successors implements Batch {
     const open = gates.scan(words, at)
     this.#calls.about(words[at - HEADER + NUMBER], -1)
     const { instance, kinds } = choice(gates.instances, open, words, at)
-    // The state is counted only after the choice, which may pause and be repeated.
+    // Count the state only after `choice` returns, because `choice` may be paused and called again.
     this.#calls.states++
     if (instance >= 0) {
       this.#next = this.count
@@ -441,7 +435,7 @@ export class Successors implements Batch {
     this.#ensureCapacity()
   }
 
-  /** Grows the batch, so that it can exceed its nominal size by all successors of one state. */
+  /** Grows the batch's arrays. A nearly full batch must still have room for all successors of one more state. */
   #ensureCapacity(): void {
     const capacity = this.#batch + this.#transitions.instances.length
     for (const name of BATCHED) {

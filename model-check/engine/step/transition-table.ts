@@ -27,8 +27,8 @@ import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
 /**
- * The size in words of a stuttering step: its action instance and its outcome. In a successor list, the stuttering
- * steps follow the steps that change the state.
+ * The words that a stuttering step takes in a successor list: one for its action instance, one for its outcome. Each
+ * list has its stuttering steps after the steps that change the state.
  */
 export const STUTTER_WORDS = 2
 
@@ -40,16 +40,14 @@ export interface Cluster {
    * instances on a table miss.
    */
   readonly tree: number
-  /**
-   * Maps each combination of the values of the cluster's fields to the offset of a successor list, or to 0 if unknown.
-   */
+  /** Maps the values of the cluster's fields to the offset of a successor list in `lists`. 0 means not yet computed. */
   readonly table: LookUpTable
-  /** The pool of successor lists. They are contiguous, from just after the list `EMPTY` up to `used`. */
+  /** The cached successor lists, stored back to back. The list `EMPTY` comes first, and the last ends at `used`. */
   lists: Int32Array<ArrayBuffer>
   used: number
 }
 
-/** Instances, and the fields on which they depend. */
+/** A cluster under construction: its action instances, and the fields that they read or write. */
 interface Group {
   readonly instances: Array<number>
   readonly fields: Set<number>
@@ -59,26 +57,23 @@ interface Group {
 export class TransitionTable {
   /** Every action instance is in exactly one cluster, or else in {@link gates}. */
   clusters: ReadonlyArray<Cluster> = []
-  /** For each cluster: the index of its table cell, as computed by the last call of {@link TransitionTable.gather}. */
+  /** The current state's cell in each cluster's table. {@link TransitionTable.gather} computes these indices. */
   cellIndices: Int32Array<ArrayBuffer>
   gather: Gather = gatherer([])
-  /**
-   * The action instances that are in no cluster, indexed by the set element that they take as an argument (their
-   * *gate*).
-   */
+  /** Indexes the unclustered action instances by their *gate*: the set element that they take as an argument. */
   readonly gates: Gates
   readonly groups: InstanceGroups
   /** The number of action instances that take no set or bag element as an argument. */
   ungated = 0
   /** Merged decision trees, each of which evaluates many action instances in one traversal. */
   readonly joint: JointTrees
-  /** The merged tree, in {@link joint}, of the action instances that are in no cluster and take no set element. */
+  /** The ID of the tree in {@link joint} that evaluates the unclustered action instances without a set element. */
   unclustered: number
-  /** Caches the results of the action instances that are in no cluster and take a set element, such as a message. */
+  /** Caches the outcomes of the unclustered action instances that take a set element, such as a message. */
   readonly outcomes: OutcomeTables
   /**
-   * Per action instance: how often it was enabled. The current clusters and the kernel keep further counts, which
-   * {@link coverage} adds.
+   * Counts how often each action instance was enabled. The counts are partial: the current clusters and the WebAssembly
+   * kernel keep their own, and {@link coverage} adds them all up.
    */
   readonly enabled: Array<number> = []
 
@@ -86,9 +81,9 @@ export class TransitionTable {
   version = 0
 
   readonly #transitions: Transitions
-  /** For each action instance that is in no cluster: how often the WebAssembly kernel has found it enabled. */
+  /** Counts how often the WebAssembly kernel has found each unclustered action instance enabled. */
   #kernelCounts: Int32Array<ArrayBuffer>
-  /** The value of `Transitions.epoch` at the last revalidation; -1 forces another. */
+  /** The value of `Transitions.epoch` at the last revalidation. Setting it to -1 marks the tables as stale. */
   #epoch = -1
   /** The number of action instances that the table covers. Newer ones are added by the next revalidation. */
   #instances = 0
@@ -96,14 +91,12 @@ export class TransitionTable {
   #isGrouped = new Uint8Array(0)
   /** Maps the decision tree of each clustered action instance to that instance and its cluster. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
-  /** The trees of clustered action instances whose read or write sets may have grown since the last revalidation. */
+  /** The decision trees whose action instances may have outgrown their cluster's table since the last revalidation. */
   readonly #changed = new Set<number>()
   /** The kernel's scratch space for the steps of one state. */
   #steps = new Int32Array(0)
 
-  /**
-   * @param listsAll - whether all steps of a state are listed, so that it pays to evaluate action instances in groups.
-   */
+  /** @param listsAll - whether the search takes every step from a state. Only then are instances worth grouping. */
   constructor(transitions: Transitions, listsAll = true) {
     this.#transitions = transitions
     this.cellIndices = transitions.layout.memory.words(16)
@@ -160,16 +153,16 @@ export class TransitionTable {
   }
 
   /**
-   * Clusters all action instances anew, greedily. Each instance joins the cluster that has the most bits of state in
-   * common with it, among those that would stay within the size limit.
+   * Reassigns all action instances to clusters, greedily. Each instance joins the cluster with which it shares the most
+   * bits of state, provided that the cluster stays within the size limit.
    */
   rebuild(): void {
     this.revalidate()
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
     /**
-     * Caches the choice of a group for each set of fields. An entry also holds the value of `changes` when it was made,
-     * and is valid only while `changes` has that value.
+     * Remembers which cluster was chosen for each set of fields. Each entry is stamped with the counter `changes`, and
+     * expires when that counter advances.
      */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
@@ -196,8 +189,8 @@ export class TransitionTable {
       const name = keyOfSet(fields)
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
-        // An instance with the same fields chose this group, and no group has changed since. Reusing that choice
-        // matters, because thousands of instances may have the same fields.
+        // Reuse the cluster that an earlier instance with the same fields chose, since no cluster has changed since.
+        // This saves much time, because thousands of instances may have the same fields.
         last.instances.push(number)
         return
       }
@@ -250,8 +243,8 @@ export class TransitionTable {
       let changes = false
       for (let at = 0; at < writes.length; at += 2) {
         const field = writes[at]
-        // The instance may be writing this field for the first time. Decision trees report only new reads, so check
-        // here that the table covers the field.
+        // Check that the table has this field, because the instance may be writing it for the first time. Decision
+        // trees report new reads, but not new writes.
         if (!cluster.table.fields.has(field)) this.#outgrow(instance)
         const before = layout.get(words, base, field)
         const number = writes[at + 1]
@@ -316,8 +309,8 @@ export class TransitionTable {
   }
 
   /**
-   * Creates the merged decision tree for the action instances that are in no cluster. At first it holds only the
-   * instances that are evaluated in groups; `#addUnclustered` adds individual instances.
+   * Creates the joint decision tree for the unclustered action instances. It starts with only the instance groups;
+   * `#addUnclustered` adds the single instances later.
    */
   #createUnclusteredTree(): number {
     const tree = this.joint.addTree()
@@ -330,7 +323,7 @@ export class TransitionTable {
     return tree
   }
 
-  /** Marks the table stale, because a clustered action instance has written a field that its cluster does not cover. */
+  /** Marks the tables as stale when an action instance writes a field that its cluster's table lacks. */
   #outgrow(instance: number): void {
     this.#changed.add(this.#transitions.instances[instance].call.tree)
     this.#epoch = -1
@@ -378,7 +371,7 @@ export class TransitionTable {
   #dissolve(cluster: Cluster): void {
     const { memory } = this.#transitions.layout
     const { lists, table } = cluster
-    // The visit counts are stored in the lists, so they are collected before the lists are freed.
+    // Collect the visit counts before freeing the successor lists, because the lists hold those counts.
     this.#count(cluster, this.enabled)
     for (const instance of cluster.instances) {
       this.#clustered.delete(this.#transitions.instances[instance].call.tree)

@@ -1,9 +1,8 @@
 /**
- * Transitions: the actions of a model with their arguments bound, and the outcomes that they have.
+ * Transitions: the actions of a model with their arguments bound, and their outcomes.
  *
- * An *instance* is one action with one binding of its parameters. An *outcome* is the list of fields that a step writes;
- * outcomes are numbered, 0 being "not enabled". Parameters that range over a set make new instances when an element of the
- * set is first seen.
+ * An *instance* is an action with one binding of its parameters. If a parameter ranges over a set, each newly seen
+ * element adds instances. An *outcome* is the interned list of a step's writes. Outcome 0 means "not enabled".
  *
  * @module
  */
@@ -63,7 +62,7 @@ const NO_WRITES = new Set<number>()
 /** The estimated size of an action instance, in bytes. */
 const INSTANCE_BYTES = 1_200
 
-/** Creates a `Prover`, which verifies each result of a model's functions before the result is memoised. */
+/** Creates a `Prover`, which checks each result of a model function before it is memoised, for example for symmetry. */
 export type ProverFactory = (calls: CallCache, actions: AnyModel["actions"]) => Prover
 
 /** How to compile a model. */
@@ -72,7 +71,7 @@ export interface CompileOptions extends CallContext {
   readonly memory?: Memory
   /** The seed of the fingerprints. */
   readonly seed?: number
-  /** Creates the interner. By default, the layout has its own. */
+  /** Creates the interner, which numbers the values in the state. By default, the layout creates its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   /**
    * Creates a verifier that checks each result before it is memoised, for example for symmetry. By default, there is
@@ -80,8 +79,8 @@ export interface CompileOptions extends CallContext {
    */
   readonly prover?: ProverFactory | undefined
   /**
-   * The places in the state where equal values have been seen with their entries in different insertion orders. The
-   * search adds the places that it finds.
+   * Records where in the state the same keys have been seen in different insertion orders. The search adds the
+   * locations that it finds.
    *
    * @internal
    */
@@ -106,22 +105,19 @@ export const compile = (
   return new Transitions(calls, model)
 }
 
-/** Whether a property is certainly unaffected by stuttering steps. Such a step may fulfil a fairness obligation. */
+/** Whether stuttering steps cannot affect a property. They can affect liveness, by fulfilling a fairness obligation. */
 const ignoresStutters = (property: Property): boolean =>
   property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
 
 /** The action instances and outcomes of one model. */
 export class Transitions implements OutcomeMarshaller {
-  /** The version of the outcomes, for the kernel's copy of them. It is constant, because an outcome never changes. */
+  /** Tells the WebAssembly kernel when to copy the outcomes again. Outcomes never change, so it stays 0. */
   readonly version = 0
   readonly calls: CallCache
   readonly layout: Layout
   readonly actions: ReadonlyArray<string>
   readonly instances: Array<Instance> = []
-  /**
-   * Per action instance: a copy of its `isFair`. A flat array is faster to read when thousands of instances are
-   * enabled.
-   */
+  /** Copies of each action instance's `isFair`. A flat array is faster to read when thousands of steps are enabled. */
   readonly areFair: Array<boolean> = []
   /** Per outcome: its writes. */
   readonly outcomes: ReadonlyArray<Written>
@@ -133,22 +129,22 @@ export class Transitions implements OutcomeMarshaller {
    */
   readonly milestones = new Set<string>()
   /**
-   * Maps the writes of a step to the writes that the search applied instead. A state-space reduction that alters steps
-   * sets this function, so that replaying a path yields the same states as the search.
+   * Set by a state-space reduction that alters the writes of steps. It maps a step's outcome to the outcome that the
+   * search really applied. A replay uses it to reach the same states as the search.
    */
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
   /**
-   * Per action: whether all objects in its arguments are private copies. Only such objects may be replaced by proxies,
-   * since no `===` can tell the difference.
+   * For each action, whether all objects in its arguments are private copies. Only then may proxies replace them,
+   * because no `===` in user code can tell the difference.
    */
   readonly copiesArguments: ReadonlyArray<boolean>
 
   /** Translates the return values of the model's functions into writes. */
   readonly updates: Updates
   /**
-   * The functions that add a value to a `sampled(…)` parameter, whose domain lists only examples. They are keyed by the
-   * action's name, and then by the parameter's name.
+   * A `sampled(…)` parameter lists only example values. These functions add more values to such parameters. They are
+   * keyed by action name, and then by parameter name.
    */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
@@ -203,8 +199,8 @@ export class Transitions implements OutcomeMarshaller {
   }
 
   /**
-   * Adds each of these arguments to the values of its parameter, if that parameter is declared with `sampled(…)`. A
-   * value outside the parameter's domain is ignored.
+   * Adds these arguments to the example values of an action's `sampled(…)` parameters. It ignores the arguments of
+   * other parameters, and any value outside its parameter's domain.
    */
   admit(action: string, args: Bound): void {
     for (const [name, admit] of this.#samples.get(action) ?? []) if (Object.hasOwn(args, name)) admit(args[name])
@@ -219,14 +215,14 @@ export class Transitions implements OutcomeMarshaller {
     return this.instances.length + this.calls.trees.readSetVersion + this.layout.moves
   }
 
-  /** Whether the model has a view, under which one representative replaces all equivalent states. */
+  /** Whether the model has a view. The search then replaces all equivalent states by one representative. */
   get hasView(): boolean {
     return this.#view !== undefined
   }
 
   /**
-   * The outcome (interned writes) that turns a state into the representative of its equivalence class under the view.
-   * It is `DISABLED` if the state is its own representative. This method never throws `Paused`.
+   * Returns the outcome whose writes turn a state into its representative under the model's view. Returns `DISABLED` if
+   * the state is its own representative. This method never throws `Paused`.
    */
   represented(words: Int32Array): number {
     if (this.#view === undefined) return DISABLED
@@ -239,7 +235,7 @@ export class Transitions implements OutcomeMarshaller {
     return writes.length === 0 ? DISABLED : this.#outcomes.number(writes, false)
   }
 
-  /** The counter values that differ between a state and its representative. */
+  /** Lists the counter values that change when a state is replaced by its representative under the view. */
   renumbered(words: Int32Array): Renumbered {
     return this.#view?.renumbered(words) ?? []
   }
@@ -293,8 +289,8 @@ export class Transitions implements OutcomeMarshaller {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // The reduced writes may include a new value that is too wide for its field. That happens only in the last step
-      // of a path, if the search has not taken that step yet. Apply the original writes in that case.
+      // Apply the original writes if the reduced ones have a value that is too wide for its field. That can happen only
+      // in the last step of a path, which the search may not have taken yet.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
@@ -323,7 +319,7 @@ export class Transitions implements OutcomeMarshaller {
     return { steps }
   }
 
-  /** The kind of each fault on the path that takes these action instances from `start`. */
+  /** Replays these action instances from `start`, and returns the kind of each fault along the way. */
   faultsOn(start: Int32Array, taken: ReadonlyArray<number>): ReadonlyArray<Action<any>["fault"] & string> {
     return Array.from(this.#replay(start.slice(), taken))
       .flatMap(({ action, outcome }) =>
@@ -362,17 +358,18 @@ export class Transitions implements OutcomeMarshaller {
   /** Runs an action instance while its reads are recorded, and returns the number of its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, elementFields, call: { callee } } = instance
-    // Read the elements through the recorder, so that the tree learns that the instance is disabled if one is absent.
+    // The instance is disabled if one of its set elements is absent. Read them through the recorder, so that the
+    // decision tree learns this too.
     for (const field of elementFields) {
       if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
-    // `run` also covers applying the update, because that can read the state and call the user's updater functions.
+    // Convert the returned update inside `run` too, because that can read the state and call user functions.
     const outcome = this.calls.run(
       callee,
       () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),
     )
-    // `instance.writes` is used to build look-up tables, which an instance without a decision tree never gets. A trial
-    // (a hypothetical call that tests for dependence on insertion order) must not add to the writes either.
+    // Record the written fields, except in two cases. An instance without a decision tree never gets a look-up table,
+    // so its writes are not needed. A trial only tests for dependence on insertion order, and is not a real step.
     if (instance.call.direct || this.calls.isTrial) return outcome
     const written = this.outcomes[outcome]
     if (written.length > 0 && instance.writes === NO_WRITES) instance.writes = new Set()
@@ -380,7 +377,7 @@ export class Transitions implements OutcomeMarshaller {
     return outcome
   }
 
-  /** Calls an action on the proxy of the state that records its reads. Use it within {@link CallCache.run}. */
+  /** Calls an action on a proxy of the state, which records the reads. Use it within {@link CallCache.run}. */
   call(action: number, args: Bound): unknown {
     const { run } = this.#definitions[action]
     return (run as (state: object, args: Bound) => unknown)(this.calls.recorder.view(0), args)

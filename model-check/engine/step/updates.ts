@@ -20,13 +20,12 @@ import { type Layout, OutsideDomain, pathInState } from "../state/layout.ts"
 import type { Writes } from "./outcomes.ts"
 
 /**
- * A node in the tree of the state's variables. It is a slot (a part that is read and written as a whole), a list of
- * slots, or a record of further nodes. All three kinds have the same properties, so that V8 gives them one hidden
- * class.
+ * A node in the tree of state variables: a single slot, a list of slots, or a record of child nodes. All three kinds
+ * have the same properties, so that V8 gives them one hidden class.
  */
 interface StateNode {
   readonly kind: "slot" | "list" | "record"
-  /** The keys that lead to this part, as strings. */
+  /** The keys that lead from the root of the state to this node, as strings. */
   readonly path: ReadonlyArray<string>
   /** The last key of the path, as the model declared it: a number or a string. */
   readonly key: string | number
@@ -57,7 +56,7 @@ const NO_PARTS = new Map<string, StateNode>()
 
 const isIterable = (value: unknown): value is Iterable<unknown> => isObject(value) && Symbol.iterator in value
 
-/** The element counts of an absent `add` or `remove`. */
+/** An empty map of element counts, used when an update omits `add` or `remove`. */
 const NONE: ReadonlyMap<number, number> = new Map()
 const NO_ELEMENTS: ReadonlyArray<unknown> = []
 
@@ -105,8 +104,8 @@ export class Updates {
       if (typeof update === "function") {
         this.#updateSlot(callee, slot, update(this.#calls.recorder.current(slot, writes)), writes)
       } else {
-        // An update that is not a function was computed from the state before the step. If an earlier update in the
-        // same sequence has written this slot, overwriting it would silently discard that update.
+        // Reject a plain value if an earlier update in the same sequence has written this slot. The value was computed
+        // from the state before the step, so writing it would silently discard the earlier update.
         if (written?.has(slot) && !this.#isDelta(slot, update)) {
           throw new LostUpdate({
             asked: callee,
@@ -148,19 +147,19 @@ export class Updates {
   }
 
   /**
-   * Writes a list value. `list` holds the slots to write: each stores the length or one item, and others stay
-   * unchanged.
+   * Writes the list `items` to the slots in `list`. Each slot stores the length or one item. Slots that are not in
+   * `list` stay unchanged.
    */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
     for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.numberOfPart(slot, items))
   }
 
-  /** Appends to a list. It reads only the length, unless an overflow error must show the whole list. */
+  /** Appends items to a list. It reads only the list's length, unless the list overflows and the error must show it. */
   #append(list: ReadonlyArray<number>, items: ReadonlyArray<unknown>, writes: Writes): void {
     const [length, ...places] = list as [number, ...ReadonlyArray<number>]
     const { recorder } = this.#calls
     const end = recorder.lengthOf(length, writes)
-    // The items before `end` are not written, so placeholders can stand in for them.
+    // Use placeholders for the existing items, which are not rewritten. Only an overflow error needs the real ones.
     const before = end + items.length > places.length ? recorder.currentList(list, writes) : Array<unknown>(end)
     this.#writeList([length, ...places.slice(end)], [...before, ...items], writes)
   }
@@ -174,9 +173,9 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // To replace the set, it is enough to clear its current members. Elements that are discovered later are safe too:
-      // `readAll` tells the decision tree that the whole set was read, so the tree will also test each new element.
-      // These cached writes are therefore never reused in a state that contains such an element.
+      // Replace the set by clearing its current members. This is safe even for elements that are discovered later.
+      // `readAll` tells the decision tree that the whole set was read, so the tree will test each new element too. The
+      // cached writes are thus never reused in a state that contains a new element.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }
@@ -215,8 +214,8 @@ export class Updates {
   }
 
   /**
-   * The number to write for a bag element when `less` copies are removed and `more` are added. The old count is read
-   * only if copies are removed.
+   * Computes the write that removes `less` copies of a bag element and adds `more`. It reads the old count only if
+   * copies are removed.
    */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)
@@ -230,7 +229,7 @@ export class Updates {
   }
 
   /**
-   * Maps the field of each given element to the number of times that it occurs, which is at most 1 for a set.
+   * Counts the given elements of a set or bag, keyed by each element's field. In a set, every count is 1.
    *
    * @throws OutsideDomain if `elements` is not iterable, or an element is outside the slot's domain.
    */

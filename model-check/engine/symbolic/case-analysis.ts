@@ -25,18 +25,18 @@ import { type State, type StateSets, successor } from "./state-sets.ts"
 export interface Check {
   /** The fields that the check is known to read. The analysis adds any others that it turns out to read. */
   readonly fields: Set<number>
-  /** Adds to `fields` the fields that the check's decision trees now read. It is called before each projection. */
+  /** Adds to `fields` any new reads in the check's decision trees. It is called before each projection. */
   readonly refresh: () => void
   /**
-   * Checks the current case. Reading a field outside the projection throws, and the check is then run again later, so
-   * it must be safe to repeat.
+   * Checks the current case. It must be safe to repeat: reading a field outside the projection throws, and the check is
+   * then run again with that field included.
    */
   readonly run: () => void
   /** Whether the remaining cases no longer matter. */
   readonly isOver: () => boolean
   /**
-   * The part of the projection on which this check has already passed, as a decision diagram. The analysis skips these
-   * cases, and adds to them. The check's owner must protect the diagram from garbage collection.
+   * The projected states on which this check has already passed, as a decision diagram. The analysis skips these
+   * states, and adds new ones. The check's owner must protect the diagram from garbage collection.
    */
   passed?: number
 }
@@ -44,10 +44,10 @@ export interface Check {
 /** Interrupts a check that reads a field outside the projection. Preallocated, to avoid capturing a stack trace. */
 const UNPROJECTED = new Error("the field is not in the projection")
 
-/** A field by which the projection is split into cases. */
+/** One case split: the projected states are divided by the value of one field. */
 interface Split {
   readonly field: number
-  /** Pairs of a value of the field and the cofactor for that value, as the function `cofactors` returns them. */
+  /** The cases, as flat pairs of a value and its cofactor: the states in which the field has that value. */
   readonly cofactors: ReadonlyArray<number>
   /** The index in `cofactors` of the current case's pair. */
   at: number
@@ -66,21 +66,21 @@ const agrees = (state: State, pattern: State): boolean => {
   return true
 }
 
-/** Runs checks on the sets of one model. All methods except {@link run} are to be called by the running check. */
+/** Runs checks on sets of states, case by case. Only a running check may call the methods other than {@link run}. */
 export class CaseAnalysis {
   readonly #transitions: Transitions
   readonly #sets: StateSets
   #set = EMPTY
   /** The check that is running. */
   #check: Check | undefined
-  /** The levels onto which the set was projected for the running check. */
+  /** The diagram levels of the fields that the running check may read. The set is projected onto them. */
   #levels: ReadonlySet<number> = new Set()
-  /** The set projected onto `#levels`, without the members on which the running check has already passed. */
+  /** The projected states that the running check must examine. Those on which it has already passed are left out. */
   #projection = EMPTY
   readonly #splits: Array<Split> = []
-  /** The value of each field in the current case, or `ANY` if the case is not split by that field. */
+  /** The values that the current case fixes, by field. A field that the check has not read yet is `ANY`. */
   #values = new Int32Array(0)
-  /** How often the running check has had to extend a projected state to a full state, which searches the whole set. */
+  /** Counts how often the running check has needed a full state. Finding one is costly: it searches the whole set. */
   #completions = 0
   /** The full state that `#complete` found last. It is reused as long as it matches the requested fields. */
   #completed: State | undefined
@@ -120,8 +120,8 @@ export class CaseAnalysis {
   }
 
   /**
-   * The value of a field in the current case. The first read of a field splits the case into one subcase per value, and
-   * continues in the first subcase.
+   * Reads a field in the current case. The first read of a field splits the case into one subcase per value. The check
+   * continues in the first subcase, and the others are visited later.
    */
   readonly read = (field: number): number => {
     if (field >= this.#values.length) return 0
@@ -152,8 +152,8 @@ export class CaseAnalysis {
 
   /** Whether a step changes the state in the current case. */
   changes(writes: Written): boolean {
-    // The first pass tries only the fields whose value the current case already fixes. They often decide the result,
-    // and reading any other field would split the case further.
+    // First try only the fields that the current case already fixes. They often decide the result, and reading any
+    // other field would split the case further.
     for (const mayRead of [false, true]) {
       for (let at = 0; at < writes.length; at += 2) {
         if (writes[at + 1] < 0) return true
@@ -181,8 +181,8 @@ export class CaseAnalysis {
     recorder.beforeRead = (field) => {
       if (pattern[field] !== ANY) return
       recorder.beforeRead = undefined
-      // Swap in a full state of the set. This is safe in the middle of the call, because that state agrees with
-      // `pattern`, and so with everything that the function has read.
+      // The function is reading a field outside the projection, so load a full state of the set. This is safe in the
+      // middle of the call: the full state matches `pattern`, and so matches all reads so far.
       const [before, next] = vectors(this.#complete(pattern))
       recorder.load(0, before, 0)
       recorder.load(1, next, 0)
@@ -208,16 +208,13 @@ export class CaseAnalysis {
     return this.#complete(this.#pattern())
   }
 
-  /** The members of the projection that belong to the current case, with the fields that the case fixes set to 0. */
+  /** The projected states that belong to the current case. The fields that the case fixes are set to 0 in them. */
   get #rest(): number {
     const last = this.#splits.at(-1)
     return last === undefined ? this.#projection : last.cofactors[last.at + 1]
   }
 
-  /**
-   * A partial state of the current case. The projected fields come from one member of the projection, and all other
-   * fields are `ANY`.
-   */
+  /** Picks one projected state of the current case. The fields outside the projection are `ANY`. */
   #pattern(): State {
     const pattern = this.#values.slice()
     for (const level of this.#levels) {
@@ -244,8 +241,8 @@ export class CaseAnalysis {
   }
 
   /**
-   * Determines the levels of a check's projection, and a sort key that puts checks with similar fields together. The
-   * key compares the fields that hold values, such as a local state, before the fields of set and bag elements.
+   * Finds the diagram levels that a check reads, and a sort key that brings checks with similar fields together. The
+   * key compares ordinary fields, such as a local state, before set and bag elements.
    */
   #plan(check: Check): Planned {
     const { fieldAt, levelOf } = this.#sets
@@ -268,8 +265,8 @@ export class CaseAnalysis {
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
     /**
-     * The stack of the groups of checks that are still to run. `from` is a projection of the set that includes all
-     * fields of the group, and `width` is the number of levels in that projection.
+     * The groups of checks that are still to run. `from` is the set, already projected onto `width` levels. Those
+     * levels include all fields that the group reads.
      */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY

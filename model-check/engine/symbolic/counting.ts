@@ -8,8 +8,8 @@ import { type Diagrams, type Task, ZEROS } from "./diagrams.ts"
 import type { Relation } from "./relation.ts"
 
 /**
- * Returns a function that gives the number of members of the set at each node of this diagram. The function is valid
- * until the next traversal of any diagram.
+ * Counts the members of the set at every node of a diagram, and returns a function that looks up a node's count. That
+ * function is valid until the next traversal of any diagram.
  */
 function* sizes(diagrams: Diagrams, set: number): Task<(node: number) => bigint> {
   const known: Array<bigint> = []
@@ -27,12 +27,12 @@ export function* cardinality(diagrams: Diagrams, set: number): Task<bigint> {
   return (yield* sizes(diagrams, set))(set)
 }
 
-/** A count as a finite number, which is rounded above 2⁵³. */
+/** Converts a count to a finite `number`. Counts above 2⁵³ are rounded. */
 export const rounded = (count: bigint | number): number => Math.min(Number(count), Number.MAX_VALUE)
 
 /**
- * Counts transitions. For each relation, it counts the pairs of a state in `set` and a cube (a guard) that the state
- * satisfies. Counts above 2⁵³ are rounded.
+ * Counts the transitions from `set`, separately for each relation. A state has one transition for each cube (guard)
+ * that it satisfies. Counts above 2⁵³ are rounded.
  *
  * The set must be protected from garbage collection. Each literal of a cube must test its field for one value.
  */
@@ -46,7 +46,7 @@ export function* matches(
   let work = 0
   for (const whole of relations) {
     let total = 0
-    /** For each level, maps a relation and a node to the number of paths that reach this pair. */
+    /** The relation and the set are traversed together. This counts the paths to each pair of their nodes, by level. */
     const reached: Array<Map<Relation, Map<number, number>> | undefined> = []
     const reach = (relation: Relation, node: number, paths: number): void => {
       if (relation.level === 0) {

@@ -13,7 +13,7 @@ import type { Transitions } from "../step/transitions.ts"
 import { ADD, ANY, type Cube, type Literal, SET, UNLESS } from "./relation.ts"
 import type { StateSets } from "./state-sets.ts"
 
-/** A path of a decision tree that ends in a result other than 0. The result 0 means disabled, or false. */
+/** A decision tree path on which an action is enabled, or a predicate is true. In other words, its result is not 0. */
 export interface Path {
   readonly outcome: number
   /** A test for each field that the path reads. */
@@ -21,15 +21,15 @@ export interface Path {
 }
 
 /**
- * One path of an action instance's decision tree, as a cube of its guard and its writes. Only paths that may change the
- * state are moves.
+ * A step that may change the state: one path of an action instance's decision tree. The cube holds the path's guard and
+ * its writes.
  */
 export interface Move {
   readonly instance: number
   readonly cube: Cube
 }
 
-/** The approximate bytes per field test of a tree path, including the test's copies in the transition relation. */
+/** The estimated bytes for each field test in a guard, including its copies in the transition relation. */
 const LITERAL_BYTES = 200
 
 interface Converted {
@@ -59,12 +59,12 @@ export class Cubes {
     return instances.reduce((sum, { call }) => sum + this.#versionOf(call), layout.fieldCount)
   }
 
-  /** The learned paths of a memoised function of one state. */
+  /** Returns the paths that a state function's decision tree has learned, except those with the result 0. */
   paths(call: MemoizedCall): ReadonlyArray<Path> {
     return this.#convert(call).paths
   }
 
-  /** The learned steps of all action instances. */
+  /** Lists the learned steps of all action instances, except those that never change the state. */
   *moves(): Iterable<Move> {
     for (const [instance, { call }] of this.#transitions.instances.entries()) {
       const converted = this.#convert(call)
@@ -76,10 +76,10 @@ export class Cubes {
   }
 
   /**
-   * Guards that together select the states that have a step of one of these kinds.
+   * Yields the guards of the steps of these kinds. A state has such a step if it satisfies one of the guards.
    *
-   * @param kinds - a bit mask (`step-kind.ts`). If it includes `STUTTER`, it must include `CHANGE`; the same holds for
-   * the two kinds of faults.
+   * @param kinds - a bit mask (`step-kind.ts`). If it includes `STUTTER`, it must include `CHANGE`. Likewise,
+   * `faulty(STUTTER)` requires `faulty(CHANGE)`.
    */
   *guards(kinds: number): Iterable<Cube> {
     const { faults, instances } = this.#transitions
@@ -102,7 +102,7 @@ export class Cubes {
     }
   }
 
-  /** The guard of a path together with its writes. */
+  /** Combines the guard and the writes of a decision tree path into one cube. */
   #effect({ outcome, guard }: Path): Cube {
     const literals = new Map(guard.map((literal) => [literal.field, literal]))
     const writes = this.#transitions.outcomes[outcome]
@@ -136,7 +136,7 @@ export class Cubes {
     const { trees } = this.#transitions.calls
     const paths: Array<Path> = []
     const guard: Array<Literal> = []
-    /** The unvisited branches: a node or leaf, the length of the guard above it, and the test that leads to it. */
+    /** The depth-first stack. `depth` is the guard's length at the node's parent, and `test` leads to the node. */
     const open: Array<readonly [node: number, depth: number, test?: Literal]> = [[trees.next(tree, 0, 0), 0]]
     for (let branch = open.pop(); branch !== undefined; branch = open.pop()) {
       const [node, depth, test] = branch
@@ -147,9 +147,8 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // A path can read one field twice. This happens if the function searched a set twice, and the tree later inserted
-      // a read of a new element into both searches. At the second read, follow only the branch for the value of the
-      // first read.
+      // If the path has already read this field, follow only the branch for the same value. A repeated read arises when
+      // a function searches a set twice, and the tree later inserts the read of a new element into both searches.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {

@@ -26,28 +26,27 @@ export const ZEROS = 1
 /** The offset of the level in a node's record. */
 const LEVEL = 0
 /**
- * The offset, in a node's record, of the index in `edges` at which its edges start. In a free node, this word holds the
- * next free node instead.
+ * The word of a node's record that says where its edges start in `edges`. In a free node, this word links to the next
+ * free node instead.
  */
 const FIRST = 1
-/** The offset, in a node's record, of the index in `edges` just after its last edge. */
+/** The word of a node's record that says where its edges end in `edges` (exclusive). */
 const END = 2
-/** The offset of the hash of the node's edges. */
+/** The word of a node's record that holds the hash of its edges. */
 const HASH = 3
 /** The length of a node's record. */
 const NODE = 4
 /** The level that marks a node as free. */
 const FREE = -1
 
-/** The approximate bytes per node. It includes the node's edges, and its share of all tables while they are growing. */
+/** The estimated bytes per node. This includes its edges, and its share of all tables while they are growing. */
 const NODE_BYTES = 256
 
 const UNION = 0
 const DIFFERENCE = 1
 /**
- * The pseudo-position of an implicit edge. When a diagram skips a level, it behaves as if that level had a node with a
- * single edge, for the value 0. That edge is not stored. Its position is -2, so that advancing by one edge (two words)
- * gives 0, which serves as its end position.
+ * The position of an edge that is not stored. A skipped level behaves like a node with a single edge, for the value 0.
+ * That edge gets the position -2, so that advancing by one edge (two words) reaches the end position, 0.
  */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
@@ -66,7 +65,7 @@ export class Diagrams {
   readonly #memory: Memory
   readonly #combined: OperationCache
   #nodes: Int32Array<ArrayBuffer>
-  /** Two words per node: the number of the last traversal that visited it, and its index in the list of `nodesOf`. */
+  /** Two words per node: the ID of the last traversal that visited it, and its index in the result of `nodesOf`. */
   #visits: Int32Array<ArrayBuffer>
   #traversal = 0
   /** The unique table: open addressing, at most half full. */
@@ -106,7 +105,7 @@ export class Diagrams {
     return this.#nodes[NODE * node + END]
   }
 
-  /** Starts a node. Add its edges in ascending order of value, and pass the result to {@link close}. */
+  /** Starts building a node. Call {@link edge} in ascending order of value, then {@link close} with the result. */
   open(): number {
     return this.#top
   }
@@ -119,10 +118,10 @@ export class Diagrams {
   }
 
   /**
-   * Finishes the node that {@link open} started at `base`, and returns the unique node with its edges.
+   * Finishes the node that {@link open} started at `base`. If an equal node exists, that node is returned.
    *
-   * @param likely - a node that may equal the result. It is tried before the unique table. That is much faster than a
-   * probe, because the caller has just read this node.
+   * @param likely - a node that probably equals the result. Comparing with it is much faster than probing the unique
+   * table, because the caller has just read it.
    * @param alsoLikely - a second such node.
    * @throws LimitReached
    */
@@ -163,8 +162,8 @@ export class Diagrams {
   }
 
   /**
-   * The nodes of a set at level `lowest` or above, children first. Until the next traversal, {@link position} gives the
-   * index of each in this list.
+   * Lists the nodes of a set's diagram, children first, omitting those below level `lowest`. Until the next traversal,
+   * {@link position} gives each node's index in this list.
    */
   nodesOf(set: number, lowest = 1): ReadonlyArray<number> {
     const listed: Array<number> = []
@@ -280,7 +279,7 @@ export class Diagrams {
     return used
   }
 
-  /** Whether a node is at `level`, and its edges equal the `length` words of `#pending` that start at `base`. */
+  /** Whether `node` equals the node under construction, whose edges are the `length` words at `#pending[base]`. */
   #has(node: number, level: number, base: number, length: number): boolean {
     const first = this.first(node)
     if (this.level(node) !== level || this.end(node) - first !== length) return false
@@ -345,7 +344,7 @@ export class Diagrams {
     return one < other ? this.#combined.get(one, other, operation) : this.#combined.get(other, one, operation)
   }
 
-  /** Merges the edge lists of two nodes, depth first, with an explicit stack. */
+  /** Computes a union or a difference, by merging the edge lists of two nodes. It uses a stack, not recursion. */
   #combine(operation: number, one: number, other: number): number {
     const frames = this.#frames
     let depth = 0

@@ -19,7 +19,7 @@ import { CaseAnalysis, type Check } from "./case-analysis.ts"
 import { EMPTY, type Task } from "./diagrams.ts"
 import type { State, StateSets } from "./state-sets.ts"
 
-/** A state, or a step from that state if `instance` is not -1. */
+/** A state, or a step. For a step, `instance` is the action instance taken from `state`; otherwise it is -1. */
 export interface StateOrStep {
   readonly state: State
   readonly instance: number
@@ -30,7 +30,7 @@ export interface Finding extends StateOrStep {
   readonly predicate?: Predicate
 }
 
-/** The tree of an action or of the constraint became too large to keep, so the transition relation cannot be built. */
+/** Thrown if the decision tree of an action or the constraint grows too large. Symbolic search cannot continue. */
 export class TreeAbandoned extends Error {
   constructor({ callee }: MemoizedCall) {
     super(`the ${callee.kind} ${callee.name} reads too much of the state for symbolic search`)
@@ -38,8 +38,8 @@ export class TreeAbandoned extends Error {
 }
 
 /**
- * Whether an error would recur if its call were repeated. Errors that are found by sampling, such as impurity, might
- * not.
+ * Whether calling the model's function again would throw the same error. An error that was found by a spot check, such
+ * as an impure function, might not recur.
  */
 export const isRepeatable = (error: unknown): boolean =>
   isModelError(error) && "asked" in error &&
@@ -50,16 +50,16 @@ const READS_TOO_MUCH = "it reads too much of the state for symbolic search"
 
 const STUTTER: Written = []
 
-/** The checks of one symbolic search. */
+/** Evaluates a model's actions and properties on sets of states, for one symbolic search. */
 export class Examiner {
   readonly predicates: Predicates
-  /** The findings so far, by property. A property is not evaluated while it has one. */
+  /** The counterexample or witness of each property that has one. Such a property is not evaluated further. */
   readonly findings = new Map<string, Finding>()
   /** The properties that cannot be shown to hold, with the reason. */
   readonly undecided = new Map<string, string>()
   /** The properties that are no longer evaluated. */
   readonly skipped = new Set<string>()
-  /** The postponed properties. They are not evaluated until {@link retry}, and so have missed some states or steps. */
+  /** The properties that are too costly for now. They miss all new states and steps until {@link retry} is called. */
   readonly postponed = new Set<string>()
   /** The properties that must not be postponed, however many cases they take to evaluate. */
   readonly urgent = new Set<string>()
@@ -69,17 +69,17 @@ export class Examiner {
   readonly #cases: CaseAnalysis
   readonly #refinements: ReadonlyArray<Refinement>
   /**
-   * The checks that evaluate a single memoised function, keyed by that function. They are reused for later sets of
-   * states, so that each check can skip the cases on which it has already passed.
+   * Caches the check for each memoised function. A check remembers the cases on which it has passed, so reusing it for
+   * a later set of states skips those cases.
    */
   readonly #checks = new Map<MemoizedCall, Check>()
-  /** For each property, the number of tree paths that were learned for it so far. */
+  /** Counts the decision tree paths that each property has learned so far. */
   readonly #calls = new Map<string, number>()
-  /** For each property, the number of its cases in the current case analysis. */
+  /** Counts the cases that each property has evaluated in the current case analysis. */
   readonly #caseCounts = new Map<string, number>()
-  /** For each check, the number of its cases in the current case analysis. */
+  /** Counts the cases that each check has evaluated in the current case analysis. */
   readonly #checkCases = new Map<Check, number>()
-  /** The number of cases that a check may have before its property is postponed. */
+  /** A property is postponed if one of its checks evaluates more cases than this. */
   #allowance = FIRST_ALLOWANCE
   readonly #properties: number
   /**
@@ -115,7 +115,7 @@ export class Examiner {
     sets.diagrams.protect(() => this.#checks.values().map(({ passed = EMPTY }) => passed))
   }
 
-  /** The calls of the model's functions, including those of abstract models. */
+  /** How often user functions have been called, including those of the abstract models of refinements. */
   get userCalls(): number {
     return this.#refinements.reduce((sum, { userCalls }) => sum + userCalls, this.#transitions.calls.userCalls)
   }
@@ -126,7 +126,7 @@ export class Examiner {
     return this.#cases.isRunning ? { state: this.#cases.state(), instance: this.#instance } : undefined
   }
 
-  /** Drops all sets, before the levels are reordered. */
+  /** Drops the cached sets of states. Call it before changing the variable order, which invalidates them. */
   forgetSets(): void {
     this.#checks.clear()
   }
@@ -161,7 +161,7 @@ export class Examiner {
   /** Completes the trees of all actions, so that they have a result for every state of a set. */
   *actions(set: number): Task {
     const { instances } = this.#transitions
-    // A call can discover an element, and with it new instances.
+    // Repeat until no instance is left, because evaluating an action can discover a set element and add instances.
     for (let done = 0; done < instances.length;) {
       const added = instances.slice(done)
       done = instances.length
@@ -184,7 +184,7 @@ export class Examiner {
     return this.predicates.ends.filter(({ property }) => this.isOpen(property))
   }
 
-  /** Evaluates a deadlock property on the states that have no outgoing step. */
+  /** Evaluates a deadlock property on `stuck`, the set of states that cannot make progress. */
   *end(stuck: number, predicate: EndPredicate): Task {
     yield* this.#run(stuck, [this.#stateCheck(predicate)])
   }
@@ -201,8 +201,8 @@ export class Examiner {
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
-    // First evaluate each predicate on a real step. A property counts as exercised (not vacuous) once its function has
-    // run, and the hypothetical stuttering steps that are tried below must not cause that.
+    // Evaluate each predicate on a real step first. A property counts as non-vacuous once its function has run, so the
+    // function must not run first on one of the hypothetical stuttering steps below.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
@@ -211,9 +211,8 @@ export class Examiner {
       }
     }
 
-    // A predicate cannot tell a stuttering step from a step that writes none of the fields that it reads. So if the
-    // predicate accepts stuttering in every state of the set, only the steps that write those fields need to be
-    // examined.
+    // Find the predicates that accept stuttering in every state of the set. For those, examine only the steps that
+    // write a field that the predicate reads. Any other step looks like stuttering to the predicate.
     const predicates = steps.filter(({ property }) => tested.has(property) && this.isOpen(property))
     const rejectStutter = new Set<Predicate>()
     yield* this.#run(set, predicates.map((predicate) => this.#stutterCheck(predicate, rejectStutter)))
@@ -239,7 +238,7 @@ export class Examiner {
     }
   }
 
-  /** Whether a refinement still rejects the initial state or step of a finding, when it is evaluated again. */
+  /** Confirms a refinement violation: evaluates the initial state or step again, and returns true if it is rejected. */
   refutes(property: string, words: Int32Array, outcome: number | undefined): boolean {
     const refinement = this.#refinements.find((one) => one.property === property)!
     for (const call of refinement.mappings) this.#transitions.calls.crossCheck(call, words, 0)
@@ -262,7 +261,7 @@ export class Examiner {
     this.undecided.set(property, READS_TOO_MUCH)
   }
 
-  /** Adds 1 to a property's count in `spent`. If the count exceeds `budget`, the property is abandoned as undecided. */
+  /** Charges one unit of work to a property in `spent`. Above `budget`, the property is abandoned as undecided. */
   #charge(property: string, spent: Map<string, number>, budget: number): void {
     const total = (spent.get(property) ?? 0) + 1
     spent.set(property, total)
@@ -270,8 +269,8 @@ export class Examiner {
   }
 
   /**
-   * Counts a case of a check, and postpones the check's property if the check has too many cases. A property has
-   * separate checks for each binding of its parameters, so a property with many cheap bindings is not postponed.
+   * Counts one evaluated case, and postpones the property if this check has had too many. Each binding of a property's
+   * parameters has its own checks, so many cheap bindings do not cause a postponement.
    */
   #countCase(check: Check, property: string): void {
     this.#charge(property, this.#caseCounts, PROPERTY_CASES)
@@ -283,8 +282,8 @@ export class Examiner {
   }
 
   /**
-   * Creates a check for the case analysis, which reads the same fields as the decision trees of `calls`. If a property
-   * is given, each case counts against that property's budget.
+   * Wraps `run` as a check for the case analysis. The check starts with the fields that the decision trees of `calls`
+   * read. If `property` is given, each case counts against its budget.
    */
   #check(calls: ReadonlyArray<MemoizedCall>, property: string | undefined, run: () => void, instance = -1): Check {
     const { trees } = this.#transitions.calls
@@ -345,8 +344,8 @@ export class Examiner {
   }
 
   /**
-   * The result of a step predicate in the current case. It is -1 if the property was abandoned, or if the tree lacks
-   * the result and `mayLearn` returns false.
+   * Evaluates a step predicate in the current case. Returns -1 if the property was abandoned. It also returns -1 if the
+   * decision tree has no result and `mayLearn` forbids calling the predicate.
    */
   #evaluateStep({ property, call }: Predicate, writes: Written, mayLearn: () => boolean): number {
     for (;;) {
@@ -362,8 +361,8 @@ export class Examiner {
   }
 
   /**
-   * Adds a predicate to `rejecting` unless it accepts every stuttering step. These steps are hypothetical, so a
-   * rejected one is not a violation.
+   * Creates a check that tries a predicate on a stuttering step from each state. Unless all are accepted, it adds the
+   * predicate to `rejecting`. These steps are hypothetical, so a rejected one is not a violation.
    */
   #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
     const { decidingResult, property, call } = predicate

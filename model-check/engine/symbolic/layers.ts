@@ -18,8 +18,8 @@ export interface Behaviour {
 }
 
 /**
- * The states from which a cube (a guard with writes) leads to `state`, or `undefined` if there are none. The result is
- * a pattern: a field that may have had any value is `ANY`.
+ * Runs a cube (a guard with writes) backwards from `state`. Returns a pattern that matches the predecessors, with `ANY`
+ * for each field that may have had any value. Returns `undefined` if there are no predecessors.
  */
 const predecessors = (state: State, cube: Cube, fields: number): State | undefined => {
   const before = cube.map(({ field, operand, operation, read }) => {
@@ -39,7 +39,7 @@ const predecessors = (state: State, cube: Cube, fields: number): State | undefin
  * completed layer.
  */
 export class Layers {
-  /** For each depth, starting with the initial states, the set of the states that were expanded at that depth. */
+  /** The set of states that were expanded at each depth, starting with the initial states. */
   readonly expanded: Array<number> = []
 
   readonly #transitions: Transitions
@@ -53,7 +53,7 @@ export class Layers {
     sets.diagrams.protect(() => this.expanded)
   }
 
-  /** A shortest behaviour that ends with a state or step of the current layer. It calls no model function. */
+  /** Builds a shortest behaviour that ends in this state or step of the current layer. It calls no model function. */
   behaviourTo({ instance, state }: StateOrStep): Behaviour {
     const { instances, layout, outcomes, calls: { trees } } = this.#transitions
     const states = [state]
@@ -85,7 +85,8 @@ export class Layers {
   }
 
   /**
-   * Replays the behaviour of a finding through the model's functions, bypassing the decision trees and the diagrams.
+   * Confirms a counterexample or witness by replaying it. The replay calls the model's functions directly, and bypasses
+   * the decision trees and the diagrams.
    *
    * @returns the outcome of each step.
    * @throws ImpureFunction if a function now gives a different result.

@@ -35,8 +35,8 @@ export function* project(diagrams: Diagrams, set: number, levels: ReadonlySet<nu
 }
 
 /**
- * Splits a non-empty set by its value at a level. Returns `[value, cofactor, value, cofactor, …]`, where a cofactor holds
- * the members with that value, without the level.
+ * Splits a non-empty set by the value at one level. Returns `[value, cofactor, value, cofactor, …]`. Each cofactor is
+ * the set of members that have that value, with the level reset to 0.
  */
 export const cofactors = (diagrams: Diagrams, set: number, level: number): ReadonlyArray<number> => {
   const results: Array<ReadonlyArray<number>> = []
@@ -49,7 +49,7 @@ export const cofactors = (diagrams: Diagrams, set: number, level: number): Reado
     if (diagrams.level(node) === level) {
       for (let at = first; at < end; at++) result.push(diagrams.edges[at])
     } else {
-      /** Maps each value at `level` to the edges of this node's cofactor for that value. */
+      /** Collects the edges of this node's cofactors. There is one cofactor for each value at `level`. */
       const edgesBy = new Map<number, Array<number>>()
       for (let at = first; at < end; at += 2) {
         const below = of(diagrams.edges[at + 1])

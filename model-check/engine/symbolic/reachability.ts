@@ -35,7 +35,7 @@ import { type State, StateSets } from "./state-sets.ts"
 import { extendedOrder, variableOrder } from "./variable-order.ts"
 import { WarmUp } from "./warm-up.ts"
 
-/** The replayed trace that decides a property. */
+/** A counterexample or witness, with a trace that has been confirmed by replaying it. */
 export interface Evidence {
   readonly parameters: { readonly [name: string]: unknown }
   readonly trace: Trace
@@ -47,11 +47,11 @@ class Totals {
   distinct = 0n
   /** For each action, how often its instances are enabled in the expanded states. It is computed after the search. */
   enabled: ReadonlyArray<number> = []
-  /** The number of expanded states that have steps, but only stuttering steps. It is computed after the search. */
+  /** Counts the expanded states in which only stuttering steps, at least one, are enabled. Set after the search. */
   stuttering = 0
   /** The number of states that were found outside the constraint. */
   outside = 0
-  /** The number of layers; 0 if the states were found by saturation. */
+  /** The number of breadth-first layers. It is 0 if the states were found by saturation. */
   depth = 0
   stopped: Stopped | undefined
 }
@@ -65,8 +65,8 @@ export class Reachability {
   readonly evidence = new Map<string, Evidence>()
   readonly totals = new Totals()
   /**
-   * The properties that have no counterexample or witness in the whole state space. Their verdicts stay valid if a
-   * limit is hit later.
+   * The properties that were checked on the whole state space without finding a counterexample or witness. Their
+   * verdicts stay valid if a limit is hit later.
    */
   readonly cleared = new Set<string>()
 
@@ -80,18 +80,15 @@ export class Reachability {
   readonly #initial: Array<State> = []
   /** The number of fields that the layout had when the variable order was last computed from scratch. */
   #ordered = 0
-  /** Relations by name, with the version of the cubes from which they were built. */
+  /** Caches transition relations by name. An entry is rebuilt if the version of its cubes changes. */
   readonly #built = new Map<string, { readonly version: number; readonly relation: Relation | undefined }>()
   /** The set of states found so far. */
   #reached = EMPTY
-  /**
-   * The subset of `#reached` whose outgoing steps are counted. Under saturation, it stays empty until all states are
-   * found.
-   */
+  /** The states whose outgoing steps are counted, a subset of `#reached`. Saturation sets it only when it is done. */
   #expanded = EMPTY
   /**
-   * Whether the states that are being examined have a known depth: they are the initial states, or the next
-   * breadth-first layer.
+   * Whether the search knows the depth of the states that it is examining. It does for the initial states and during
+   * breadth-first search.
    */
   #isInLayer = true
 
@@ -106,8 +103,8 @@ export class Reachability {
       varying: options.varying,
       trace: () => this.#errorTrace(),
     })
-    // A decision tree is normally abandoned if it misses too often per state. Here the trees are the transition
-    // relation, so an infinite state count disables that rule.
+    // Never abandon a decision tree for missing too often: here the trees are the transition relation. The limit on
+    // misses is relative to the number of states, so an infinite number disables it.
     transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
@@ -166,8 +163,8 @@ export class Reachability {
   }
 
   /**
-   * Stops evaluating each property that has been examined on all explored states, and has no counterexample or witness.
-   * Adds it to `cleared` if that result holds for the whole state space.
+   * Retires the fully examined properties that have no counterexample or witness. Such a property is also added to
+   * `cleared` if its result holds for the whole state space.
    */
   #clear(isExamined: (property: Property) => boolean): void {
     const { examiner, totals: { outside, stopped } } = this
@@ -188,7 +185,7 @@ export class Reachability {
     return true
   }
 
-  /** The properties that have a finding, but no trace yet. */
+  /** The properties whose counterexample or witness has been found, but has no trace yet. */
   get #untraced(): ReadonlyArray<string> {
     return [...this.examiner.findings.keys()].filter((name) => !this.evidence.has(name))
   }
@@ -226,7 +223,7 @@ export class Reachability {
     this.#ordered = this.transitions.layout.fieldCount
   }
 
-  /** Gives levels to the fields that were discovered since the last call. */
+  /** Adds newly discovered fields to the variable order. Existing sets stay valid. */
   #extend(): void {
     const { fieldAt, levelOf } = this.#sets
     if (levelOf.length === this.transitions.layout.fieldCount) return
@@ -255,7 +252,7 @@ export class Reachability {
     return yield* this.#relation("moves", () => Iterator.from(this.#cubes.moves()).map(({ cube }) => cube))
   }
 
-  /** The states of a set that have no step of these kinds. The caller must protect the set from garbage collection. */
+  /** Removes from `set` the states that have a step of these kinds. `set` must be protected from garbage collection. */
   *#without(set: number, kinds: number): Task<number> {
     const guards = yield* this.#relation(`guards ${kinds}`, () => this.#cubes.guards(kinds))
     return this.diagrams.difference(set, yield* image(this.diagrams, set, guards))
@@ -272,14 +269,14 @@ export class Reachability {
     }
   }
 
-  /** Records the size of the states found so far. Returns false if it exceeds the limit. */
+  /** Counts the states found so far, and stores the count in `totals`. Returns false if it exceeds `maxStates`. */
   *#isWithinLimit(): Task<boolean> {
     this.totals.distinct = yield* cardinality(this.diagrams, this.#reached)
     if (this.totals.distinct > (this.#options.maxStates ?? Infinity)) this.totals.stopped = "max-states"
     return this.totals.stopped === undefined
   }
 
-  /** The new states that some cubes reach in one step from the states found so far. */
+  /** Fires these cubes once on the states found so far, and returns the successors that are new. */
   *#frontier(cubes: Iterable<Cube>): Task<number> {
     const relation = yield* this.#relations.of(cubes, this.#sets.levelOf)
     return this.diagrams.difference(yield* image(this.diagrams, this.#reached, relation), this.#reached)
@@ -294,16 +291,15 @@ export class Reachability {
     const { layout } = this.transitions
     const sets = this.#sets
     /**
-     * Maps the field of a bag element to the greatest count that saturation may give it. These bounds keep each round
-     * finite. A bound is doubled whenever a step exceeds it. Before the first doubling, the field has no entry, and
-     * `boundOf` gives the default.
+     * Caps the count of each bag element, so that every round of saturation ends. The key is the element's field. A cap
+     * is doubled whenever a step exceeds it. Until then it has no entry, and `boundOf` gives the default.
      */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The labels of the cubes under which the states found so far are already closed. A round needs to start only from
-     * the states that other cubes add. It is undefined before the first round, and after a round in which a bag count
-     * exceeded its bound.
+     * The cubes that the last round fired to a fixed point, by label. The next round can start from just the states
+     * that new cubes add. It is undefined before the first round, and after a round in which a bag count exceeded its
+     * bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -325,7 +321,7 @@ export class Reachability {
       const set = this.#reached = diagrams.union(found, examined)
       if (set !== examined) {
         sets.admit(set)
-        // Only the new states need to be examined. Examine all states instead if their diagram has fewer nodes.
+        // Examine only the new states. But if the whole set has a smaller diagram, examine the whole set instead.
         added = diagrams.difference(set, examined)
         const isRetried = Number.isInteger(Math.log2(round)) && examiner.retry()
         if (isRetried || diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
@@ -411,8 +407,8 @@ export class Reachability {
     }
     release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    // This pass may have stopped at a shallower depth than an earlier pass, because it found a violation of a property
-    // that the earlier pass had postponed. Drop the traces of the findings that this pass did not reach.
+    // Drop the traces of earlier findings that this pass did not reach. This pass can stop at a smaller depth than an
+    // earlier one, if it finds a violation of a property that was postponed then.
     for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
     yield* this.#count(this.#expanded)
   }
@@ -422,8 +418,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // The number of paths serves as the version of the cached relation. The paths can also change while their number
-    // stays the same, but only when a new field appears, and that discards all cached relations anyway.
+    // Use the number of paths as the cache version. The paths can change without changing in number, but only when a
+    // new field appears, and a new field discards all cached relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }

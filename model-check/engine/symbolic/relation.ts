@@ -6,31 +6,31 @@
 import { DIAGRAM_WORK } from "../thresholds.ts"
 import type { Task } from "./diagrams.ts"
 
-/** A wildcard for the value that a literal requires. */
+/** Marks a field whose value does not matter, in a guard or a state pattern. */
 export const ANY = -1
 
-/** The operation that adds the operand to the value. With the operand 0, the literal is only a test. */
+/** Adds the operand to the field's value. A literal that only tests a field is an `ADD` of 0. */
 export const ADD = 0
-/** The operation that replaces the value with the operand. */
+/** Replaces the field's value with the operand. */
 export const SET = 1
-/** The operation that keeps the value, and fails if the value equals the operand. */
+/** Keeps the field's value, but disables the step if that value equals the operand. */
 export const UNLESS = 2
 
 /** The guard and the effect of a step on one field. */
 export interface Literal {
   readonly field: number
-  /** The required value, or {@link ANY}. */
+  /** The value that the field must have before the step, or {@link ANY}. */
   readonly read: number
   readonly operation: typeof ADD | typeof SET | typeof UNLESS
   readonly operand: number
 }
 
-/** A conjunction of literals on distinct fields. All other fields keep their values. */
+/** A guard with its writes, given as one literal per field. Fields without a literal keep their values. */
 export type Cube = ReadonlyArray<Literal>
 
 /**
- * An edge of a relation's diagram: an operation on the field at this level. `below` holds the remaining literals of the
- * cubes that share this operation.
+ * An edge in a relation's diagram. It applies one operation to the field at this level. `below` is the relation to
+ * apply to the lower levels afterwards.
  */
 export interface Arc extends Pick<Literal, "operation" | "operand"> {
   readonly below: Relation
@@ -41,27 +41,24 @@ export interface Arc extends Pick<Literal, "operation" | "operand"> {
  * level 0, is the identity relation.
  */
 export interface Relation {
-  /** Unique among the relations of one search. */
+  /** An ID that is unique among the relations of one search. */
   readonly id: number
-  /** The highest level that a cube mentions. */
+  /** The level of this node: the highest level that any of its cubes reads or writes. */
   readonly level: number
-  /** The arcs that require a certain value at this level, indexed by that value. */
+  /** The arcs that apply only if this level's field has a certain value, indexed by that value. */
   readonly byValue: ReadonlyArray<ReadonlyArray<Arc> | undefined>
   /** The arcs that apply to any value. */
   readonly always: ReadonlyArray<Arc>
-  /** The cubes that do not mention this level. */
+  /** The cubes that neither read nor write this level's field. */
   readonly rest: Relation | undefined
-  /**
-   * In a terminal node (level 0): the number of cubes whose path ends here, for counting transitions. It is 0 in all
-   * other nodes.
-   */
+  /** Used for counting transitions. In a terminal node, it says how many cubes end there. Elsewhere it is 0. */
   readonly cubes: number
 }
 
-/** Whether a relation has an arc at its highest level that applies to the value 0. */
+/** Whether any arc of a relation's top node can fire when that node's field is 0. */
 export const appliesToZero = ({ always, byValue }: Relation): boolean => always.length > 0 || byValue[0] !== undefined
 
-/** A node of the prefix tree from which a relation is built. */
+/** A node of a trie of cubes, from which a relation is built. */
 interface Prefix {
   readonly literal: Literal | undefined
   readonly level: number
@@ -109,7 +106,7 @@ export class Relations {
       node.ending++
       if (++work % DIAGRAM_WORK === 0) yield
     }
-    // A prefix was created before its extensions, so the reverse order visits children first.
+    // Convert the trie bottom-up. Parents were created before their children, so reverse order visits children first.
     const shared = new Map<string, Relation>()
     for (const node of prefixes.toReversed()) {
       node.relation = this.#convert(node, shared)
@@ -119,8 +116,8 @@ export class Relations {
   }
 
   /**
-   * Converts a node of the prefix tree to a relation. The node's children may be at different levels. Each of those
-   * levels becomes one `Relation`, whose `rest` points to the relation for the next lower one.
+   * Converts a trie node to a relation. The node's children may be at different levels, so the result is a chain with
+   * one `Relation` per level. The chain is linked by `rest`, from the highest level down.
    */
   #convert({ children, ending }: Prefix, shared: Map<string, Relation>): Relation | undefined {
     const unique = (key: string, make: () => Omit<Relation, "id">): Relation => {

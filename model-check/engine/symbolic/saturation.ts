@@ -15,7 +15,7 @@ import { DIAGRAM_WORK } from "../thresholds.ts"
 import { type Diagrams, EMPTY, type Task } from "./diagrams.ts"
 import { ADD, appliesToZero, type Arc, type Relation, SET, UNSATURATED } from "./relation.ts"
 
-/** Sorts numbers in place. Most lists are short and nearly sorted, for which the built-in sort is slow. */
+/** Sorts numbers in place. Most lists are short and nearly sorted, and insertion sort beats the built-in on those. */
 const sort = (values: Array<number>): void => {
   if (values.length > 32) {
     values.sort((one, other) => one - other)
@@ -29,12 +29,12 @@ const sort = (values: Array<number>): void => {
   }
 }
 
-/** The node under construction at one level. */
+/** The stack frame of the recursive call at one level. It holds the diagram node that the call is building. */
 class Frame {
   readonly level: number
   /**
-   * The *local* cubes: the cubes whose highest level is this level. Absent if there are none, or if the computation is
-   * an image, which does not saturate.
+   * The *local* cubes: those that touch this level and no higher one. Saturation fires them here until nothing changes.
+   * It is undefined if there are none, or if only an image is being computed.
    */
   local: Relation | undefined = undefined
   /** The greatest value that an increment may produce at this level. */
@@ -42,31 +42,28 @@ class Frame {
   /** Whether a step was dropped because it exceeded `bound`. */
   overflowed = false
   /**
-   * The highest level, at or below this one, that the traversal must not skip. A diagram omits the levels whose value
-   * is 0. But if one of a level's `local` cubes applies to the value 0, that level must be visited to fire the cube.
+   * The next level, at or below this one, that must be visited even if the diagram skips it. A skipped level has the
+   * value 0, and one of its `local` cubes may fire on that value.
    */
   unskippable = 0
 
-  /** The set on which the active call at this level fires its relation. */
+  /** The set argument of the active call at this level. */
   set = EMPTY
-  /** The relation that the active call fires. */
+  /** The relation that the active call applies to `set`. */
   relation = UNSATURATED
   /** The frame that receives the call's result. */
   caller: Frame | undefined = undefined
   /** Where the result goes: it is added to `caller.children[target]`. */
   target = 0
-  /**
-   * The height of the stack of pending calls when this frame was entered. The entries under that height belong to the
-   * frame's callers.
-   */
+  /** The height of the shared stack of pending calls when this frame was entered. Lower entries belong to callers. */
   base = 0
-  /** The children of the node under construction, indexed by value. */
+  /** The children of the node under construction, indexed by the value on their edge. */
   readonly children: Array<number> = []
-  /** The values whose child is not empty. */
+  /** The indices of the non-empty entries of `children`. */
   readonly values: Array<number> = []
   /**
-   * The worklist of the fixed point at this level: the values whose child has grown since the `local` cubes were last
-   * fired on it.
+   * The worklist for saturating this node. It lists the indices of the children that have grown since the `local` cubes
+   * last fired on them.
    */
   readonly queue: Array<number> = []
   head = 0
@@ -84,13 +81,13 @@ class Firing {
 
   readonly #diagrams: Diagrams
   /**
-   * For each pending recursive call, the set on which it fires. `#sets`, `#relations` and `#targets` together form one
-   * stack, which all frames share.
+   * The set argument of each pending recursive call. `#sets`, `#relations` and `#targets` together form one stack,
+   * which all frames share.
    */
   readonly #sets: Array<number> = []
   /** The relation of each pending call. */
   readonly #relations: Array<Relation> = []
-  /** For each pending call, the index in its frame's `children` to which the result is added. */
+  /** Where each pending call's result goes: an index into the calling frame's `children`. */
   readonly #targets: Array<number> = []
   #calls = 0
   #current: Frame | undefined = undefined
@@ -135,20 +132,19 @@ class Firing {
   }
 
   /**
-   * Fires a relation on a set, and saturates the result up to a level. Returns the result if it is known immediately;
-   * otherwise pushes a frame and returns -1.
+   * Starts a recursive call, which fires `relation` on `set` and saturates the result up to level `upTo`. Returns the
+   * result if it is known immediately. Otherwise it pushes a frame and returns -1.
    */
   #call(set: number, relation: Relation, upTo: number, target: number): number {
     const diagrams = this.#diagrams
     const own = diagrams.level(set)
-    // At the levels above a set's top node, all its states have the value 0. So skip the cubes that require another
-    // value at such a level.
+    // Every state of the set has the value 0 at the levels above its top node. Skip the cubes that need another value
+    // there.
     while (relation.level > own && !appliesToZero(relation)) {
       if (relation.rest === undefined) return EMPTY
       relation = relation.rest
     }
-    // A relation at level 0 is the identity. The set is the child of a saturated node, so it needs no further
-    // saturation.
+    // A relation at level 0 is the identity, so return the set. It is already saturated, because its parent node is.
     if (relation.level === 0 && relation !== UNSATURATED) return set
     const level = Math.max(own, relation.level, this.frames[upTo].unskippable)
     if (level === 0) return set
@@ -248,14 +244,14 @@ export function* image(diagrams: Diagrams, set: number, relation: Relation | und
   return yield* new Firing(diagrams, Math.max(diagrams.level(set), relation.level)).run(set, relation)
 }
 
-/** A fixed point, and the levels at which a step was dropped because it exceeded the bound. */
+/** The result of saturation: the reached set, and the levels at which a step was dropped for exceeding the bound. */
 export interface Saturated {
   readonly set: number
   readonly overflowed: ReadonlyArray<number>
 }
 
 /**
- * The states that a relation reaches from a set.
+ * Computes all states that are reachable from `set` under `relation`, by saturation.
  *
  * @param bounds - for each level, starting at level 0, the greatest value that an increment may produce. The bounds
  * keep the result finite.

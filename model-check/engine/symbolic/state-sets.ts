@@ -20,14 +20,14 @@ export const successor = (layout: Layout, state: State, writes: Written): State 
   return next
 }
 
-/** The diagrams of one model. A field that has no level yet is 0 in every set. */
+/** Stores sets of a model's states as decision diagrams. A field that has no level yet is 0 in every state. */
 export class StateSets {
   readonly diagrams: Diagrams
   /** The field of each level. Level 0 has none. */
   fieldAt: ReadonlyArray<number> = [-1]
   /** The level of each field. */
   levelOf: ReadonlyArray<number> = []
-  /** For each field, an upper bound on its value in all states that were passed to {@link admit} or {@link settled}. */
+  /** The greatest value of each field in the states that were passed to {@link admit} or {@link settled}. */
   readonly greatest: Array<number> = []
 
   readonly #layout: Layout
@@ -38,10 +38,10 @@ export class StateSets {
   }
 
   /**
-   * Assigns the levels.
+   * Sets the variable order, by assigning a diagram level to each field.
    *
    * @param order - all fields, from the bottom level up.
-   * @param keepsSets - whether the fields that already have levels keep their relative order. If not, all sets are invalid.
+   * @param keepsSets - true if `order` only inserts new fields. Otherwise all existing sets become invalid.
    */
   arrange(order: ReadonlyArray<number>, keepsSets: boolean): void {
     const before = this.fieldAt
@@ -53,7 +53,7 @@ export class StateSets {
     else this.diagrams.collect()
   }
 
-  /** The set of one state. */
+  /** Builds the set that contains only this state. */
   singleton(state: State): number {
     const { diagrams, fieldAt } = this
     let node = ZEROS
@@ -80,13 +80,13 @@ export class StateSets {
     return state
   }
 
-  /** A member of a set that matches a pattern, if there is one. It visits each node at most once. */
+  /** Searches a set for a state that matches a pattern. It visits each node at most once. */
   find(set: number, pattern: State): State | undefined {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
-     * Prunes the search. For each level, this is the nearest level below it at which the pattern is not 0. A diagram
-     * skips only levels whose value is 0, so an edge that skips the lower level cannot match.
+     * For each level, the next lower level at which the pattern needs a non-zero value. This prunes the search: a
+     * skipped level has the value 0, so an edge that skips a required level cannot match.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
@@ -95,7 +95,7 @@ export class StateSets {
     if (diagrams.level(set) < required[fieldAt.length]) return undefined
     const { edges } = diagrams
     diagrams.startTraversal()
-    /** Pairs of a node and the position after the edge that the search has taken from it. */
+    /** The depth-first stack, as flat pairs of a node and the position of its next edge to try. */
     const path = [set, diagrams.first(set)]
     while (path[path.length - 2] !== ZEROS) {
       const node = path[path.length - 2]
@@ -118,8 +118,8 @@ export class StateSets {
   }
 
   /**
-   * *Admits* a set: widens the layout's fields, so that every state of the set can be packed into a vector. This is
-   * needed because saturation can produce higher bag counts than any call of the model has written.
+   * Widens the layout's fields, so that every state of the set can be packed into a vector. This is needed because
+   * saturation can produce higher bag counts than any call of the model has written.
    */
   admit(set: number): void {
     const { diagrams } = this
@@ -128,9 +128,7 @@ export class StateSets {
     }
   }
 
-  /**
-   * Widens the layout's fields for the bag counts that these writes can produce, starting from the `greatest` values.
-   */
+  /** Widens the fields of the bag elements that these writes add to, so that any known state's successor fits. */
   admitStep(writes: Written): void {
     for (let at = 0; at < writes.length; at += 2) {
       if (writes[at + 1] < 0) this.#layout.count(writes[at], after(this.greatest[writes[at]] ?? 0, writes[at + 1]))
@@ -147,7 +145,7 @@ export class StateSets {
     return this.pack(state)
   }
 
-  /** Packs a state for which the layout already has room. `ANY` becomes 0. */
+  /** Packs a state into a vector, writing 0 for `ANY`. The layout's fields must already be wide enough. */
   pack(state: State): Int32Array {
     const layout = this.#layout
     const words = new Int32Array(layout.stride)

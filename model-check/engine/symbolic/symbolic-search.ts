@@ -32,7 +32,7 @@ export class SymbolicSearch implements Search {
   #isOver = false
   #stopped: Stopped | undefined
   #seconds = 0
-  /** The number of user calls and the peak memory of the first exploration, if a second exploration has replaced it. */
+  /** If an error made the search start over, this keeps the first attempt's user call count and peak memory. */
   #former = { userCalls: 0, peak: 0 }
   readonly #remarks: Array<Remark> = []
 
@@ -54,7 +54,7 @@ export class SymbolicSearch implements Search {
    * Searches for about `milliseconds`. With 0, it does one unit of work, whose size does not depend on the clock.
    *
    * @returns whether the search is over.
-   * @throws a ModelError; the report until then is kept.
+   * @throws a ModelError. The results so far remain available from `report`.
    */
   run(milliseconds: number): boolean {
     const started = performance.now()
@@ -141,7 +141,7 @@ export class SymbolicSearch implements Search {
     }
   }
 
-  /** Saturation does not know the depth of a state, so there are no samples. */
+  /** Returns no sample states, because saturation does not know the depth of a state. */
   samples(): ReadonlyArray<Sample> {
     return []
   }

@@ -16,21 +16,22 @@ import { fieldsIn } from "../step/field-set.ts"
 import type { Transitions } from "../step/transitions.ts"
 import { FORCE_ITERATIONS } from "../thresholds.ts"
 
-/** A hyperedge: the fields that an action instance uses, with a weight for how much their closeness matters. */
+/** A hyperedge: the fields that an action instance uses. The weight says how important it is to keep them close. */
 interface Edge {
   readonly fields: ReadonlyArray<number>
   readonly weight: number
 }
 
 /**
- * The minimum gain for reversing the variable order that groups fields by process. The gain is the fraction by which
- * reversal lowers the highest levels that the steps use. A small gain is not worth it, because the unreversed order has
- * an advantage: it puts each process's local state above the fields that are derived from that state.
+ * Reversing a variable order can move the steps to lower levels, which speeds up saturation. The order that groups
+ * fields by process is reversed only if the gain exceeds this fraction. Unreversed, it has its own advantage: each
+ * process's local state lies above the fields that are derived from it.
  */
 const WORTH_REVERSING = 0.15
 
 /**
- * The hypergraph for FORCE: one edge for each distinct set of fields that the writing instances of an action use.
+ * Builds the hypergraph for FORCE. Each action instance that writes something contributes an edge with the fields that
+ * it uses. Equal edges of one action are merged.
  *
  * Overlapping edges of one action share their weight. So an action with many instances over the same fields, such as
  * one instance per quorum, weighs no more than an action with a single instance.
@@ -68,11 +69,11 @@ const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<nu
 }
 
 /**
- * One step of FORCE: the position towards which each field is pulled, or NaN if the field is in no hyperedge.
+ * One iteration of FORCE. Returns the position towards which each field is pulled, or NaN if it is in no hyperedge.
  *
- * That position is the weighted mean of the centres of the field's edges. The centre of an edge is the weighted mean
- * position of those of its fields that have a position. A field that is in many edges, such as a fault budget, has
- * little weight in their centres, because it says little about where an edge belongs.
+ * Each edge has a centre: the weighted mean position of its fields, ignoring those without a position. Each field is
+ * pulled to the weighted mean of its edges' centres. A field that is in many edges, such as a fault budget, says little
+ * about where an edge belongs. So it has little weight in the centres.
  */
 const pulls = (
   edges: ReadonlyArray<Edge>,
@@ -99,8 +100,8 @@ const pulls = (
 }
 
 /**
- * Two costs of a variable order, each a weighted sum over the hyperedges. `span` sums the distance between an edge's
- * lowest and highest field. `top` sums the position of its highest field.
+ * Computes two costs of a variable order, as weighted sums over the hyperedges. For `span`, an edge costs the distance
+ * from its lowest to its highest field. For `top`, it costs the position of its highest field.
  */
 const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { span: number; top: number } => {
   const positions = inverse(order)
@@ -124,9 +125,9 @@ const measure = (edges: ReadonlyArray<Edge>, order: ReadonlyArray<number>): { sp
  */
 const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyArray<number>): number => {
   const positions = inverse(order)
-  /** For each position, the lowest position with which it interacts. */
+  /** For the field at each position: the position of the lowest field that it interacts with. */
   const lowest = [...order.keys()]
-  /** For each position, the highest position with which it interacts. */
+  /** For the field at each position: the position of the highest field that it interacts with. */
   const highest = [...order.keys()]
   const connect = (some: ReadonlyArray<number>, others: ReadonlyArray<number>): void => {
     const low = others.reduce((min, other) => Math.min(min, other), Infinity)
@@ -140,13 +141,13 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(used, written)
   }
   /**
-   * A difference array. Its prefix sum at index `cut` counts the fields at or below position `cut` that interact with a
-   * field above that position.
+   * For each cut between two levels, counts the fields below the cut that interact with a field above it. The counts
+   * are stored as differences, so a prefix sum recovers them.
    */
   const below = new Int32Array(order.length)
   /**
-   * A difference array. Its prefix sum at index `cut` counts the fields above position `cut` that interact with a field
-   * at or below that position.
+   * For each cut between two levels, counts the fields above the cut that interact with a field below it. The counts
+   * are stored as differences, so a prefix sum recovers them.
    */
   const above = new Int32Array(order.length)
   for (const position of order.keys()) {
@@ -160,7 +161,7 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
   return width
 }
 
-/** Runs FORCE from a starting order, and returns the order with the smallest span that it reaches. */
+/** Runs FORCE from a starting order. Of all the orders that it tries, it returns the one with the shortest edges. */
 const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): ReadonlyArray<number> => {
   const degrees = degreesOf(edges, start.length)
   let [order, best, min] = [start, start, measure(edges, start).span]
@@ -175,9 +176,9 @@ const force = (edges: ReadonlyArray<Edge>, start: ReadonlyArray<number>): Readon
 }
 
 /**
- * A variable order that keeps the fields of each process together. The keys of the state's records are taken
- * as process names. A field belongs to each process whose name occurs in its path or its set element. Shared fields
- * come first.
+ * Builds a variable order that keeps each process's fields together, with shared fields first. It guesses the process
+ * names from the keys of the state's records. A field belongs to a process if that name occurs in the field's path or
+ * in its set element.
  */
 const byOwner = (layout: Layout): ReadonlyArray<number> => {
   const records = layout.slots.filter(({ path, place }) => path.length > (place === undefined ? 1 : 2))
@@ -204,7 +205,7 @@ const byOwner = (layout: Layout): ReadonlyArray<number> => {
   ).map(({ field }) => field)
 }
 
-/** An order of all fields, from the bottom level up. */
+/** Chooses the variable order. Returns all fields, from the bottom level up. */
 export const variableOrder = (transitions: Transitions): ReadonlyArray<number> => {
   const { layout } = transitions
   const edges = edgesOf(transitions)

@@ -13,10 +13,10 @@ import type { Task } from "./diagrams.ts"
 import { mix } from "./operation-cache.ts"
 import { type State, type StateSets, successor } from "./state-sets.ts"
 
-/** Once in this many steps, a walk calls an action again and compares the results, to detect impure functions. */
+/** The number of steps between purity checks. A check calls an action again, and compares the results. */
 const CROSS_CHECK = 64
 
-/** Walks through the reachable states of one model, deterministically. */
+/** Takes random walks through a model's states, to fill its decision trees. The walks are the same in every run. */
 export class WarmUp {
   readonly #transitions: Transitions
   readonly #predicates: Predicates
@@ -43,8 +43,8 @@ export class WarmUp {
    */
   *run(start: () => State): Task {
     const { layout, calls } = this.#transitions
-    // The number of steps that may learn nothing before the walks stop. It grows with the number of calls so far, so a
-    // small model stops early.
+    // The walks stop after this many steps that add no path to a decision tree. The limit grows with the number of
+    // calls so far, so that a small model stops early.
     const budget = (): number => Math.min(WARM_UP_STEPS, 4 * calls.userCalls + 1)
     let state: State | undefined
     for (let steps = 0, idle = 0, depth = 0; idle < budget() && steps < MAX_WARM_UP * WARM_UP_STEPS; steps++) {
@@ -58,7 +58,7 @@ export class WarmUp {
     }
   }
 
-  /** The outcomes of the steps that change a state. */
+  /** Evaluates the actions in a state, and returns the outcomes of the steps that change it. */
   *#changing(state: State, crossChecks: boolean): Task<ReadonlyArray<number>> {
     const { instances, outcomes, calls } = this.#transitions
     const changing: Array<number> = []

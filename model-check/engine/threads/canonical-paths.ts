@@ -29,12 +29,12 @@ import { VectorStore } from "./vector-store.ts"
 /** Work that yields regularly, so that it can be done in time slices. */
 type Task<A = void> = Generator<undefined, A>
 
-/** The position, in the scratch store, of the state whose predecessor is sought. */
+/** The index in `#scratch` of the target: the state whose predecessor is being chosen. */
 const TARGET = 0
-/** The position, in the scratch store, of a temporary vector, such as a successor of a candidate predecessor. */
+/** The index in `#scratch` of a temporary vector, such as the successor of a state that is being tested. */
 const TEMPORARY = 1
 
-/** A state with its sort key. */
+/** A state with its sort key: first its distance from the target state, then its fingerprint. */
 interface Ranked extends StateId {
   readonly distance: number
   readonly lo: number
@@ -47,9 +47,9 @@ const precedes = (one: Ranked, other: Ranked): boolean =>
 const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 
 /**
- * A visited set that confines a search to the given paths, by reporting all other states as already visited. `paths`
- * holds the fingerprints of the states on the paths. The first `initial` look-ups are the initial states, which are
- * allowed too.
+ * Creates a visited set that confines a search to some paths, by reporting every other state as already visited.
+ * `paths` holds the fingerprints of the allowed states. The initial states are allowed too: they are the first
+ * `initial` look-ups.
  */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
@@ -73,7 +73,7 @@ export const confinedTo = (paths: ReadonlySet<string>, initial: number): Visited
 class Distance {
   /** For each word of a vector, a mask of the top bit of every field in that word. */
   readonly #top: Int32Array
-  /** For each word of a vector, a mask of all bits of its fields except the top bit of each field. */
+  /** For each word of a vector, a mask of the bits that belong to a field, except each field's top bit. */
   readonly #rest: Int32Array
 
   constructor({ fieldCount, mask, shift, stride, word }: Layout) {
@@ -86,14 +86,13 @@ class Distance {
     }
   }
 
-  /** The distance between two vectors. If it exceeds `limit`, the result is just some number above `limit`. */
+  /** Counts the fields in which two vectors differ. It may stop counting once the count exceeds `limit`. */
   between(one: Int32Array, oneBase: number, other: Int32Array, otherBase: number, limit: number): number {
     let distance = 0
     for (let at = 0; at < this.#top.length && distance <= limit; at++) {
       const differing = one[oneBase + at] ^ other[otherBase + at]
       const rest = this.#rest[at]
-      // Compute one bit per differing field. Adding `rest` carries into a field's top bit if any of its lower bits
-      // differs.
+      // Set the top bit of each field that differs. If only its lower bits differ, adding `rest` carries into that bit.
       let fields = (((differing & rest) + rest) | differing) & this.#top[at]
       for (; fields !== 0; fields &= fields - 1) distance++
     }
@@ -101,22 +100,24 @@ class Distance {
   }
 }
 
-/** Finds the canonical path to a violation of each property, with the compiled model of one of the threads. */
+/** Finds the canonical counterexample path of each violated property. It replays steps on the main thread's model. */
 export class CanonicalPaths {
   readonly #exploration: Exploration
   readonly #layout: Layout
   readonly #trees: ReadonlyArray<SearchTree>
-  /** For each thread, the vectors of the states of that thread that have been rebuilt so far. */
+  /** The state vectors that have been recomputed so far, with one store per thread. */
   readonly #vectors: ReadonlyArray<VectorStore>
   /**
-   * For each thread, a map from that thread's numbers for action instances to the main thread's numbers. An entry is -1
-   * until it is first needed.
+   * Each thread numbers the action instances differently. `#instances[thread][id]` is the main thread's ID for that
+   * thread's instance `id`, or -1 until it is first needed.
    */
   readonly #instances: ReadonlyArray<Int32Array>
   readonly #scratch: VectorStore
   readonly #numbers = new Map<string, number>()
   #named = 0
-  /** For each depth, starting at 0: the number of states that each thread has found up to that depth. */
+  /**
+   * `#ends[depth][thread]` counts the states that the thread has found up to that depth. Initial states have depth 1.
+   */
   readonly #ends: Array<ReadonlyArray<number>>
   readonly #fingerprint = new Int32Array(2)
   #distance: { readonly settled: number; readonly metric: Distance } | undefined
@@ -134,6 +135,8 @@ export class CanonicalPaths {
   }
 
   /**
+   * Finds the canonical path to a violation of each of these properties.
+   *
    * @returns the fingerprints of the states on the paths, for {@link confinedTo}.
    * @throws LimitReached
    */
@@ -170,11 +173,11 @@ export class CanonicalPaths {
   }
 
   /**
-   * Recomputes the vectors of a batch of one thread's states, starting at state `from`. Returns the first state that it
-   * has not recomputed.
+   * Recomputes the vectors of a batch of one thread's states, starting at state `from`. Returns the ID of the next
+   * state to recompute.
    *
-   * @param known - for each thread, the number of its states in earlier levels. The batch ends at the first state whose
-   * parent is not among them.
+   * @param known - how many states each thread has in earlier levels. The batch stops at the first state whose parent
+   * is not one of those, because that state belongs to the next level.
    */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
     const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)
@@ -197,8 +200,8 @@ export class CanonicalPaths {
   }
 
   /**
-   * Translates another thread's number for an action instance to the main thread's number. Instances are created
-   * lazily, so a state that enables this instance must already have been rebuilt here.
+   * Translates another thread's ID for an action instance to the main thread's ID. The main thread creates instances
+   * lazily, so it must already have rebuilt a state that enables this one.
    */
   #instanceOf(thread: number, there: number): number {
     const known = this.#instances[thread]
@@ -222,8 +225,8 @@ export class CanonicalPaths {
     const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
-    // Invalidate the cached results of functions that have no decision tree. Such a function reuses its last result
-    // until `slice.done` is called, and that result may belong to another state.
+    // A function without a decision tree reuses its last result until `slice.done` is called. Call it now, because that
+    // result may belong to another state.
     calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()
@@ -250,10 +253,7 @@ export class CanonicalPaths {
     return { thread, state, distance, lo: this.#fingerprint[0], hi: this.#fingerprint[1] }
   }
 
-  /**
-   * The state with the least fingerprint among `states`. Their parents must have been rebuilt; the states themselves
-   * need not have been.
-   */
+  /** Returns the state with the least fingerprint. The vectors of the states' parents must already be recomputed. */
   *#minimum(states: ReadonlyArray<StateId>): Task<Ranked | undefined> {
     let minimum: Ranked | undefined
     for (const [index, id] of states.entries()) {
@@ -289,7 +289,7 @@ export class CanonicalPaths {
     return this.#distance.metric
   }
 
-  /** The first of a thread's states from `from` up to `to` that differs from the target in at most `limit` fields. */
+  /** Scans a thread's states in [`from`, `to`) for the first that differs from the target in at most `limit` fields. */
   #nextCandidate(thread: number, from: number, to: number, limit: number): Ranked | undefined {
     const [store, metric, target] = [this.#vectors[thread], this.#metric, this.#scratch.chunk(TARGET)]
     const base = this.#scratch.base(TARGET)

@@ -1,7 +1,7 @@
 /**
- * Deterministic counterexamples. Threads may find any of several shortest counterexamples, so a single-threaded search
- * finds the ones that are reported. That search is confined to the paths that `canonical-paths.ts` chooses, if that
- * method applies. Otherwise it searches all states.
+ * Deterministic counterexamples. A parallel search may find any of several shortest counterexamples, so a second,
+ * single-threaded search finds the ones to report. If possible, it follows only the paths that `canonical-paths.ts`
+ * chooses. Otherwise it searches all states.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import type { Report, Stopped } from "../report.ts"
  */
 export class FirstCounterexamples {
   readonly #properties: ReadonlyArray<string>
-  /** The task that creates the search; absent once it has finished or has been stopped. */
+  /** The task that creates the single-threaded search. It is undefined once it has finished or has been stopped. */
   #preparing: Iterator<undefined, ExplicitSearch | undefined> | undefined
   #search: ExplicitSearch | undefined
   /** Whether all counterexamples have been found. */
@@ -40,8 +40,8 @@ export class FirstCounterexamples {
     const search = this.#search
     if (search === undefined || this.#isDone) return true
     const hasAll = () => this.#properties.every((property) => search.found.has(property))
-    // A property with parameters may be violated in one state by several bindings. So the counterexample is final only
-    // once the search has moved past that state.
+    // Keep searching a little after the last violation is found. Several bindings of a property's parameters may fail
+    // in the same state, so the counterexample is final only once the search has moved past that state.
     const before = hasAll() ? search.progress().generated : Infinity
     const isOver = search.run(milliseconds)
     this.#isDone = isOver ? hasAll() : search.progress().generated > before
@@ -66,7 +66,7 @@ export class FirstCounterexamples {
     this.#search?.stop(why)
   }
 
-  /** The threads' report, with their counterexamples replaced by the deterministic ones. */
+  /** Replaces the counterexamples in a parallel search's report with the deterministic ones. */
   appliedTo(report: Report): Report {
     if (!this.#isDone) {
       const text =
@@ -82,7 +82,7 @@ export class FirstCounterexamples {
     }
   }
 
-  /** As {@link ExplicitSearch.faults}; `undefined` if the property's counterexample was not replaced. */
+  /** Returns the faults in a property's deterministic counterexample, or `undefined` without such a counterexample. */
   faults(property: string): Faults | undefined {
     return this.#isDone && this.#properties.includes(property) ? this.#search?.faults(property) : undefined
   }

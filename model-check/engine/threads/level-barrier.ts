@@ -13,15 +13,15 @@ import { Paused } from "../slice.ts"
 import { clock, type Ending, ENDINGS, type SharedMemory, Word } from "./shared-memory.ts"
 
 /**
- * The status of a thread that is expanding states, or that has not arrived at the barrier yet. An idle thread has a
- * positive status instead: the number of the level in which it is idle.
+ * The status of a thread that is expanding states, or has not reached the barrier yet. When a thread goes idle, it sets
+ * its status to the current level number, which is positive.
  */
 const BUSY = 0
 /** The status of an idle thread that another thread has reserved, in order to send it states. */
 const CLAIMED = -1
-/** The status of a claimed thread once the states are in its transfer buffer. */
+/** The status of a thread that has been sent states to expand. They are waiting in its transfer buffer. */
 const FED = -2
-/** The status of a new worker that is waiting to be admitted. */
+/** The status of a new worker that is waiting to join the search at the end of a level. */
 const JOINING = -3
 
 /** Milliseconds after which a blocked thread wakes to check for limits and cancellation. */
@@ -37,7 +37,7 @@ export class LevelBarrier {
    */
   readonly #minWidth: number
   readonly #hasCheckpoints: boolean
-  /** The index of this thread's status word. */
+  /** The index in the shared `#words` array at which this thread publishes its status. */
   readonly #statusWord: number
   #level = 1
   #isIdle = false
@@ -51,12 +51,12 @@ export class LevelBarrier {
     this.#statusWord = Word.threads + thread
   }
 
-  /** Why the search is over, for all threads; empty if it is not. */
+  /** The reason why the search has ended, shared by all threads. It is the empty string while the search runs. */
   get ending(): Ending {
     return ENDINGS[Atomics.load(this.#words, Word.ending)]
   }
 
-  /** Ends the search. The first reason wins. */
+  /** Ends the search for all threads. If it is called several times, the first reason is kept. */
   end(why: Ending): void {
     Atomics.compareExchange(this.#words, Word.ending, 0, ENDINGS.indexOf(why))
     for (let at = Word.threads; at < this.#words.length; at++) Atomics.notify(this.#words, at)
@@ -70,7 +70,7 @@ export class LevelBarrier {
     Atomics.compareExchange(this.#words, Word.suspension, 0, 1 + SUSPENSIONS.indexOf(why))
   }
 
-  /** Why the search is to be suspended, if it is. */
+  /** The reason that was passed to {@link suspend}, or `undefined` if no suspension was requested. */
   get suspension(): Suspension | undefined {
     const word = Atomics.load(this.#words, Word.suspension)
     return word === 0 ? undefined : SUSPENSIONS[word - 1]
@@ -91,19 +91,19 @@ export class LevelBarrier {
   }
 
   /**
-   * Whether this thread is idle. The flag stays true until this thread notices that it has been woken. So the other
-   * threads may already be in the next level while it is true.
+   * Whether this thread is idle. The flag is cleared only when this thread notices that it has been woken, so the other
+   * threads may already be in the next level.
    */
   get isIdle(): boolean {
     return this.#isIdle
   }
 
-  /** Whether a worker was admitted. */
+  /** Whether a worker has joined the search. */
   hasJoined(thread: number): boolean {
     return (Atomics.load(this.#words, Word.workers) & (1 << thread)) !== 0
   }
 
-  /** The number of workers that are waiting for admission. */
+  /** The number of workers that are waiting to join the search. */
   get waiting(): number {
     return this.#words.subarray(Word.threads).filter((_, at) =>
       Atomics.load(this.#words, Word.threads + at) === JOINING
@@ -132,7 +132,7 @@ export class LevelBarrier {
     return -1
   }
 
-  /** Wakes a claimed thread, once its transfer is in place. */
+  /** Wakes a thread that was reserved with {@link claim}. Its new states must already be in its transfer buffer. */
   feed(thread: number): void {
     Atomics.store(this.#words, Word.threads + thread, FED)
     Atomics.notify(this.#words, Word.threads + thread)
@@ -162,7 +162,7 @@ export class LevelBarrier {
         this.#level = Atomics.load(words, Word.level)
         return status === FED ? "fed" : this.ending === "" ? "next" : "over"
       }
-      // Any thread may end the search at any time.
+      // Stop waiting if the search is over. Another thread may end it at any time.
       if (this.ending !== "") return "over"
       if (Atomics.wait(words, this.#statusWord, status, POLL_INTERVAL) === "timed-out") throw new Paused()
     }

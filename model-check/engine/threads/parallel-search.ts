@@ -74,13 +74,13 @@ export class ParallelSearch implements Search {
   #task: Task | undefined
   /** The number of workers to which the task has been sent. */
   #recruited = 0
-  /** The progress at each level that the main thread has searched alone. */
+  /** Progress samples, one per level, from before any worker was recruited. They predict whether workers will help. */
   readonly #levels: Array<LevelSample> = []
   /** The workers' results, by thread, once the search has ended. */
   readonly #partials = new Map<number, PartialReport | undefined>()
   /** Replaces the threads' counterexamples with deterministic ones. */
   #first: FirstCounterexamples | undefined
-  /** A checkpoint error, which is thrown only after the results have been merged. */
+  /** A checkpoint error. It is held here, and thrown after the threads' results have been merged. */
   #failed: CheckpointFailed | undefined
   /** The error that prevented the workers from joining, if any. */
   #joinFailure: string | undefined
@@ -132,8 +132,8 @@ export class ParallelSearch implements Search {
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
     if (this.#isOver) return true
-    // Which thread hits an error first is a race, and a lost thread takes its results with it. In both cases, fall back
-    // to a single-threaded search.
+    // The search met an error or lost a worker, so fall back to a single-threaded search. With several threads, timing
+    // decides which error comes first. A lost worker's results are missing.
     const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
     throw new Fallback({ feature: "threads", text })
   }
@@ -153,12 +153,12 @@ export class ParallelSearch implements Search {
     }
   }
 
-  /** Whether an error of the main thread is reported as it is, without a single-threaded search to reproduce it. */
+  /** Whether to report a main thread's error immediately, instead of reproducing it in a single-threaded search. */
   #isFinal(error: unknown): boolean {
-    // A second search might not notice an impure function.
+    // Report an impure function immediately, because a second search might not detect it again.
     if (error instanceof ImpureFunction) return true
-    // To choose a canonical counterexample, the search keeps evaluating a property after its first violation. An
-    // ordinary search would stop evaluating it, and might never hit this error.
+    // If the search is collecting violating states for a canonical counterexample, the error may be spurious. An
+    // ordinary search stops evaluating a property at its first violation, and might never hit the error.
     const hasViolators = (this.#main.search.exploration.checks.violators?.size ?? 0) > 0
     return this.#workers.length === 0 && !hasViolators
   }
@@ -182,8 +182,8 @@ export class ParallelSearch implements Search {
   }
 
   /**
-   * Whether workers are recruited only if a forecast says that they will shorten the search. A resumed search makes no
-   * forecast: it has no timings of its earlier levels, and measuring new ones could use up most of its run.
+   * Whether to predict the speed-up before recruiting workers. A resumed search never does. It has no timings of its
+   * earlier levels, and measuring new ones could use up most of its run.
    */
   get #isForecast(): boolean {
     return this.#parallel.onlyIfFaster === true && this.#parallel.folder?.parts === undefined
@@ -198,8 +198,8 @@ export class ParallelSearch implements Search {
   }
 
   /**
-   * Whether the search is likely to be large enough for threads. Workers are recruited before they are needed, so that
-   * they have time to load the model.
+   * Whether it is time to recruit workers, because the search looks large enough. They are recruited before they are
+   * needed, so that they have time to load the model.
    */
   get #isDue(): boolean {
     const { distinct, queue } = this.#main.search.progress()
@@ -218,7 +218,7 @@ export class ParallelSearch implements Search {
     return queue >= transferSize * page && (distinct >= alone / 2 || 2 * queue >= distinct)
   }
 
-  /** Sends the task to as many further workers as are available. */
+  /** Starts more workers, as many as `available` allows, and sends them the search task. */
   #recruit(): void {
     const { available = () => Infinity, source, threads } = this.#parallel
     const wanted = threads.numbers.slice(this.#recruited, available() - 1)
@@ -252,7 +252,7 @@ export class ParallelSearch implements Search {
     const { barrier, search } = this.#main
     const { stopped } = this
     const isComplete = stopped === undefined || stopped === "violation" || stopped === "max-depth"
-    // If one thread's results are missing, the merged verdict could wrongly be `holds`.
+    // Give up if any thread's results are missing, because the merged verdict could wrongly be `holds`.
     const isLacking = barrier.ending === "error" || (isComplete && this.#others.length < this.#workers.length)
     const found = isLacking ? undefined : this.#found()
     if (found === undefined) return false
@@ -281,13 +281,13 @@ export class ParallelSearch implements Search {
     return true
   }
 
-  /** Prepares a search that is confined to the canonical paths to the violations of some properties. */
+  /** Creates a single-threaded search that follows only the canonical counterexample of each violated property. */
   *#alongCanonicalPaths(violated: ReadonlyArray<string>): Generator<undefined, ExplicitSearch | undefined> {
     const { exploration } = this.#main.search
     const { threads } = this.#parallel
     const memory = new Memory()
     memory.limit = this.#remainingOptions.memory ?? Infinity
-    // Account for the copies of the search trees.
+    // Charge the memory for copying each thread's search tree, at two words per state.
     memory.take(8 * exploration.counts.distinct)
     const trees = [this.#main.tree()]
     for (const thread of threads.numbers) {
@@ -305,7 +305,7 @@ export class ParallelSearch implements Search {
     })
   }
 
-  /** Prepares a repetition of the whole search on one thread. */
+  /** Creates a single-threaded search of the whole model, unless `isWorthIt` is false. */
   *#rerun(isWorthIt: boolean): Generator<undefined, ExplicitSearch | undefined> {
     yield
     // The parallel search has counted the states, so the visited set can be allocated at its final size.
@@ -313,7 +313,7 @@ export class ParallelSearch implements Search {
     return isWorthIt ? new ExplicitSearch(this.#model, { ...this.#remainingOptions, expectedStates }) : undefined
   }
 
-  /** The options for a follow-up search, with the remaining memory. */
+  /** The options for a second search. Its memory limit is whatever the parallel search has left over. */
   get #remainingOptions(): SearchOptions {
     const { memory = Infinity } = this.#options
     return { ...this.#options, memory: Math.max(1, memory - publishedTotal(this.#shared, "memoryBytes")) }
@@ -323,7 +323,7 @@ export class ParallelSearch implements Search {
     return [...this.#partials.values()].filter((partial) => partial !== undefined)
   }
 
-  /** The findings of all threads, with complete paths; `undefined` if a thread is lost. */
+  /** Collects the counterexamples and witnesses of all threads, with full paths. Undefined if a thread is lost. */
   #found(): PartialReport["found"] | undefined {
     this.#main.search.exploration.memory.lift()
     const all = []
@@ -402,8 +402,8 @@ export class ParallelSearch implements Search {
   }
 
   /**
-   * As {@link Search.report}. While the search runs, the report omits any counterexample or witness whose trace
-   * includes states of another thread.
+   * Returns the results so far. While the search runs, it omits any counterexample or witness whose trace passes
+   * through another thread's states.
    */
   report(): Report {
     const { search, traces } = this.#main

@@ -41,7 +41,7 @@ export class SearchThread {
   readonly #thread: number
   readonly #initial: number
   readonly #set: SharedSet
-  /** Whether the search's counterexamples can be made canonical: see `canonical-paths.ts`. */
+  /** Whether this search can choose counterexamples that do not depend on thread timing: see `canonical-paths.ts`. */
   readonly #isCanonical: boolean
   #hasStarted = false
   /** The memory usage that this thread last published, in bytes. */
@@ -131,22 +131,22 @@ export class SearchThread {
       : { ...progress, generated: progress.generated - this.#initial }
   }
 
-  /** Runs before each page: publishes this thread's progress, and updates its share of the memory limit. */
+  /** Runs before each page of states is expanded. It publishes this thread's progress, and updates its memory limit. */
   #beforePage(): void {
     const { counts: { distinct }, memory } = this.search.exploration
     if (!this.#hasStarted && this.#thread > 0 && distinct > 0) throw new ModelMismatch()
     this.#hasStarted = true
     if (this.checkpoints !== undefined) this.#betweenPages(this.checkpoints)
-    // Start collecting all violating states, among which the canonical counterexample is chosen. Do so at the first
-    // level at which workers could join, even if none joins. Joining depends on timing, which must not affect the
-    // counterexample.
+    // Start collecting all violating states, so that a canonical counterexample can be chosen among them. Start at the
+    // first level where workers could join, even if none does. Whether they join depends on timing, and timing must not
+    // affect the counterexample.
     if (this.#isCanonical && Atomics.load(this.#shared.words, Word.distinctBefore) >= this.#shared.sizes.alone) {
       this.search.exploration.checks.violators ??= new Map()
     }
     const isAlone = this.#shared.words[Word.workers] === 0
     if (isAlone) this.decidedAlone = this.search.found.size
-    // If levels have few states, publishing the progress costs more than the search itself. So until a worker joins,
-    // publish only if the memory usage has changed.
+    // Until a worker joins, publish the progress only if the memory usage has changed. With few states per level,
+    // publishing would cost more than the search itself.
     if (isAlone && memory.held === this.#held) return
     this.#held = memory.held
     publish(this.#shared, this.#thread, this.progress())
@@ -174,14 +174,14 @@ export class SearchThread {
     // The checkpoint number changes only at the end of a level, so all threads read the same one before they expand the
     // next level.
     const number = Atomics.load(words, Word.checkpoint)
-    // An idle thread must not write its part of the checkpoint until it is woken. The checkpoint records which workers
-    // take part, and the thread that ends the level may still be admitting some.
+    // Do not write the checkpoint while this thread is idle. The checkpoint records which workers take part, and the
+    // thread that ends the level may still be admitting some.
     if (number === checkpoints.number || this.barrier.isIdle) return
     checkpoints.write({ number, helpers: Atomics.load(words, Word.workers) })
     Atomics.store(words, Word.due, clock() + checkpoints.interval)
   }
 
-  /** Writes the checkpoint of a suspended search. All threads are between two pages, and none will take another. */
+  /** Writes the checkpoint of a suspended search. By now, every thread has finished its last page of states. */
   #finish(): void {
     const { words } = this.#shared
     // Write no checkpoint after a violation that ends the search. A search that resumes from an earlier checkpoint
@@ -195,7 +195,7 @@ export class SearchThread {
     this.checkpoints?.writer.close()
   }
 
-  /** The path to a state, in portable form. */
+  /** Returns the path to one of this thread's states, in a form that another thread can replay. */
   path(state: number): PortableTrace {
     return portableTraceTo(this.search.exploration, this.traces, state)
   }
