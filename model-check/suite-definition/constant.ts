@@ -84,8 +84,8 @@ const listOf = ({ elements, rest }: SchemaAST.Arrays): string => {
 }
 
 /**
- * A check, in the words of its `expected` annotation. That is a noun (`an integer`), or qualifies one (`a value greater
- * than 0`). Effect has no other annotation that tells the two apart in a user's check.
+ * Describes a check by its `expected` annotation, which is a noun (`an integer`) or a qualifier (`a value greater than
+ * 0`). Only the wording tells the two apart.
  */
 const wordsOf = (
   { annotations }: SchemaAST.Check<unknown>,

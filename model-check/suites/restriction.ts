@@ -6,12 +6,12 @@
 import { type AnyModel, variant } from "../../src/index.ts"
 import type { AnyState } from "../../src/model/actions/action.ts"
 
-/** Further guards, by action name. */
+/** Additional guards, by action name. */
 interface Guards {
   readonly [action: string]: (s: any, args: any) => boolean
 }
 
-/** Those actions of a model that have one of these guards, each with its guard added. */
+/** The actions that `guards` names, each with its guard added. A name that the model lacks is ignored. */
 export const guardedActions = ({ actions }: AnyModel, guards: Guards): AnyModel["actions"] =>
   Object.fromEntries(
     Object.entries(actions).filter(([name]) => Object.hasOwn(guards, name)).map(([name, action]) => {
@@ -29,7 +29,7 @@ export const guardedActions = ({ actions }: AnyModel, guards: Guards): AnyModel[
 export const stepsWhen = (model: AnyModel, why: string, assumption: string, guards: Guards): AnyModel =>
   variant(model, `${model.name}, ${why}`, () => ({ assumption, actions: guardedActions(model, guards) }))
 
-/** A model restricted to the steps that `allows` accepts. It sees only enabled steps. Reports state the `assumption`. */
+/** Removes each enabled step that `allows` rejects. Reports state the `assumption`. */
 export const restricted =
   (assumption: string, allows: (action: string, s: AnyState, args: any) => boolean) => (model: AnyModel): AnyModel =>
     variant(model, `${model.name}, restricted`, () => ({

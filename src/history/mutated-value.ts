@@ -37,7 +37,7 @@ export class MutatedValue extends Data.TaggedError("MutatedValue")<{
 
 /** The caveat of a verdict that rests on an object that could not be copied. */
 export const uncopiedCaveat = (uncopied: string): string =>
-  `This assumes that ${uncopied} has not changed, since it was recorded, in any part that the check uses. ` +
+  `This assumes that ${uncopied} has not changed since it was recorded, in any part that the check uses. ` +
   "It cannot be copied; record plain data instead."
 
 /** Describes the first object in a snapshot that could not be copied. */

@@ -96,13 +96,8 @@ export const readerWriterLock = (definition: {
     ["readers", "writers", "lease", "requests", "delay", "clock", "faults"],
     { lease: LEASE_KEYS },
   )
-  for (
-    const [name, count, minimum] of [["readers", readers, 0], ["writers", writers, 0], [
-      "requests",
-      requests,
-      1,
-    ]] as const
-  ) {
+  const counts = [["readers", readers, 0], ["writers", writers, 0], ["requests", requests, 1]] as const
+  for (const [name, count, minimum] of counts) {
     if (!Number.isSafeInteger(count) || count < minimum) {
       throw new InvalidDefinition({ reason: `${name} is ${count}; a reader–writer lock needs at least ${minimum}` })
     }

@@ -213,7 +213,7 @@ class Frontier {
     })
   }
 
-  /** Makes a call, with the client's own objects if it compares a mutated one by identity. */
+  /** Makes a call. If it compares a mutated object by identity, it is repeated on the originals. */
   #call<Inputs extends Array<unknown>, A>(call: (...inputs: Inputs) => A, ...inputs: Inputs): A {
     try {
       return call(...inputs)
@@ -531,7 +531,7 @@ export class OnlineJudge<Operation, Result> {
     const { frontier, watch, ...open } = this.#open.completed(process, _tag)
     if (this.#verdict.verdict !== "consistent") return
     const result = event._tag === "Ok" ? this.#recorded(this.#snapshots.of(event.result)) : undefined
-    // The partition was determined at the invocation, so a later change cannot affect it.
+    // `withoutQueries` also drops `part`. That was called at the invocation, so a later change cannot affect it.
     if (_tag !== "Failed") watch?.(withoutQueries(this.#object), answerOf(result))
     const isConsistent = frontier.take({ _tag, operation: open, result })
     if (frontier.hasReadMutated) this.#note("an object that is compared by identity")

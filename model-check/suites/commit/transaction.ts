@@ -22,7 +22,7 @@ export const outcomeFeatures = {
   abort: somewhere(({ decision }) => decision === "aborted"),
 }
 
-/** The pair of {@link outcomeFeatures} has no witness. */
+/** Excludes the pair of {@link outcomeFeatures} from pairwise coverage. */
 export const bothOutcomes = { "commit + abort": "Agreement rules out a run with both outcomes." }
 
 /** Whether a participant that voted yes decides in a step. */

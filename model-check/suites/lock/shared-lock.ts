@@ -1,6 +1,5 @@
 /**
- * The leases, scenarios and features of the semaphore and the reader–writer lock, which have the same server and
- * clients.
+ * The leases, scenarios and features that the suites of the semaphore and the reader–writer lock share.
  *
  * @module
  */

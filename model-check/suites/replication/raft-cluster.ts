@@ -88,7 +88,7 @@ const compacted: InitialDisks = {
 /** The second server has missed two terms. */
 const ahead = { term: 2, votedFor: "s1", log: [] }
 
-/** Unbounded duplication, without the rules that `resending` omits. */
+/** Unbounded duplication, without pipelining and empty heartbeats: see `resending`. */
 const repeating: Scenario = { ...duplicating, options: resending }
 
 /** Any server may crash, and no timer is restricted. Only the reduction of obsolete messages makes this tractable. */

@@ -22,7 +22,7 @@ export const serviceFeatures = {
     serversIn(s).some((name) => s.leftOf.crashRecovery[name] === 0 && s.status[name] === "up"),
 }
 
-/** The features of a service that servers can join. The last server joins, and receives the state. */
+/** Adds the feature `join`: the last server, which must not be in the first view, has received the state. */
 export const joinableFeatures = {
   ...serviceFeatures,
   join: (s: AnyState) => s.state[serversIn(s).toSorted().at(-1)!].sessions !== null,

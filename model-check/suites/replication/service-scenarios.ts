@@ -8,7 +8,7 @@ import type { Timing } from "../configuration-rows.ts"
 import { restricted } from "../restriction.ts"
 import { type Clients, clientsOf, type Workload } from "./workload.ts"
 
-/** The workload, faults and failure detector of a configuration. By default, nothing fails and the detector is perfect. */
+/** The workload, faults and failure detector of a configuration. The default is no faults and a perfect detector. */
 export interface ServiceScenario extends Timing, Workload {
   readonly detector?: DetectorKind | Detector
   readonly faults?: Faults
@@ -46,7 +46,7 @@ export const suspicionAnd = (fault: "crashRecovery" | "crashStop", of: ReadonlyA
   faults: { [fault]: { total: 1, of } },
 })
 
-/** The first client of a counter restarts. */
+/** The object is a counter, and the first client restarts. */
 export const clientRestarts = { counts: true, faults: { crashRecovery: { total: 1, of: ["c1"] } } }
 
 /** s2 joins s1, which then stops or restarts. No protocol can survive an earlier failure of the only copy. */

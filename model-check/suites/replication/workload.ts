@@ -65,7 +65,7 @@ const requestsOf = (
   ...range(1, readers).map(() => ({ operations: [READ], requests: reads })),
 ]
 
-/** The options that a workload gives a replicated service. */
+/** The options of a replicated service that depend on the workload. */
 export const workloadOptions = (constants: Clients, workload: Workload) => ({
   object: objectOf(workload),
   clients: requestsOf(constants, workload),

@@ -11,7 +11,7 @@ import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
 import { petersonPage } from "./peterson.page.ts"
 
-/** Checks only mutual exclusion, because the other invariants depend on the original meaning of the labels. */
+/** Checks only mutual exclusion, because the other invariants depend on what the labels mean in `Peterson`. */
 const mutualExclusion = ({ properties }: Model<Peterson>) => ({
   mutualExclusion: properties["mutualExclusion"],
 })

@@ -160,7 +160,7 @@ export const limited = { isWatched: true, bounds: tinyMessages, options: { limit
 
 /**
  * With unbounded duplication, each rejection stays in the network, and restarts replication in every later state. So
- * these configurations omit the two rules under which reordering causes rejections. `rejections-repeated`,
+ * these options turn off the two rules under which reordering causes rejections. `rejections-repeated`,
  * `slow-link-reordered` and the fuzzed configurations check those with duplication.
  */
 export const resending = { pipelining: false, emptyHeartbeats: false }

@@ -177,7 +177,8 @@ export class Statement extends Call {
     const { caller, connection: { network, remote }, request: { serial, stack } } = this
     if (!isInCycle) {
       if (this.#abort !== undefined) network.cancel(this.#abort)
-      return this.#abort = undefined
+      this.#abort = undefined
+      return
     }
     if (this.#abort !== undefined) return
     this.#abort = {
