@@ -6,7 +6,7 @@
  * arguments on which the instances agree, its outcome holds for all of them. Otherwise the group *splits* by the
  * argument that differs, and each subgroup is evaluated instead. Small subgroups are evaluated instance by instance.
  *
- * Splits and joint trees list their *members* as integers: an instance as its number, and group `n` as `−1 − n`.
+ * Splits and joint trees list their *members* as integers: an instance as its ID, and group `n` as `−1 − n`.
  *
  * @module
  */
@@ -27,8 +27,8 @@ const GROUP_BYTES = 1_200
 const MEMBER_BYTES = 24
 
 /**
- * Signals that an action failed when it ran for a whole group of instances, with proxies as arguments. The action is
- * then run for each instance with the real arguments. That gives the exact error, if there is one.
+ * Signals that an action threw or misused a proxy when it ran for a whole group of instances, with proxies as
+ * arguments. The action is then run for each instance with the real arguments. That gives the exact error, if any.
  */
 class CallFailed extends Error {}
 
@@ -43,7 +43,7 @@ interface Family {
 /** Instances of one action that are evaluated together. */
 export interface Group {
   readonly family: Family
-  /** The numbers of the action instances, in ascending order. */
+  /** The IDs of the action instances, in ascending order. */
   readonly instances: ReadonlyArray<number>
   readonly shared: SharedArguments
   /**
@@ -57,8 +57,8 @@ export interface Group {
    */
   readonly splits: Array<{ readonly part: Part; members?: ReadonlyArray<number> }>
   /**
-   * Whether the action has failed when it ran for the whole group. From then on, a miss in the group's decision tree is
-   * handled by evaluating each instance separately.
+   * Whether the action has thrown or misused a proxy while it ran for the whole group. If so, each instance is
+   * evaluated separately whenever the group's decision tree has no result.
    */
   hasFailed: boolean
 }
@@ -175,8 +175,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether an action instance must stay out of groups. A group's call does not check its arguments for mutation, or
-   * for dependence on insertion order. Class instances need the first check, and some other objects need the second.
+   * Whether an action instance must stay out of groups, because its arguments need a check that a group's call omits.
+   * Class instances must be checked for mutation, and some other objects for dependence on insertion order.
    */
   #needsOwnCall(instance: number): boolean {
     const args = this.#argumentsOf(instance)
@@ -198,7 +198,7 @@ export class InstanceGroups {
       instances,
       shared: new SharedArguments(all, family.root, transitions.copiesArguments[family.action] === true),
       call: transitions.calls.add({
-        // Attribute errors to the first instance. An error in the group's call applies to that instance too.
+        // Report errors under the first instance's name. An error in the group's call applies to that instance too.
         callee: transitions.instances[instances[0]].call.callee,
         steps: false,
         compute: () => this.#evaluate(group),
@@ -224,8 +224,8 @@ export class InstanceGroups {
         // Discard its return value.
         abandonIfPromise(returned)
       } catch (cause) {
-        // Rethrow a limit or a binding failure, because it would not recur. Any other error recurs when the action is
-        // called again with its real arguments.
+        // Rethrow `LimitReached` and `BindingFailed` now, because a second call would not throw them again. Other
+        // errors can wait: they recur when the action is called with its real arguments.
         if (cause instanceof LimitReached || cause instanceof BindingFailed) throw cause
         if (cause !== ABORT) return -1
       }

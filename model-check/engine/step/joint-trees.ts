@@ -45,8 +45,8 @@ interface Joined {
 }
 
 /**
- * Looks up the value of `field` on the path from a joint tree's root to the branch `last`. Returns -1 if the path does
- * not read that field. `value` is the value of `last.field`.
+ * Returns the value that `field` has on the path from a joint tree's root to the branch `last`, or -1 if the path does
+ * not read it. The path ends by reading `value` from `last.field`.
  */
 const valueOnPath = (field: number, last: Branch, value: number): number => {
   let found = value
@@ -62,7 +62,7 @@ const BRANCH_BYTES = 250
 /** The estimated size of each action instance in a branch, in bytes. */
 const INSTANCE_BYTES = 16
 
-/** The joint trees of one model, identified by number. */
+/** The joint trees of one model. Each tree has an integer ID. */
 export class JointTrees {
   /** The action instances that the last {@link walk} found, in ascending order. */
   instances: Int32Array<ArrayBuffer>
@@ -81,8 +81,8 @@ export class JointTrees {
   /** The value of `DecisionTrees.changes` at the last reset. If that counter has moved on, all nodes are stale. */
   #changes = -1
   /**
-   * How many more calls of {@link walk} will bypass the joint trees. This pause follows each reset, because rebuilding
-   * the nodes is wasted work while the decision trees keep changing.
+   * How many more calls of {@link walk} will bypass the joint trees. It is set whenever their nodes are discarded,
+   * because rebuilding the nodes is wasted work while the decision trees keep changing.
    */
   #cooldown = 0
   /** The nodes of all joint trees. Index 0 means "not built", and the empty node `NOTHING` is always present. */
@@ -126,7 +126,7 @@ export class JointTrees {
     this.#children = new ChildTable(memory)
   }
 
-  /** Adds an empty tree, and returns its number. */
+  /** Adds an empty tree, and returns its ID. */
   addTree(): number {
     this.#roots.push(0)
     this.#sizes.push(0)
@@ -396,8 +396,8 @@ export class JointTrees {
       return next !== 0
     }
     const group = this.#groups.group(member)
-    // If `next` is 0, the group's decision tree lacks this path, so the node cannot be built yet. But if the action has
-    // failed for the group, that tree will never grow. Add the group's instances one by one in that case.
+    // If `next` is 0, the group's decision tree lacks this path, so the node cannot be built yet. But once the group's
+    // call has thrown, that tree never grows again. Add the group's instances one by one in that case.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
@@ -406,8 +406,8 @@ export class JointTrees {
   }
 
   /**
-   * Adds a subgroup or an action instance to a node, after its group has split. The member's own decision tree first
-   * repeats reads that the group has already made. Skip those reads, using the values on the path to this node.
+   * Adds a subgroup or an action instance to a node, after its group has split. This member's decision tree starts with
+   * reads that the group has already made. Skip those reads: the path to the node gives their values.
    */
   #enter(joined: Joined, member: number, parent: Branch, value: number): boolean {
     const { trees } = this.#transitions.calls

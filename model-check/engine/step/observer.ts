@@ -22,8 +22,8 @@ export interface Labeller {
 }
 
 /**
- * Receives the events of a search. States are numbered from 0 in order of discovery, and action instances as in {@link
- * Transitions}. An observer must not call the model, because such a call could be paused.
+ * Receives the events of a search. State IDs start at 0, in order of discovery. An action instance is given as its
+ * index in {@link Transitions}. An observer must not call the model, because such a call could be paused.
  */
 export interface Observer {
   /**

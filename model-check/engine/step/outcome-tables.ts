@@ -1,6 +1,6 @@
 /**
  * Outcome tables: caches that hold the results of many action instances side by side, so that one look-up replaces many
- * walks of decision trees. An *outcome* is the number of a step's list of writes, or "disabled".
+ * walks of decision trees. An *outcome* is the ID of a step's list of writes, or "disabled".
  *
  * For example, all instances that deliver a message to one process read that process's state, and read nothing more if
  * the process does not expect the message. Instances that read the same fields share a table, with a row per
@@ -27,8 +27,8 @@ import type { Transitions } from "./transitions.ts"
 interface Table {
   readonly instances: ReadonlyArray<number>
   /**
-   * Bit masks, one per word of the state vector, that select the set elements taken by this table's action instances.
-   * Each new row starts with a copy of the masks, so that it skips no element at first.
+   * Bit masks, one per word of the state vector. They select each set element that is an argument of an action instance
+   * in this table. Each new row starts with a copy of the masks, so that it skips no element at first.
    */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
@@ -67,11 +67,13 @@ export class OutcomeTables {
   #tableOf = new Int32Array(0)
   /** For each action instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
-  /** For each action instance in a table: the columns of all instances in that table that take the same set element. */
+  /**
+   * For each action instance: the columns, in its table, of all instances with the same set element as their argument.
+   */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
   /**
    * Bit masks, one per word of the state vector, of the set elements that are never skipped. An element is included if
-   * some action instance takes it and has no table.
+   * it is the argument of an action instance that has no table.
    */
   #alwaysOpen: Int32Array<ArrayBuffer>
   /** For each action instance: 1 if its table's key includes all its reads, so that enabled steps can be cached too. */
@@ -109,7 +111,8 @@ export class OutcomeTables {
     this.#candidates = candidates
     this.#gather = gatherer([NO_TABLE, ...this.#tables.map(({ fields }) => runsOf(layout, fields))])
     this.#stride = layout.stride
-    // Reserve the fallback row at offset 0. Make it as long as the longest row, so that any column can be read in it.
+    // Reserve offset 0 for the fallback row, which stands in for any missing row. Make it as long as the longest row,
+    // so that every column exists in it.
     this.#used = this.#tables.reduce((max, table) => Math.max(max, lengthOf(table)), layout.stride + 1)
     this.#cells = memory.words(2 * this.#used).fill(-1, 0, layout.stride)
     this.#entered = new Int32Array(this.#tables.length + 1)
@@ -257,8 +260,8 @@ export class OutcomeTables {
   }
 
   /**
-   * Clears an action instance's set element from a row's mask, if the row shows that all instances with that element
-   * are disabled. The scan for enabled instances then skips it.
+   * Makes a row skip the set element that is this action instance's argument, by clearing it from the row's mask. Does
+   * nothing unless the row shows that all the table's instances for that element are disabled.
    */
   #close(instance: number, row: number): void {
     for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
@@ -267,8 +270,8 @@ export class OutcomeTables {
     const { instances, layout: { shift, word } } = this.#transitions
     const gate = instances[instance].elementFields[0]
     const at = row + word[gate]
-    // Clear only the lowest bit of the element's count, because the row applies only to a single copy. A count of two
-    // or more has a higher bit set, so the scan still finds the element then.
+    // Clear only the mask bit for the lowest bit of the element's count, because the row applies only to a single copy.
+    // A count of two or more has a higher bit set, so the scan still finds the element in such a bag.
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
@@ -344,7 +347,7 @@ export class OutcomeTables {
     return new Set(fieldsIn(trees.reads(instances[number].call.tree)).values().filter((field) => layout.isValue(field)))
   }
 
-  /** If an action instance takes a set element as an argument, sets that element's bits in the masks `open`. */
+  /** Marks an action instance's set element, if it has one, as not to be skipped: sets the element's bits in `open`. */
   #openGate(instance: number, open: Int32Array): void {
     const { elementFields: [gate] } = this.#transitions.instances[instance]
     if (gate === undefined) return

@@ -1,5 +1,5 @@
 /**
- * Outcomes: the writes of a step, and whether it is a fault. Equal outcomes share one number.
+ * Outcomes: the writes of a step, and whether it is a fault. Equal outcomes share one ID.
  *
  * @module
  */
@@ -9,12 +9,12 @@ import type { Memory } from "../memory.ts"
 
 /** The estimated size of an outcome in bytes, without its writes. */
 const OUTCOME_BYTES = 60
-/** The estimated size in bytes of each number in an outcome's writes. */
+/** The estimated size in bytes of each array entry in an outcome's writes. */
 const NUMBER_BYTES = 8
 
 /**
- * The writes of a step: `[field, number, field, number, …]`, sorted by field. A negative number `−n` adds `n` copies of
- * a bag element, so that an insertion need not read the old count.
+ * The writes of a step, as flat pairs of a field and its new content, sorted by field. The content is a value ID or an
+ * element count. A negative count `−n` adds `n` copies to a bag, so that an insertion need not read the old count.
  */
 export type Written = ReadonlyArray<number>
 
@@ -23,7 +23,7 @@ export const after = (before: number, number: number): number => number < 0 ? be
 
 /** A reusable buffer that collects the writes of a step in any order, and keeps them sorted by field. */
 export class Writes {
-  /** The writes so far. Only the first {@link length} numbers are valid. */
+  /** The writes so far. Only the first {@link length} entries are valid. */
   readonly list: Array<number> = []
   length = 0
 
@@ -32,13 +32,13 @@ export class Writes {
     return this
   }
 
-  /** The number written to a field, if any. */
+  /** The value ID or element count that is written to a field, if any. */
   get(field: number): number | undefined {
     const at = this.#indexOf(field)
     return at < this.length && this.list[at] === field ? this.list[at + 1] : undefined
   }
 
-  /** Writes a number to a field, replacing any earlier write. */
+  /** Writes a value ID or an element count to a field, replacing any earlier write. */
   set(field: number, number: number): void {
     const { list } = this
     const at = this.#indexOf(field)
@@ -73,7 +73,7 @@ export class Writes {
   }
 }
 
-/** Whether a list of writes is sorted by field, without duplicates. Only the first `length` numbers are checked. */
+/** Whether a list of writes is sorted by field, without duplicates. Only the first `length` entries are checked. */
 const isSorted = (list: Written, length: number): boolean => {
   for (let at = 2; at < length; at += 2) if (list[at - 2] >= list[at]) return false
   return true
@@ -109,7 +109,7 @@ export class Outcomes {
   readonly faults: Array<boolean> = [false]
 
   readonly #memory: Memory
-  /** Outcome numbers, keyed by the writes and the fault flag. */
+  /** Maps a step's writes and its fault flag to the outcome's ID. */
   readonly #numbers: NumberLists
 
   constructor(memory: Memory) {
@@ -117,11 +117,10 @@ export class Outcomes {
     this.#numbers = new NumberLists(memory)
   }
 
-  /** Interns an outcome, and returns its number. */
+  /** Interns an outcome, and returns its ID. */
   number({ length, list }: Writes, isFault: boolean): number {
     const bytes = OUTCOME_BYTES + NUMBER_BYTES * length
-    // Charge the memory before assigning a number. If the limit were hit afterwards, that number would have no entry in
-    // `lists`.
+    // Charge the memory before assigning an ID. Hitting the limit afterwards would leave the ID out of `lists`.
     this.#memory.take(bytes)
     // The fault flag is appended to the writes, so that it is part of the key.
     list[length] = Number(isFault)

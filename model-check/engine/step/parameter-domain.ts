@@ -39,7 +39,7 @@ const guarded = (label: string, others: Bound): Bound =>
     },
   })
 
-/** Evaluates the domain of a dependent parameter, and converts any exception into an error that names it. */
+/** Evaluates the domain of a dependent parameter. An exception becomes an error that names the parameter. */
 const evaluateDomain = (label: string, domainOf: (others: Bound) => unknown, others: Bound): unknown => {
   try {
     return domainOf(guarded(label, others))

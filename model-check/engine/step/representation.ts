@@ -1,5 +1,5 @@
 /**
- * Maps a state to its representative under a view: the equivalent state with the lowest numbers.
+ * Maps a state to its representative under a view: the equivalent state whose counters are lowest.
  *
  * It works on vectors. The counters in each value are extracted once, and each renumbering of a value is memoised, so a
  * state costs a few look-ups per field that can hold a counter.
@@ -31,7 +31,7 @@ interface Counters {
   readonly erases: boolean
   /**
    * Caches the renumbered versions of this value. The key encodes how much is subtracted from each counter. The cached
-   * result is the new value's interned number. For a set or bag element, it is the new element's field.
+   * result is the new value's ID. For a set or bag element, it is the new element's field.
    */
   readonly renumberings: Map<number | string, number>
 }
@@ -59,8 +59,8 @@ export class Representation {
   readonly #fields: Array<number> = []
   #examined = 0
   /**
-   * Caches the counters in each value, as `#counters[field][interned number of the value]`. A set or bag element has a
-   * field of its own, and uses only index 0.
+   * Caches the counters in each value, as `#counters[field][value ID]`. A set or bag element has a field of its own,
+   * and uses only index 0.
    */
   readonly #counters: Array<Array<Counters | undefined>> = []
 
@@ -179,8 +179,8 @@ export class Representation {
   }
 
   /**
-   * Renumbers the counters in one field, and returns the new value's interned number. For a set or bag element, it
-   * returns the new element's field instead. Returns `undefined` if nothing changes.
+   * Renumbers the counters in one field, and returns the new value's ID. For a set or bag element, it returns the new
+   * element's field instead. Returns `undefined` if nothing changes.
    */
   #renumber(field: number, number: number, { erases, renumberings, numbers }: Counters): number | undefined {
     let key: number | string = 0

@@ -93,7 +93,7 @@ export class Successors implements Batch {
   #next = 0
   /**
    * Whether the successors of a state are only partly listed, because the time slice ended during a call of the model.
-   * Until the rest are listed, the layout must not settle (move any fields).
+   * No field may move in the state vector until the rest are listed, so do not call `layout.settle`.
    */
   isPaused = false
   /** Whether the current state's successors have been copied from the clusters' look-up tables into the batch. */
@@ -178,8 +178,8 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
-      // Schedule the next rebuild before the tables' visit counters can overflow; each rebuild collects and resets
-      // them. If a decision tree changes, `#revalidate` schedules an earlier rebuild.
+      // The tables count their visits, and a rebuild collects and resets the counts. So schedule the next rebuild
+      // before a count can overflow. If a decision tree changes, `#revalidate` schedules an earlier one.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -381,8 +381,8 @@ export class Successors implements Batch {
         mask[field]
       let after = writes[write + 1]
       if (after < 0) {
-        // A bag count that was not seen before needs a new hash key. Adding one may reallocate `keyHi` and `keyLo`, so
-        // read them again.
+        // A new highest bag count needs a new fingerprint key. Adding that key may reallocate the arrays `keyHi` and
+        // `keyLo`, so read both again.
         after = layout.count(field, before - after)
         ;({ keyHi, keyLo } = layout)
       }

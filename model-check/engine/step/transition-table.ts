@@ -1,9 +1,9 @@
 /**
  * Transition tables: the decision trees of many action instances, compiled into one look-up.
  *
- * Instances that together read and write few fields form a *cluster*. The gathered bits of those fields index a table
- * whose entries list all the cluster's successors, each with its instance, outcome and fingerprint change. Entries are
- * filled lazily from the trees.
+ * Instances that together read and write few fields form a *cluster*. The values of those fields index a table. Each
+ * entry lists all the cluster's successors, with their instances, outcomes and fingerprint changes. Entries are filled
+ * lazily from the trees.
  *
  * Instances outside all clusters use their trees. These are the instances that depend on too many bits, and those that
  * are evaluated in groups (`instance-groups.ts`). An unclustered instance that ranges over the members of a set is
@@ -85,7 +85,7 @@ export class TransitionTable {
   #kernelCounts: Int32Array<ArrayBuffer>
   /** The value of `Transitions.epoch` at the last revalidation. Setting it to -1 marks the tables as stale. */
   #epoch = -1
-  /** The number of action instances that the table covers. Newer ones are added by the next revalidation. */
+  /** How many action instances have been added to the table. The next revalidation adds any newer ones. */
   #instances = 0
   /** For each instance: 1 if it is evaluated as part of a group (`instance-groups.ts`), and 0 if individually. */
   #isGrouped = new Uint8Array(0)
@@ -123,7 +123,7 @@ export class TransitionTable {
    * cluster's table lacks. The outcome tables are revalidated too. New instances join no cluster until the next
    * {@link rebuild}.
    *
-   * The layout must have settled, so that every field has a position.
+   * Call `layout.settle` first, so that every field has a position.
    */
   revalidate(): void {
     const { instances, layout } = this.#transitions
@@ -161,8 +161,8 @@ export class TransitionTable {
     const { layout, calls } = this.#transitions
     for (const cluster of this.clusters) this.#dissolve(cluster)
     /**
-     * Remembers which cluster was chosen for each set of fields. Each entry is stamped with the counter `changes`, and
-     * expires when that counter advances.
+     * Remembers which cluster was chosen for each set of fields. `changes` counts the updates to the clusters, and an
+     * entry is valid only until the next update.
      */
     const joined = new Map<string, readonly [group: Group, changes: number]>()
     let changes = 0
@@ -189,8 +189,8 @@ export class TransitionTable {
       const name = keyOfSet(fields)
       const [last, at] = joined.get(name) ?? []
       if (last !== undefined && at === changes) {
-        // Reuse the cluster that an earlier instance with the same fields chose, since no cluster has changed since.
-        // This saves much time, because thousands of instances may have the same fields.
+        // An earlier instance with the same fields chose this cluster, and no cluster has changed since. Reuse its
+        // choice. This saves much time, because thousands of instances may have the same fields.
         last.instances.push(number)
         return
       }
@@ -199,8 +199,8 @@ export class TransitionTable {
       for (const group of groups) {
         const union = denseBits(layout, group.fields.union(fields))
         const shared = denseBits(layout, group.fields.intersection(fields))
-        // If the instance shares no field with the group, adding it multiplies the number of table cells to fill. So a
-        // smaller size limit applies in that case.
+        // Apply a smaller size limit if the instance shares no field with the cluster. Adding such an instance
+        // multiplies the number of table cells to fill.
         if (union <= (shared > 0 ? CLUSTER_BITS : SMALL_BITS) && shared > maxShared) {
           best = group
           maxShared = shared

@@ -71,7 +71,7 @@ export interface CompileOptions extends CallContext {
   readonly memory?: Memory
   /** The seed of the fingerprints. */
   readonly seed?: number
-  /** Creates the interner, which numbers the values in the state. By default, the layout creates its own. */
+  /** Creates the interner, which gives each value in the state an ID. By default, the layout creates its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   /**
    * Creates a verifier that checks each result before it is memoised, for example for symmetry. By default, there is
@@ -105,7 +105,7 @@ export const compile = (
   return new Transitions(calls, model)
 }
 
-/** Whether stuttering steps cannot affect a property. They can affect liveness, by fulfilling a fairness obligation. */
+/** Whether a property is sure to ignore stuttering steps. Liveness is not: such a step may satisfy fairness. */
 const ignoresStutters = (property: Property): boolean =>
   property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
 
@@ -135,8 +135,8 @@ export class Transitions implements OutcomeMarshaller {
   reduced: ((outcome: number, words: Int32Array) => number) | undefined
 
   /**
-   * For each action, whether all objects in its arguments are private copies. Only then may proxies replace them,
-   * because no `===` in user code can tell the difference.
+   * For each action, whether all objects in its arguments are private copies. Proxies may replace only private copies:
+   * user code has no other reference to such a copy, so `===` cannot detect the replacement.
    */
   readonly copiesArguments: ReadonlyArray<boolean>
 
@@ -269,8 +269,8 @@ export class Transitions implements OutcomeMarshaller {
   }
 
   /**
-   * Whether every number that an outcome writes fits the current bit width of its field. A new value or a higher bag
-   * count may need a wider field, which it gets only when the layout next settles.
+   * Whether every value ID and count that an outcome writes fits the current bit width of its field. A new value or a
+   * higher bag count may need a wider field, and fields are widened only by the next `layout.settle`.
    */
   #fits(outcome: number, words: Int32Array): boolean {
     return this.outcomes[outcome].every((field, at, writes) => {
@@ -289,8 +289,8 @@ export class Transitions implements OutcomeMarshaller {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // Apply the original writes if the reduced ones have a value that is too wide for its field. That can happen only
-      // in the last step of a path, which the search may not have taken yet.
+      // Apply the writes that the state-space reduction chose. If one is too wide for its field, apply the original
+      // writes instead. That happens only in a path's last step, which the search may not have taken yet.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
@@ -328,7 +328,7 @@ export class Transitions implements OutcomeMarshaller {
   }
 
   /**
-   * Packs an initial state of the model into a vector, and settles the layout.
+   * Packs an initial state of the model into a vector. This may widen and move the layout's fields.
    *
    * @param index - the index of the initial state.
    * @throws a ModelError that names the state and the variable.
@@ -355,7 +355,7 @@ export class Transitions implements OutcomeMarshaller {
     return words
   }
 
-  /** Runs an action instance while its reads are recorded, and returns the number of its outcome. */
+  /** Runs an action instance while its reads are recorded, and returns the ID of its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, elementFields, call: { callee } } = instance
     // The instance is disabled if one of its set elements is absent. Read them through the recorder, so that the
@@ -384,7 +384,7 @@ export class Transitions implements OutcomeMarshaller {
   }
 
   /**
-   * Converts an action's return value to writes, and returns the number of that outcome. Use it within the
+   * Converts an action's return value to writes, and returns the ID of that outcome. Use it within the
    * {@link CallCache.run} in which the action was called.
    */
   outcomeOfUpdate(action: number, callee: ModelCall, returned: unknown): number {

@@ -29,7 +29,7 @@ interface StateNode {
   readonly path: ReadonlyArray<string>
   /** The last key of the path, as the model declared it: a number or a string. */
   readonly key: string | number
-  /** For a slot: its index. For a list: the indices of its slots, starting with the slot that holds its length. */
+  /** The indices of this node's slots. A single slot has one. A list has several, and the first holds its length. */
   readonly slots: Array<number>
   readonly parts: Map<string, StateNode>
 }
@@ -146,10 +146,7 @@ export class Updates {
     return this.#layout.valueField[slot] < 0 && !isIterable(update)
   }
 
-  /**
-   * Writes the list `items` to the slots in `list`. Each slot stores the length or one item. Slots that are not in
-   * `list` stay unchanged.
-   */
+  /** Writes a list value, `items`. Only the slots in `list` are written; each holds the length or one item. */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
     for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.numberOfPart(slot, items))
   }
@@ -173,9 +170,9 @@ export class Updates {
     const { name } = this.#layout.slots[slot]
     if (isIterable(update)) {
       const after = this.copies(slot, update)
-      // Replace the set by clearing its current members. This is safe even for elements that are discovered later.
-      // `readAll` tells the decision tree that the whole set was read, so the tree will test each new element too. The
-      // cached writes are thus never reused in a state that contains a new element.
+      // Replace the set by clearing its current members. These writes cannot clear an element that is discovered later,
+      // but that is safe. `readAll` tells the decision tree that the whole set was read, so the tree will test each new
+      // element too. The writes are thus never reused in a state that contains a new element.
       for (const element of [...this.#calls.recorder.readAll(0, slot), ...writes.fields()]) {
         if (this.#layout.slotOf[element] === slot && !after.has(element)) writes.set(element, 0)
       }

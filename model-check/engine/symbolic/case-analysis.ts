@@ -80,7 +80,7 @@ export class CaseAnalysis {
   readonly #splits: Array<Split> = []
   /** The values that the current case fixes, by field. A field that the check has not read yet is `ANY`. */
   #values = new Int32Array(0)
-  /** Counts how often the running check has needed a full state. Finding one is costly: it searches the whole set. */
+  /** Counts how often the running check has needed a full state. Finding one is costly: it traverses the whole set. */
   #completions = 0
   /** The full state that `#complete` found last. It is reused as long as it matches the requested fields. */
   #completed: State | undefined

@@ -46,7 +46,9 @@ export function* matches(
   let work = 0
   for (const whole of relations) {
     let total = 0
-    /** The relation and the set are traversed together. This counts the paths to each pair of their nodes, by level. */
+    /**
+     * Counts the paths that lead to each pair of a relation node and a set node, as `reached[level][relation][node]`.
+     */
     const reached: Array<Map<Relation, Map<number, number>> | undefined> = []
     const reach = (relation: Relation, node: number, paths: number): void => {
       if (relation.level === 0) {

@@ -147,8 +147,8 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // If the path has already read this field, follow only the branch for the same value. A repeated read arises when
-      // a function searches a set twice, and the tree later inserts the read of a new element into both searches.
+      // If the path has already read this field, follow only the branch for the same value. A path can read a field
+      // twice if a function queries a set twice: the tree later inserts the read of a new element into both queries.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {

@@ -45,8 +45,8 @@ const NODE_BYTES = 256
 const UNION = 0
 const DIFFERENCE = 1
 /**
- * The position of an edge that is not stored. A skipped level behaves like a node with a single edge, for the value 0.
- * That edge gets the position -2, so that advancing by one edge (two words) reaches the end position, 0.
+ * A dummy edge position for a level that a diagram skips. Such a level behaves like a node with a single edge, for the
+ * value 0. The position is -2 so that advancing by one edge (two words) gives 0, which serves as the end position.
  */
 const IMPLICIT = -2
 const NO_VALUE = 2 ** 30
@@ -105,7 +105,10 @@ export class Diagrams {
     return this.#nodes[NODE * node + END]
   }
 
-  /** Starts building a node. Call {@link edge} in ascending order of value, then {@link close} with the result. */
+  /**
+   * Starts building a node. Add its edges with {@link edge}, in ascending order of value. Then pass the position that
+   * this method returns to {@link close}.
+   */
   open(): number {
     return this.#top
   }
@@ -220,7 +223,7 @@ export class Diagrams {
 
   /**
    * Frees every node that is unreachable from the roots given to {@link protect} (mark and sweep). The surviving nodes
-   * keep their numbers.
+   * keep their IDs.
    */
   collect(): void {
     const used = this.#mark()

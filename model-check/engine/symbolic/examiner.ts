@@ -161,7 +161,7 @@ export class Examiner {
   /** Completes the trees of all actions, so that they have a result for every state of a set. */
   *actions(set: number): Task {
     const { instances } = this.#transitions
-    // Repeat until no instance is left, because evaluating an action can discover a set element and add instances.
+    // Evaluating an action can discover a set element, which adds instances. So repeat until none are added.
     for (let done = 0; done < instances.length;) {
       const added = instances.slice(done)
       done = instances.length
@@ -201,8 +201,8 @@ export class Examiner {
     const writing = (reads: (field: number) => boolean): ReadonlyArray<number> =>
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
-    // Evaluate each predicate on a real step first. A property counts as non-vacuous once its function has run, so the
-    // function must not run first on one of the hypothetical stuttering steps below.
+    // Evaluate each predicate on a real step, before the hypothetical stuttering steps below. A property counts as
+    // non-vacuous once its function has run, and a hypothetical step must not be the cause.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)
@@ -261,7 +261,7 @@ export class Examiner {
     this.undecided.set(property, READS_TOO_MUCH)
   }
 
-  /** Charges one unit of work to a property in `spent`. Above `budget`, the property is abandoned as undecided. */
+  /** Adds 1 to a property's count in `spent`. If the count exceeds `budget`, the property is abandoned as undecided. */
   #charge(property: string, spent: Map<string, number>, budget: number): void {
     const total = (spent.get(property) ?? 0) + 1
     spent.set(property, total)
@@ -269,8 +269,8 @@ export class Examiner {
   }
 
   /**
-   * Counts one evaluated case, and postpones the property if this check has had too many. Each binding of a property's
-   * parameters has its own checks, so many cheap bindings do not cause a postponement.
+   * Counts one evaluated case, and postpones the property if this check has had too many. The limit is per check, and
+   * each binding of a property's parameters has its own checks. Having many cheap bindings thus postpones nothing.
    */
   #countCase(check: Check, property: string): void {
     this.#charge(property, this.#caseCounts, PROPERTY_CASES)
@@ -361,8 +361,8 @@ export class Examiner {
   }
 
   /**
-   * Creates a check that tries a predicate on a stuttering step from each state. Unless all are accepted, it adds the
-   * predicate to `rejecting`. These steps are hypothetical, so a rejected one is not a violation.
+   * Creates a check that tries a predicate on a stuttering step from each state. The check adds the predicate to
+   * `rejecting` unless it accepts all these steps. A rejected step is not a violation, because it is hypothetical.
    */
   #stutterCheck(predicate: Predicate, rejecting: Set<Predicate>): Check {
     const { decidingResult, property, call } = predicate

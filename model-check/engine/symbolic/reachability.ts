@@ -47,7 +47,7 @@ class Totals {
   distinct = 0n
   /** For each action, how often its instances are enabled in the expanded states. It is computed after the search. */
   enabled: ReadonlyArray<number> = []
-  /** Counts the expanded states in which only stuttering steps, at least one, are enabled. Set after the search. */
+  /** Counts the expanded states that have steps, but only stuttering ones. It is computed after the search. */
   stuttering = 0
   /** The number of states that were found outside the constraint. */
   outside = 0
@@ -103,8 +103,8 @@ export class Reachability {
       varying: options.varying,
       trace: () => this.#errorTrace(),
     })
-    // Never abandon a decision tree for missing too often: here the trees are the transition relation. The limit on
-    // misses is relative to the number of states, so an infinite number disables it.
+    // Never abandon a decision tree for too many cache misses: here the trees are the transition relation. The misses
+    // that are allowed grow with the state count, so an infinite count removes the limit.
     transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
@@ -163,15 +163,15 @@ export class Reachability {
   }
 
   /**
-   * Retires the fully examined properties that have no counterexample or witness. Such a property is also added to
-   * `cleared` if its result holds for the whole state space.
+   * Stops evaluating the fully examined properties that have no counterexample or witness. If such a result holds for
+   * the whole state space, the property is added to `cleared`, which makes its verdict final.
    */
   #clear(isExamined: (property: Property) => boolean): void {
     const { examiner, totals: { outside, stopped } } = this
     for (const [name, property] of Object.entries(this.#model.properties)) {
       if (!isExamined(property) || !examiner.isOpen(name)) continue
       examiner.skipped.add(name)
-      // Under a constraint, a missing witness proves nothing: it may lie outside the constraint.
+      // If the constraint has excluded any state, a missing witness is not final: the witness may lie outside.
       if (stopped === undefined && (property.sought === "counterexample" || outside === 0)) this.cleared.add(name)
     }
   }
@@ -297,9 +297,9 @@ export class Reachability {
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The cubes that the last round fired to a fixed point, by label. The next round can start from just the states
-     * that new cubes add. It is undefined before the first round, and after a round in which a bag count exceeded its
-     * bound.
+     * The labels of the cubes that the last round fired to a fixed point. Those cubes cannot add a state, so the next
+     * round starts from the states that other cubes add. It is undefined before the first round, and after a round in
+     * which a bag count exceeded its bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -407,8 +407,8 @@ export class Reachability {
     }
     release()
     if (onlyTraces) throw new Error("internal error: the layers do not contain a state that saturation found")
-    // Drop the traces of earlier findings that this pass did not reach. This pass can stop at a smaller depth than an
-    // earlier one, if it finds a violation of a property that was postponed then.
+    // Drop the traces of earlier findings that this pass did not reach. This pass can stop at a smaller depth, if it
+    // finds a violation of a property that the earlier pass had postponed.
     for (const name of this.evidence.keys()) if (!examiner.findings.has(name)) this.evidence.delete(name)
     yield* this.#count(this.#expanded)
   }
@@ -418,8 +418,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // Use the number of paths as the cache version. The paths can change without changing in number, but only when a
-    // new field appears, and a new field discards all cached relations anyway.
+    // Use the path count as the cache version. The paths can change while their count stays the same, but only when a
+    // new field appears. A new field discards all cached relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }

@@ -42,8 +42,8 @@ class Frame {
   /** Whether a step was dropped because it exceeded `bound`. */
   overflowed = false
   /**
-   * The next level, at or below this one, that must be visited even if the diagram skips it. A skipped level has the
-   * value 0, and one of its `local` cubes may fire on that value.
+   * The highest level, at or below this one, that has a `local` cube that can fire on the value 0. A diagram skips the
+   * levels whose value is 0, but the traversal must still visit this one to fire that cube.
    */
   unskippable = 0
 

@@ -9,7 +9,7 @@ import { after, type Written } from "../step/outcomes.ts"
 import { Diagrams, EMPTY, ZEROS } from "./diagrams.ts"
 import { ANY } from "./relation.ts"
 
-/** A state: one number per field. Missing trailing fields are 0. In a *pattern*, a field may also be `ANY`. */
+/** A state: a value ID or count per field. Missing trailing fields are 0. In a *pattern*, a field may be `ANY`. */
 export type State = Int32Array
 
 /** The state after a step. */
@@ -80,13 +80,13 @@ export class StateSets {
     return state
   }
 
-  /** Searches a set for a state that matches a pattern. It visits each node at most once. */
+  /** Finds a state in a set that matches a pattern. It visits each node at most once. */
   find(set: number, pattern: State): State | undefined {
     const { diagrams, fieldAt } = this
     if (set === EMPTY || pattern.subarray(this.levelOf.length).some((value) => value > 0)) return undefined
     /**
-     * For each level, the next lower level at which the pattern needs a non-zero value. This prunes the search: a
-     * skipped level has the value 0, so an edge that skips a required level cannot match.
+     * For each level, the next lower level at which the pattern needs a non-zero value. An edge that skips that level
+     * gives it the value 0. Such an edge cannot match, so the traversal does not follow it.
      */
     const required = [0]
     for (let level = 0; level < fieldAt.length; level++) {
@@ -118,8 +118,8 @@ export class StateSets {
   }
 
   /**
-   * Widens the layout's fields, so that every state of the set can be packed into a vector. This is needed because
-   * saturation can produce higher bag counts than any call of the model has written.
+   * Widens the layout's fields, so that every state of the set can be packed into a vector. Saturation adds to bags
+   * without calling the model, so it can produce counts that the layout has not seen.
    */
   admit(set: number): void {
     const { diagrams } = this

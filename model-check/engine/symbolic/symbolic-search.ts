@@ -165,8 +165,8 @@ export class SymbolicSearch implements Search {
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The second search did not hit the error. There are two legitimate reasons: it stopped early, or it decided the
-      // failing property before it reached the failing state. In any other case, throw the original error.
+      // The second search did not hit the error. That is legitimate if it stopped early, or if it decided a property
+      // before reaching the state in which that property throws. In any other case, throw the original error.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -23,9 +23,9 @@ interface Edge {
 }
 
 /**
- * Reversing a variable order can move the steps to lower levels, which speeds up saturation. The order that groups
- * fields by process is reversed only if the gain exceeds this fraction. Unreversed, it has its own advantage: each
- * process's local state lies above the fields that are derived from it.
+ * The minimum gain, as a fraction, for reversing the variable order that groups fields by process. Reversal can move
+ * the steps to lower levels, which speeds up saturation. A small gain is not worth it, because the original order puts
+ * each process's local state above the fields that are derived from that state.
  */
 const WORTH_REVERSING = 0.15
 
@@ -141,13 +141,13 @@ const widthOf = ({ instances, calls: { trees } }: Transitions, order: ReadonlyAr
     connect(used, written)
   }
   /**
-   * For each cut between two levels, counts the fields below the cut that interact with a field above it. The counts
-   * are stored as differences, so a prefix sum recovers them.
+   * For each cut between two levels, counts the fields below the cut that interact with a field above it. This is a
+   * difference array: the count for cut `n` is the sum of entries 0 to `n`.
    */
   const below = new Int32Array(order.length)
   /**
-   * For each cut between two levels, counts the fields above the cut that interact with a field below it. The counts
-   * are stored as differences, so a prefix sum recovers them.
+   * For each cut between two levels, counts the fields above the cut that interact with a field below it. This is a
+   * difference array: the count for cut `n` is the sum of entries 0 to `n`.
    */
   const above = new Int32Array(order.length)
   for (const position of order.keys()) {

@@ -63,8 +63,8 @@ export class WarmUp {
     const { instances, outcomes, calls } = this.#transitions
     const changing: Array<number> = []
     if (!this.#predicates.isWithin(this.#sets.settled(state), 0)) return changing
-    // Settle the layout again: evaluating the constraint may have discovered a new set element. The element's field
-    // needs a position in the vector before `#gates` can index it.
+    // Pack the state again: evaluating the constraint may have discovered a new set element. Packing gives the
+    // element's field a position in the vector, which `#gates` needs in order to index it.
     const words = this.#sets.settled(state)
     for (; this.#gated < instances.length; this.#gated++) {
       this.#gates.add(instances[this.#gated].elementFields[0], this.#gated)

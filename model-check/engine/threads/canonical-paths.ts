@@ -48,8 +48,8 @@ const keyOf = (lo: number, hi: number): string => `${lo} ${hi}`
 
 /**
  * Creates a visited set that confines a search to some paths, by reporting every other state as already visited.
- * `paths` holds the fingerprints of the allowed states. The initial states are allowed too: they are the first
- * `initial` look-ups.
+ * `paths` holds the fingerprints of the allowed states. A search inserts its initial states first, so the first
+ * `initial` states are allowed too.
  */
 export const confinedTo = (paths: ReadonlySet<string>, initial: number): VisitedSet => {
   const seen = new Set<string>()
@@ -108,7 +108,7 @@ export class CanonicalPaths {
   /** The state vectors that have been recomputed so far, with one store per thread. */
   readonly #vectors: ReadonlyArray<VectorStore>
   /**
-   * Each thread numbers the action instances differently. `#instances[thread][id]` is the main thread's ID for that
+   * Each thread has its own IDs for the action instances. `#instances[thread][id]` is the main thread's ID for that
    * thread's instance `id`, or -1 until it is first needed.
    */
   readonly #instances: ReadonlyArray<Int32Array>
@@ -122,7 +122,7 @@ export class CanonicalPaths {
   readonly #fingerprint = new Int32Array(2)
   #distance: { readonly settled: number; readonly metric: Distance } | undefined
 
-  /** @param trees - the search tree of each thread, indexed by thread number. */
+  /** @param trees - the search tree of each thread, indexed by thread ID. */
   constructor(exploration: Exploration, trees: ReadonlyArray<SearchTree>, memory: Memory) {
     const { layout } = exploration.transitions
     this.#exploration = exploration
@@ -219,14 +219,14 @@ export class CanonicalPaths {
 
   /**
    * Takes a step from a rebuilt state, and writes the successor to position `vector` of `store`. Returns false if the
-   * action instance is disabled. It settles the layout, so fields may move.
+   * action instance is disabled. The step may widen and move the layout's fields.
    */
   #step({ state, thread }: StateId, instance: number, store: VectorStore, vector: number): boolean {
     const { calls, transitions } = this.#exploration
     const layout = this.#layout
     const source = this.#vectors[thread]
-    // A function without a decision tree reuses its last result until `slice.done` is called. Call it now, because that
-    // result may belong to another state.
+    // Call `slice.done` to drop the cached results of the functions that have no decision tree. Such a function would
+    // otherwise reuse its last result, which may belong to another state.
     calls.slice.done(0)
     const outcome = transitions.outcome(instance, source.chunk(state), source.base(state))
     layout.settle()

@@ -42,7 +42,7 @@ export class LevelBarrier {
   #level = 1
   #isIdle = false
 
-  /** @param thread - the thread's number; the main thread is 0. */
+  /** @param thread - the thread's ID; the main thread is 0. */
   constructor({ runFolder, sizes: { alone, transferSize, page }, words }: SharedMemory, thread: number) {
     this.#hasCheckpoints = runFolder !== undefined
     this.#words = words
@@ -91,8 +91,8 @@ export class LevelBarrier {
   }
 
   /**
-   * Whether this thread is idle. The flag is cleared only when this thread notices that it has been woken, so the other
-   * threads may already be in the next level.
+   * Whether this thread is idle. The flag stays true until this thread notices that it has been woken. So it can still
+   * be true when the other threads are already in the next level.
    */
   get isIdle(): boolean {
     return this.#isIdle
@@ -117,8 +117,8 @@ export class LevelBarrier {
   }
 
   /**
-   * Reserves a thread that is idle in this level, in order to send it states. Returns the thread's number, or -1 if
-   * none is idle. The caller must then wake the reserved thread with {@link feed}.
+   * Reserves a thread that is idle in this level, in order to send it states. Returns the thread's ID, or -1 if none is
+   * idle. The caller must then wake the reserved thread with {@link feed}.
    */
   claim(): number {
     const words = this.#words

@@ -1,7 +1,7 @@
 /**
  * Parallel search. It starts on one thread, and others join at the end of a level once there are many states.
  *
- * Each thread stores the states that it finds, under its own numbering; only the visited set is shared. Each level ends
+ * Each thread stores the states that it finds, under its own state IDs; only the visited set is shared. Each level ends
  * in a barrier, so counts, depths, verdicts and trace lengths do not depend on the number of threads. The threads may
  * find any of several shortest counterexamples, so one is chosen at the end: see `first-counterexamples.ts`.
  *
@@ -132,8 +132,8 @@ export class ParallelSearch implements Search {
     this.#isOver = this.#conclude()
     if (this.#failed !== undefined) throw this.#failed
     if (this.#isOver) return true
-    // The search met an error or lost a worker, so fall back to a single-threaded search. With several threads, timing
-    // decides which error comes first. A lost worker's results are missing.
+    // Fall back to a single-threaded search after an error, because thread timing decides which error comes first. Also
+    // fall back after losing a worker, because its results are missing.
     const text = barrier.ending === "error" ? "the parallel search met an error" : "a worker thread was lost"
     throw new Fallback({ feature: "threads", text })
   }
@@ -157,8 +157,8 @@ export class ParallelSearch implements Search {
   #isFinal(error: unknown): boolean {
     // Report an impure function immediately, because a second search might not detect it again.
     if (error instanceof ImpureFunction) return true
-    // If the search is collecting violating states for a canonical counterexample, the error may be spurious. An
-    // ordinary search stops evaluating a property at its first violation, and might never hit the error.
+    // Repeat the search if it kept evaluating a violated property in order to choose a canonical counterexample. An
+    // ordinary search stops evaluating a property at its first violation, and might never hit this error.
     const hasViolators = (this.#main.search.exploration.checks.violators?.size ?? 0) > 0
     return this.#workers.length === 0 && !hasViolators
   }
