@@ -140,7 +140,7 @@ export interface Growing {
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
-  /** Set if duplicates of one element pile up in the variable. It is the highest count at the deepest level. */
+  /** Set if duplicates of one element pile up in the variable: the most copies in a state of the deepest level. */
   readonly copies?: number
 }
 
@@ -235,8 +235,8 @@ export type Unaudited =
   /** The search resumed from a checkpoint of `states` states, and compared only `audited` of them with the model. */
   | { readonly kind: "checkpoint"; readonly states: number; readonly audited: number }
   /**
-   * The insertion order of these variables varies. The calls made before that was discovered needed another audit, but
-   * a limit cut it short.
+   * The insertion order of these variables was found to vary during the search. All earlier calls then needed another
+   * audit, but a limit ended that audit early.
    */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
   /**

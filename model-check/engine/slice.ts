@@ -51,7 +51,7 @@ export class Slice {
   /** The number of calls that may still skip the deadline check before the clock is read again. */
   #unwatched = 0
 
-  /** Whether `unit` is the current unit of work. A restarted unit keeps its number. */
+  /** Whether `unit` is the current unit of work. A restarted unit keeps its ID. */
   isCurrent(unit: number): boolean {
     return unit === this.unit && unit >= 0
   }

@@ -20,7 +20,7 @@ export class LazyPermutation {
    * Permutations that differ only within classes are equivalent, so only one of them is tried. Set by {@link start}.
    */
   classes: Int32Array | undefined
-  /** Whether some choice had enough options to justify a search for symmetric names (see {@link classes}). */
+  /** Set once a choice has many options. It is then worth finding the interchangeable names (see {@link classes}). */
   isWide = false
 
   readonly #group: SymmetricNames["group"]
@@ -106,8 +106,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Chooses the images of the names in a value that was read. The names of one class are interchangeable, so only the
-   * assignment with ascending images is tried.
+   * Chooses images for the names in a value that was read. Interchangeable names get their images only in ascending
+   * order, because all other orders are equivalent.
    */
   chooseImagesOfRead(names: ReadonlyArray<number>): void {
     const { classes, images } = this
@@ -120,8 +120,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // Map all interchangeable names of one class before starting on the next class. Each choice leaves some higher
-      // images unused for the rest of its class, and another class must not take them first.
+      // Map all names that are interchangeable with `first` before any other name. Each choice leaves enough higher
+      // images for the rest of these names, and another name could otherwise use one up.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }
@@ -147,7 +147,7 @@ export class LazyPermutation {
     }
   }
 
-  /** Whether `name` is still unmapped, and belongs to the class of interchangeable names that starts with `first`. */
+  /** Whether `name` is still unmapped, and is interchangeable with `first`. */
   #isOpen(name: number, first: number | undefined): boolean {
     return this.images[name] === UNASSIGNED && this.classes?.[name] === first
   }

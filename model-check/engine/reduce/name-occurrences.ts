@@ -29,9 +29,9 @@ const WORD_VALUE = 1
 /** In a record of `#contents`, the sums start at this offset. Each kind of {@link Sum} has one integer per name. */
 const HEAD = 2
 
-/** Tells `sum` to add up the low 32 bits of each name's signatures, over all fields of the state. */
+/** Tells `sum` to hash the places in which each name occurs in the state. This selects the hash's low 32 bits. */
 export const SUM_LO = 0
-/** Tells `sum` to add up the high 32 bits of each name's signatures, over all fields of the state. */
+/** Tells `sum` to hash the places in which each name occurs in the state. This selects the hash's high 32 bits. */
 export const SUM_HI = 1
 /** Tells `sum` to count, for each name, the fields in which it occurs together with other names. */
 export const SUM_SHARED = 2
@@ -96,8 +96,8 @@ export class NameOccurrences {
   /** For each name, the size of its group. */
   readonly #sizes: Int32Array
   /**
-   * For each fact, the index of its occurrence in `#occurrences`, or {@link NEUTRAL} or {@link UNKNOWN}. A fact's entry
-   * is at `keyBase[field] + number`.
+   * Finds the entry of `#occurrences` for a field that holds `number`. The entry's index is stored at
+   * `keyBase[field] + number`. If there is no entry, {@link NEUTRAL} or {@link UNKNOWN} is stored there.
    */
   #numberOf = new Int32Array(1_024)
   readonly #occurrences: Array<Occurrence | undefined> = [undefined]
@@ -112,9 +112,9 @@ export class NameOccurrences {
   #isElement = new Uint8Array(0)
   #settled = -1
   /**
-   * Gives each word of the vector an ID, for use in cache keys. A word gets a new ID when its list in `#values`
-   * changes, which invalidates its cache entries. A new set element needs no new ID, because its bits are 0 in all
-   * cached values.
+   * Gives each word of the vector an ID, for use in cache keys. When a variable's field enters or leaves a word, the
+   * word gets a new ID, which invalidates its cache entries. A new set element needs no new ID, because its bits are 0
+   * in all cached values.
    */
   #wordIds = new Int32Array(0)
   #lastWordId = 0
@@ -239,7 +239,7 @@ export class NameOccurrences {
   /** Returns the index of the record in `#contents` for this word and value, adding the record if it is new. */
   #numberOfContent(word: number, content: number): number {
     // A zero word can be skipped only if it holds nothing but set elements, for which 0 means "absent". For a variable,
-    // 0 is the number of a value, which may contain names.
+    // 0 is the ID of a value, and that value may contain names.
     if (content === 0 && this.#values[word].length === 0) return 0
     const length = this.#recordLength
     const wordId = this.#wordIds[word]
@@ -254,7 +254,8 @@ export class NameOccurrences {
   }
 
   /**
-   * Sums each name's signatures for a new value of a state word. Caches the sums in a record, and returns its index.
+   * Hashes where each name occurs in a new value of a state word. Appends the hashes to the cache `#contents`, and
+   * returns their index there.
    */
   #add(word: number, content: number): number {
     const occurrences = this.#collectWord(word, content, [])
@@ -382,8 +383,8 @@ export class NameOccurrences {
       }
     }
     this.#values = values
-    // A field with only one possible value takes no bits, and is the same in every state. Ignore these constant fields
-    // if every permutation leaves them unchanged as a whole.
+    // A field with only one possible value has no bits, and is the same in every state. If every permutation maps these
+    // constant fields onto each other, they cannot tell names apart, so ignore them.
     const occurrences: Array<Occurrence> = []
     for (const field of constants) this.#collectField(field, 0, occurrences)
     if (!this.#isSymmetric(occurrences)) { for (const field of constants) values[word[field]]?.push(field) }

@@ -2,7 +2,7 @@
  * Dropping an obsolete message is unsound if some function of the model reads it. This module detects such reads.
  *
  * A function may have run before the message was dropped, or even before it was first sent. So all reads of messages
- * are remembered, including the patterns of searches. Each new read is compared with the dropped messages, and each
+ * are remembered, including the patterns of queries. Each new read is compared with the dropped messages, and each
  * newly dropped message with the reads.
  *
  * @module
@@ -27,7 +27,7 @@ export class ObsoleteReaders implements TableListener {
   readonly #slot: number
   /** Remembers which function first read each message. The key is the message's field. */
   readonly #fields = new Map<number, string>()
-  /** Remembers which function first searched the messages for each pattern. The key is the search's ID. */
+  /** Remembers which function first queried the messages with each pattern. The key is the query's ID. */
   readonly #searches = new Map<number, string>()
 
   /** @param nameOf - describes a function for the report. */
@@ -79,7 +79,7 @@ export class ObsoleteReaders implements TableListener {
     })
   }
 
-  /** Records the reads and searches of one call. `log` has the format of `Recorder.log`. */
+  /** Records the reads and pattern queries of one call. `log` has the format of `Recorder.log`. */
   #note(log: ReadonlyArray<number>, reader: () => string): void {
     for (let at = 0; at < log.length; at += 2) {
       const read = log[at]

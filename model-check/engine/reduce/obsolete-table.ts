@@ -17,14 +17,14 @@ import { abandonIfPromise } from "../../../src/model/user-code.ts"
 import type { CallCache } from "../memo/call-cache.ts"
 import { HypotheticalCall } from "../memo/hypothetical-call.ts"
 
-/** Marks a cell of the table that has not been evaluated yet. */
+/** It is not known yet whether the message is obsolete in this local state. */
 export const UNKNOWN = 0
-/** Marks a cell of the table: the message is not obsolete in this local state. */
+/** The message is not obsolete in this local state. */
 const LIVE = 1
-/** Marks a cell of the table: the message is obsolete in this local state. */
+/** The message is obsolete in this local state. */
 export const OBSOLETE = 2
 
-/** The estimated size of a row in bytes, without its cells. */
+/** The estimated overhead per local state, in bytes. Each message adds one byte to that. */
 const ROW = 250
 /** The estimated size of an edge, in bytes. */
 const EDGE = 40
@@ -56,7 +56,7 @@ export class ObsoleteTable {
   readonly #listener: TableListener
   /** The field of the message in each column. */
   readonly #messages: Array<number> = []
-  /** The row of cells of each local state. */
+  /** For each local state, the status of each message: `UNKNOWN`, `LIVE` or `OBSOLETE`. */
   readonly #rows: Array<Uint8Array> = []
   /** The outgoing edges of each local state. */
   readonly #edges: Array<Array<Edge>> = []

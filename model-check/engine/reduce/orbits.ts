@@ -169,7 +169,7 @@ export class Orbits {
     while (this.#refine())
     const cell = this.#targetCell()
     if (cell === undefined) return this.#visitLeaf()
-    // If swapping two names leaves the state unchanged, both lead to the same fingerprints. Try only one of them.
+    // Skip a name if swapping it with an earlier one leaves the state unchanged. It would give the same fingerprints.
     const candidates = cell.filter((other, at) => !cell.slice(0, at).some((one) => this.#isAutomorphism(one, other)))
     const before = this.#rank.slice()
     for (const first of candidates) {
@@ -191,7 +191,7 @@ export class Orbits {
       let allLo = 0
       let allHi = 0
       for (let index = 0; index < names.length; index++) {
-        // If only one name occurs in this field, there are no other names to refine by, so the rank is left out.
+        // Ranks serve to tell a name's neighbours apart. A name that is alone in its field has none, so omit the rank.
         const place = names.length === 1 ? 0 : rank[names[index]]
         allLo += mix(lo[index], place)
         allHi += mix(hi[index], place)

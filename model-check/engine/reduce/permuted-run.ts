@@ -15,8 +15,8 @@ import { decodeSearch, encodeSearch, isCovered, type ReadSet, sideOf } from "./r
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
- * Ends the list of matches of a pattern search in the memo. The memo stores that list as a chain of labelled edges.
- * Each match adds an edge labelled with its field, which is 0 or more. A match with `n > 1` copies adds a second edge,
+ * Ends the list of matches of a pattern query in the memo. The memo stores that list as a chain of labelled edges. Each
+ * match adds an edge labelled with its field, which is 0 or more. A match with `n > 1` copies adds a second edge,
  * labelled `-n`. So -1 is free to mark the end.
  */
 const END = -1
@@ -25,11 +25,11 @@ const END = -1
 const READ = 0
 /** Each entry of `#trail` records one read. The read's result is at this offset. */
 const NUMBER = 1
-/** Each entry of `#trail` records one read. This offset holds how many names the permutation had mapped after it. */
+/** Each entry of `#trail` records one read. This offset holds how many names were mapped once the read was done. */
 const DEPTH = 2
 /** Each entry of `#trail` records one read. This offset holds the memo node that the read led to. */
 const NODE = 3
-/** Each entry of `#trail` records one read. This offset holds the value of `PermutedRun.items` after it. */
+/** Each entry of `#trail` records one read. This offset saves the counter `PermutedRun.items` after the read. */
 const ITEMS = 4
 /** The length of an entry of `#trail`. */
 const STEP = 5
@@ -41,8 +41,9 @@ export class PermutedRun implements StateOverride {
   /** The node that the last evaluation reached in the trie of earlier calls (`run-memo.ts`). */
   node = 0
   /**
-   * Counts how many of the entries in `ReadSet.items` the last run used. It is -1 if the run read an element that is
-   * not listed there, because an earlier pattern search covers it.
+   * Counts the entries of `ReadSet.items` that the last run used. If it used all of them, the symmetry check can be
+   * reused in other states. The count is -1 if the run read an element that has no entry, because an earlier pattern
+   * query covers it.
    */
   items = 0
 
@@ -56,15 +57,15 @@ export class PermutedRun implements StateOverride {
   /** The permutation of the current run. Absent if the run is on the unpermuted states. */
   #permutation: LazyPermutation | undefined
   /**
-   * Caches the values that the current run has read. Each possible read has two words: the number of the last run that
-   * made the read, and the value that the read returned.
+   * Caches the values that the current run has read. Each possible read has two words: the ID of the last run that made
+   * the read, and the value that the read returned.
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The pattern searches that the current run has made, each encoded by `encodeSearch`. */
+  /** The pattern queries that the current run has made, each encoded by `encodeSearch`. */
   readonly #searched: Array<number> = []
   /**
-   * Records the reads of this run, up to its first pattern search. The run for the next permutation usually starts with
+   * Records the reads of this run, up to its first pattern query. The run for the next permutation usually starts with
    * the same reads, and copies their results from here.
    */
   readonly #trail: Array<number> = []
@@ -137,7 +138,7 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#searched, read)) {
-      // No pattern search has covered this field, so read it. A covered field needs no read: the search cached all
+      // No pattern query has covered this field, so read it. A covered field needs no read: the query cached all
       // present elements in `#shown`, so any other element is absent.
       try {
         number = this.#read(read)
@@ -152,11 +153,11 @@ export class PermutedRun implements StateOverride {
     return number
   }
 
-  /** Runs a pattern search of a set or bag in the permuted state, and caches the count of each matching element. */
+  /** Queries a set or bag of the permuted state by pattern, and caches the count of each matching element. */
   search(side: Side, search: number): void {
     try {
       if (!this.#searched.includes(encodeSearch(side, search))) this.#search(encodeSearch(side, search))
-      // The search has put all present elements into `#shown`. Record the other matching elements as absent.
+      // The query has cached the matches that are present in `#shown`. Cache all other matches as absent.
       for (const field of this.#recorder.searches[search].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }
@@ -165,12 +166,12 @@ export class PermutedRun implements StateOverride {
     }
   }
 
-  /** The symmetric names that occur in the pattern of a search, or in the path of the set or bag that is searched. */
+  /** Lists the symmetric names in a query of a set or bag: those in its pattern, and those in the variable's path. */
   namesIn(search: number): ReadonlyArray<number> {
     return this.#imagesOf(search).names
   }
 
-  /** Permutes the names in a pattern search, both in its pattern and in its slot. Returns the permuted search's ID. */
+  /** Permutes the names in a query of a set or bag, in its pattern and its slot. Returns the permuted query's ID. */
   searchUnder(search: number, permutation: Permutation): number {
     const images = this.#imagesOf(search)
     const known = images.names.length === 0 ? search : images.get(permutation)
@@ -225,8 +226,8 @@ export class PermutedRun implements StateOverride {
     this.#show(read, number)
     this.#memo.set(this.node, READS, read)
     this.node = this.#memo.next(this.node, number)
-    // Record the read in `#trail`, for the next run to copy. Pattern searches cannot be copied, so recording stops at
-    // the run's first search.
+    // Record the read in `#trail`, for the next run to copy. Pattern queries cannot be copied, so recording stops at
+    // the run's first query.
     if (permutation !== undefined && this.#searched.length === 0) {
       const trail = this.#trail
       const at = this.#trailLength
@@ -248,7 +249,7 @@ export class PermutedRun implements StateOverride {
       search = this.searchUnder(search, permutation.preimages)
     }
     const found = this.#reads.members(side, search)
-    // Permute the names of all matches in one call. Otherwise interchangeable matches would be tried in every order.
+    // Choose images for the names of all matches at once, so that interchangeable names are tried in only one order.
     if (found.length > 0) permutation?.chooseImagesOfRead(this.#namesInAll(found))
     const members = found.map((field) => {
       const image = permutation === undefined ? field : facts.field(field, permutation.images)

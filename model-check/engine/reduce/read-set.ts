@@ -1,25 +1,26 @@
 /**
- * Collects what one equivariance proof reads from the unpermuted states: fields, and pattern searches of sets and bags.
- * The *side* of a read is 0 for the state before a step, and 1 for the state after it.
+ * Collects what the symmetry check of one call reads from the unpermuted states. It reads fields, and queries sets and
+ * bags by pattern; the code calls such a query a `search`. The *side* of a read is 0 for the state before a step, and 1
+ * for the state after it.
  *
- * A pattern search counts as one item, however many elements match it. Only at the end is it expanded into one read per
- * element, for the decision tree. So the proof need not be repeated if it discovers a new element itself.
+ * A query counts as one item, however many elements match it. Only at the end is it expanded into one read per element,
+ * for the decision tree. So the check need not be repeated if it discovers a new element itself.
  *
  * @module
  */
 import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Encodes a pattern search for `Recorder.log`. The result is negative, to distinguish it from the read of a field. */
+/** Encodes a pattern query for `Recorder.log`. The result is negative, to distinguish it from the read of a field. */
 export const encodeSearch = (side: Side, search: number): number => -1 - (2 * search + side)
-/** Returns the ID of the pattern search that {@link encodeSearch} has encoded. */
+/** Returns the ID of the pattern query that {@link encodeSearch} has encoded. */
 export const decodeSearch = (encoded: number): number => (-1 - encoded) >> 1
-/** Which state a read or a pattern search refers to: 0 for the state before a step, and 1 for the state after it. */
+/** Returns 0 if an encoded read or query refers to the state before a step, and 1 for the state after it. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
 
 /**
- * Whether a pattern search has already examined the set or bag element that `read` refers to. `searched` lists the
- * searches, each encoded by {@link encodeSearch}.
+ * Whether a pattern query has already examined the set or bag element that `read` refers to. `searched` lists the
+ * queries, each encoded by {@link encodeSearch}.
  */
 export const isCovered = (
   recorder: Recorder,
@@ -36,13 +37,13 @@ export const isCovered = (
 }
 
 /**
- * Collects the read set of one equivariance proof. It reads the unpermuted states that the recorder has loaded, and
- * lists each field and pattern search that the proof uses.
+ * Lists the field reads and pattern queries on which the symmetry check of one call depends. They refer to the
+ * unpermuted states that the recorder has loaded.
  */
 export class ReadSet {
   /**
-   * The reads and pattern searches of this proof, in order, encoded as in `Recorder.log`. A read of a set or bag
-   * element is omitted if an earlier search has examined that element.
+   * The reads and pattern queries of this symmetry check, in order, encoded as in `Recorder.log`. A read of a set or
+   * bag element is omitted if an earlier query has examined that element.
    */
   readonly items: Array<number> = []
 
@@ -50,14 +51,14 @@ export class ReadSet {
   readonly #layout: Layout
   readonly #searched: Array<number> = []
   /**
-   * Keeps duplicates out of `items`. For each possible read, it holds the ID of the last proof that made it. A negated
-   * ID means that the read is not in `items`, because a pattern search already covers it.
+   * Keeps duplicates out of `items`. For each possible read, it holds the ID of the last symmetry check that made the
+   * read. The ID is negated if the read was left out of `items`, because a pattern query already covered it.
    */
   #listedIn: Int32Array<ArrayBuffer>
-  /** Keeps duplicates out of the recorder's log. For each read, it holds the ID of the last proof that logged it. */
+  /** Keeps duplicates out of the recorder's log. Maps each read to the ID of the last symmetry check to log it. */
   #loggedIn: Int32Array<ArrayBuffer>
   /**
-   * Caches the result of each pattern search in this proof: the fields of the members that it found. The keys come from
+   * Caches the fields that each pattern query has found in this symmetry check. The keys come from
    * {@link encodeSearch}.
    */
   readonly #members = new Map<number, ReadonlyArray<number>>()
@@ -70,7 +71,7 @@ export class ReadSet {
     this.#loggedIn = layout.memory.words(64)
   }
 
-  /** Empties the read set for the next equivariance proof. */
+  /** Empties the read set, for the symmetry check of the next call. */
   clear(): void {
     // `#proof` is stored in 32-bit words, so restart the count before it overflows.
     if (++this.#proof === 2 ** 30) {
@@ -82,7 +83,7 @@ export class ReadSet {
     if (this.#members.size > 0) this.#members.clear()
   }
 
-  /** Returns the number that a field holds in a loaded state, and adds the read to the read set. */
+  /** Returns the value ID or count that a field holds in a loaded state, and adds the read to the read set. */
   read(side: Side, field: number): number {
     const read = 2 * field + side
     if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
@@ -94,14 +95,12 @@ export class ReadSet {
     return this.#recorder.loaded(side, field)
   }
 
-  /** Whether `items` lists the read of this field. A field is not listed if an earlier pattern search covers it. */
+  /** Whether `items` lists the read of this field. A field is not listed if an earlier pattern query covers it. */
   lists(side: Side, field: number): boolean {
     return this.#listedIn[2 * field + side] === this.#proof
   }
 
-  /**
-   * Runs a pattern search of a set or bag, and adds it to the read set. Returns the fields of the members that match.
-   */
+  /** Queries a set or bag by pattern, and adds the query to the read set. Returns the fields of the matches. */
   members(side: Side, search: number): ReadonlyArray<number> {
     const encoded = encodeSearch(side, search)
     const known = this.#members.get(encoded)
@@ -114,7 +113,7 @@ export class ReadSet {
     return members
   }
 
-  /** Overwrites the recorder's log with this read set. Each pattern search is expanded into reads of its elements. */
+  /** Overwrites the recorder's log with this read set. Each pattern query is expanded into reads of its elements. */
   log(): void {
     const recorder = this.#recorder
     const { log } = recorder
@@ -128,8 +127,8 @@ export class ReadSet {
     for (const read of this.items) {
       if (read >= 0) add(sideOf(read), read >> 1)
       else {
-        // Log every element that matches the search, including the elements that were discovered during the proof.
-        // Those new elements are absent from the loaded states.
+        // Log every known element that matches the pattern, even one that the symmetry check itself has just
+        // discovered. Such a new element is logged as absent, since the loaded states cannot contain it.
         for (const field of recorder.searches[decodeSearch(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }

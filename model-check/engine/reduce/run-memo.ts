@@ -1,13 +1,14 @@
 /**
- * Memoises the function calls of equivariance proofs. Each function has a trie that leads from reads to results.
+ * Memoises the function calls that the symmetry check (`equivariance.ts`) makes. Each function has a trie that leads
+ * from reads to results.
  *
- * The decision trees cannot do this job. They hold only proved results, keyed by everything that the proof has read.
- * The trie also holds unproved results, and keys each by the reads of its own run. So a function is called once per
- * distinct sequence of reads, as in a search without symmetry reduction.
+ * The decision trees cannot do this job. They hold only results that have passed the check, keyed by everything that
+ * the check has read. The trie also holds unchecked results, and keys each by the reads of its own run. So a function
+ * is called once per distinct sequence of reads, as in a search without symmetry reduction.
  *
- * An edge of the trie is labelled with the number that a read found in a field. A pattern search of a set or bag adds a
- * chain of edges, one for each member that it found. Absent elements add no edges, so the trie does not depend on which
- * elements have been discovered.
+ * An edge of the trie is labelled with the value ID or count that a read returned. A query of a set or bag by pattern
+ * adds a chain of edges, one for each member that it found. Absent elements add no edges, so the trie does not depend
+ * on which elements have been discovered.
  *
  * @module
  */
@@ -25,13 +26,13 @@ export const READS = 1
 /** A node kind: the function returns here. The node's datum is the result, as it is for `PROVED` and `DEPENDENT`. */
 export const RETURNS = 2
 /**
- * A node kind: the function returns here, and its result is proved equivariant. The proof holds in every state that
- * leads to this node.
+ * A node kind: the function returns here, and its result has passed the symmetry check. The check need not be repeated
+ * in any state that leads to this node.
  */
 export const PROVED = 3
 /**
- * A node kind: the function returns here, but proving its result equivariant took reads that the function itself did
- * not make. So the proof does not carry over to other states that lead to this node.
+ * A node kind: the function returns here, but the symmetry check of its result read more than the function did. So the
+ * check must be repeated in other states that lead to this node.
  */
 export const DEPENDENT = 4
 
@@ -56,7 +57,7 @@ export class RunMemo {
   #count = 1
   /**
    * Set once the memo is full, and never reset. The memo knows nothing about the runs that did not fit. If it added one
-   * of them later, it could wrongly mark that run's result as proved.
+   * of them later, it could wrongly mark that run's result as symmetric in all states.
    */
   #isFull = false
 
@@ -110,8 +111,8 @@ export class RunMemo {
   }
 
   /**
-   * Records, at the last node of a run, whether the run's own reads suffice to prove its result equivariant (`PROVED`)
-   * or not (`DEPENDENT`). Only the first call for a node has an effect.
+   * Marks the last node of a run as `PROVED` if the symmetry check needed only the run's own reads, and otherwise as
+   * `DEPENDENT`. A node keeps its first mark.
    */
   mark(node: number, kind: typeof PROVED | typeof DEPENDENT): void {
     if (this.kind(node) === RETURNS) this.#nodes[NODE * node + KIND] = kind

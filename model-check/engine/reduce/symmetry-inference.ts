@@ -1,7 +1,8 @@
 /**
- * Symmetry inference: groups of names in which a model seems symmetric although it does not declare them.
+ * Symmetry inference: finds groups of names in which a model seems symmetric although it does not declare them.
  *
- * The result is a guess from a few states. Callers use it through a {@link SymmetricModel}, which proves or rejects it.
+ * The result is a guess from a few states. Callers use it through a {@link SymmetricModel}, which checks every result
+ * for symmetry, and throws if the guess was wrong.
  *
  * @module
  */

@@ -39,8 +39,8 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
     get count() {
       return set.count
     },
-    // Put the orbit fingerprints in new arrays instead of overwriting the batch. The search still needs each state's
-    // own fingerprint, to compute those of its successors.
+    // Put the orbit fingerprints in new arrays. The batch must keep each state's own fingerprint, because the search
+    // derives the successors' fingerprints from it.
     insert: ({ count, found, hi, lo }, vector) => {
       const [orbitLo, orbitHi] = [new Int32Array(count), new Int32Array(count)]
       for (let index = 0; index < count; index++) {

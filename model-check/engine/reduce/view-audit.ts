@@ -96,7 +96,8 @@ class ViewAudit {
   readonly #compiled: CompiledModel
   readonly #predicates: Array<Predicate> = []
   /**
-   * The deadlock property, if there is one. For its sake, the audit also compares whether any step changes the state.
+   * The deadlock property, if there is one. A state and its representative must then also agree on whether any step
+   * changes the state.
    */
   readonly #deadlock: ModelCall | undefined
   /** Caches the steps from each state that the audit has checked. The key is the state's fingerprint. */
@@ -172,9 +173,9 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // Ignore two kinds of error, which do not make the view unsound. If the representative fails, the main search
-      // reports that. And a value may exceed its domain here, because domains need only hold the values that remain
-      // after the view has renumbered them.
+      // Some errors do not make the view unsound, so ignore them. If the representative throws, the main search reports
+      // that. A value may exceed its domain here, because domains need only hold the values that the view has
+      // renumbered. And an error without `asked` names no function to blame.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,
@@ -192,7 +193,7 @@ class ViewAudit {
     return found.steps
   }
 
-  /** The behaviour of a representative; `undefined` if the constraint ends the search there. */
+  /** Returns the behaviour of a representative, or `undefined` if it is outside the model's constraint. */
   #expectedOf(representative: CompiledState): Behaviour | undefined {
     const key = this.#key(representative)
     if (!this.#expected.has(key)) {

@@ -102,8 +102,8 @@ export class Constants {
   /** Looks for constants among the objects in a written value. */
   observe(value: object, at: Location): void {
     if (this.watching === "initial") {
-      // Initial states may fill only half of the table, to leave room for real constants. Trace validation would
-      // otherwise fill it, because it compiles each logged state as an initial state.
+      // Initial states may use only half of `MAX_ENTRIES`, to leave room for real constants. Trace validation would
+      // otherwise use all entries, because it compiles each logged state as an initial state.
       if (this.#initial > MAX_ENTRIES / 2) return
       this.#initial += objectsIn([value], isSnapshot).size
       return this.#add(value, at, () => true)
@@ -120,7 +120,7 @@ export class Constants {
     this.#add(value, at, () => true)
   }
 
-  /** Whether a known constant has this encoding. Remembers the question, to call `onLate` if one turns up later. */
+  /** Whether a known constant has this encoding. If such a constant turns up only later, `onLate` is called. */
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
     if (this.#sought.size < MAX_ENTRIES && !this.#sought.has(key)) {
@@ -140,8 +140,8 @@ export class Constants {
   }
 
   /**
-   * Merges the constants from another thread or a checkpoint. Returns true if either side looked in vain for a constant
-   * that the other has found.
+   * Merges the constants from another thread or a checkpoint. Returns true if one search has found a constant that the
+   * other looked up without success. That other search then audited some calls without the constant.
    */
   merge(other: PortableConstants): boolean {
     const { found, lacked } = this.portable()
@@ -166,7 +166,7 @@ export class Constants {
       const key = at.owner.encode(value)
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
-      // Once `#sought` is full, it misses look-ups. Assume then that the audit has looked up every value.
+      // A full `#sought` records no more look-ups. To be safe, assume then that the audit has looked up every value.
       const wasSought = this.#sought.has(key) || this.#sought.size === MAX_ENTRIES ||
         this.#merged?.lacked.has(hashOf(key)) === true
       if (found !== value && wasSought && this.watching === "call") this.markLate()

@@ -98,8 +98,8 @@ export class InsertionOrders {
   /** Creates the error to throw when a result depends on an insertion order that varies. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
   /**
-   * Tells the order audit the location of an argument. It lists only object arguments that may stand for several equal
-   * values with different insertion orders.
+   * Maps arguments to their locations, for the order audit. An argument is listed only if it is an object that may
+   * stand for several equal values with different insertion orders.
    */
   readonly parameters = new Map<unknown, Location>()
   /** Whether `-0` has been written anywhere. */
@@ -347,9 +347,9 @@ export class InsertionOrders {
   }
 
   /**
-   * Records the insertion orders inside a class instance. That needs its plain data, which only a snapshot has ready.
-   * Converting any other instance is slow, so it is skipped unless this location has held containers whose order may
-   * matter.
+   * Records the insertion orders inside a class instance, from its plain data. A snapshot has that data cached, but any
+   * other instance needs a slow conversion. So other instances are skipped, unless this location has held containers
+   * whose order may matter.
    */
   #visitInstance(location: Location, instance: object): void {
     const isSnapshot = holdsInstance(instance)

@@ -1,8 +1,8 @@
 /**
- * The interner: assigns each value a number, and keeps one copy of it.
+ * The interner: assigns each value an ID, called `number` in the code, and keeps one copy of the value.
  *
- * Vectors, fingerprint keys, decision trees and tables refer to values only by number. Numbers never change, so several
- * layouts can share an interner. Each layout makes room only for the values that it needs.
+ * Vectors, fingerprint keys, decision trees and tables refer to values only by ID. IDs never change, so several layouts
+ * can share an interner. Each layout makes room only for the values that it needs.
  *
  * @module
  */
@@ -34,18 +34,18 @@ export class OutsideDomain extends Error {
 }
 
 /**
- * Numbers the distinct values of each state slot, starting from 0 in every slot. For a set or a bag, it numbers the
- * elements instead.
+ * Assigns IDs to the distinct values of each state slot, starting from 0 in every slot. For a set or a bag, the
+ * elements get the IDs instead.
  */
 export interface Interner {
   /**
-   * Returns the number of a value in a slot. A new value gets the next free number.
+   * Returns the ID of a value in a slot. A new value gets the next free ID.
    *
    * @param onlyKnown - whether to return -1 for a new value instead.
    * @throws {@link OutsideDomain} or {@link UnencodableValue}
    */
   number(slot: number, value: unknown, onlyKnown?: boolean): number
-  /** The immutable copy of the value with this number. */
+  /** Returns the immutable copy of the value whose ID is `number`. */
   value(slot: number, number: number): unknown
 }
 
@@ -73,7 +73,7 @@ interface SlotValues {
   readonly values: Array<unknown>
   /** Maps an object's hash-consing ID to its index in `values`. Equal objects have the same ID. */
   readonly objects: Map<number, number>
-  /** Maps each primitive value to its number. */
+  /** Maps each primitive value to its index in `values`. */
   readonly primitives: Map<unknown, number>
 }
 
@@ -97,8 +97,8 @@ export class LocalInterner implements Interner {
   number(slot: number, value: unknown, onlyKnown = false): number {
     const { objects, primitives, values } = this.#known[slot]
     const isObject = typeof value === "object" && value !== null
-    // A primitive needs no ID, and is its own map key. `Map` compares keys as the encoding does: 0 equals -0, and NaN
-    // equals NaN.
+    // A primitive is its own map key, and needs no hash-consing. `Map` compares keys as the encoding does: 0 equals -0,
+    // and NaN equals NaN.
     const name = isObject ? this.#idOf(slot, value) : 0
     const known = isObject ? objects.get(name) : primitives.get(value)
     if (known !== undefined) return known

@@ -76,8 +76,8 @@ export const isInstance = (value: object): boolean =>
 /**
  * Splits a class instance into one part per entry of its plain data. ({@link layerOf} returns that data as one part.)
  *
- * Object identity is preserved in both directions. If an entry is a copy of a field of the instance, the part is the
- * field itself. And `build` assigns the parts to those fields, because rebuilding an instance would only copy them.
+ * Object identity is preserved. If an entry is a copy of one of the instance's fields, the part is the field itself.
+ * Rebuilding an instance copies its fields, so `build` then assigns the given parts to those fields.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)

@@ -1,14 +1,14 @@
 /**
  * The layout: how a state is packed into a short vector of 32-bit words.
  *
- * A slot with a value is one *field* of the vector, which holds the value's number from the {@link Interner}. A set has
- * a one-bit field per element, allocated when the element is first seen; a bag has a field per element that holds its
+ * A slot with a value is one *field* of the vector, which holds the value's ID from the {@link Interner}. A set has a
+ * one-bit field per element, allocated when the element is first seen; a bag has a field per element that holds its
  * count. Fields are therefore added and widened during the search.
  *
- * A new value or element gets its number immediately, but gets room in the vector only when the layout
- * {@link Layout.settle | settles}. Until then no field moves and no vector contains the new item, so existing vectors
- * stay valid. The search settles the layout at a safe point, where no code holds a field position. Code that stores
- * vectors registers a callback, and repacks them at that point.
+ * A new value or element gets its ID immediately, but gets room in the vector only at the next call of
+ * {@link Layout.settle}. Until then no field moves and no vector contains the new item, so existing vectors stay valid.
+ * The search calls `settle` at a safe point, where no code holds a field position. Code that stores vectors registers a
+ * callback, and repacks them at that point.
  *
  * @module
  */
@@ -61,14 +61,9 @@ export class Layout {
   /** Words per vector. */
   stride = 1
   fieldCount = 0
-  /**
-   * Incremented whenever existing fields move or widen. Code that caches field positions compares it to detect that.
-   */
+  /** Incremented whenever existing fields move or widen. Cached field positions are stale once it has changed. */
   moves = 0
-  /**
-   * The number of times that {@link settle} has positioned new or widened fields. The format of vectors stays the same
-   * as long as this number does.
-   */
+  /** A version counter for the format of vectors. {@link settle} increments it if it positions any field. */
   settled = 0
   /** For each field: the index of the vector word that holds it. */
   word: Int32Array<ArrayBuffer>
@@ -104,8 +99,8 @@ export class Layout {
   /** The insertion orders of all values that were written. */
   readonly orders: InsertionOrders
   /**
-   * A listener for writes. It receives each value or element as the function wrote it, not the interned copy, together
-   * with its interned number.
+   * A listener for writes. It receives the ID of each value or element, and the object that the function actually
+   * wrote, not the interned copy.
    */
   onWrite: ((slot: number, number: number, value: unknown) => void) | undefined
 
@@ -121,8 +116,8 @@ export class Layout {
    */
   readonly encode: (slot: number, value: unknown) => string
   /**
-   * Tracks which fingerprint keys of each field have been computed. For a value field, it counts the values that have a
-   * key. For a bag element, it is the highest count that has one.
+   * Tracks how many fingerprint keys have been computed for each field. For a variable, the value IDs below this entry
+   * have keys. For a bag element, the counts up to and including it have keys.
    */
   readonly #known: Array<number> = []
   /** For each field that belongs to an element of a set or a bag: that element. */
@@ -135,7 +130,7 @@ export class Layout {
   readonly #ranks: Array<number> = []
   /** For each slot: whether its entries in `#ranks` are up to date. */
   readonly #isRanked: Array<boolean> = []
-  /** For each field: its width in bits once the layout has settled. */
+  /** For each field: the width in bits that it will have after the next {@link settle}. */
   readonly #bits: Array<number> = []
   /** The fields that have no position yet, or have become too narrow. */
   readonly #unsettled = new Set<number>()
@@ -210,12 +205,12 @@ export class Layout {
     return mask === 0 && this.#unsettled.has(field) ? Infinity : 32 - Math.clz32(mask)
   }
 
-  /** The number of values that a field can hold once the layout has settled. */
+  /** How many different values a field can hold after the next {@link settle}. */
   capacity(field: number): number {
     return 2 ** this.#bits[field]
   }
 
-  /** Whether a field holds the number of a value, as opposed to the count of an element of a set or bag. */
+  /** Whether a field holds a value ID, as opposed to the count of an element of a set or bag. */
   isValue(field: number): boolean {
     return this.valueField[this.slotOf[field]] >= 0
   }
@@ -231,7 +226,7 @@ export class Layout {
     fieldAt.fill(field, first, first + 32 - Math.clz32(this.mask[field]))
   }
 
-  /** Decodes the number in a value field. */
+  /** Returns the value that has the ID `number` in this field. */
   value(field: number, number: number): unknown {
     return this.#interner.value(this.slotOf[field], number)
   }
@@ -282,7 +277,7 @@ export class Layout {
   }
 
   /**
-   * Interns a value for a field, and returns the number to store in the field.
+   * Interns a value for a field, and returns the ID to store in the field.
    *
    * @throws {@link OutsideDomain}
    */
@@ -315,8 +310,8 @@ export class Layout {
   }
 
   /**
-   * Given the `value` of a whole variable, interns what slot `index` stores of it, and returns the number. A list is
-   * spread over several slots, each of which stores the length or one item.
+   * Interns the part of a variable's `value` that slot `index` stores, and returns that part's ID. A list is spread
+   * over several slots, each of which stores the length or one item.
    *
    * @throws {@link OutsideDomain}
    */
@@ -403,10 +398,7 @@ export class Layout {
       this.mask[field]
   }
 
-  /**
-   * Writes a field of a vector. If `number` is newly interned, call {@link settle} first, so that the field is wide
-   * enough.
-   */
+  /** Writes a field of a vector. If `number` is a new value ID, call {@link settle} first to make room for it. */
   set(words: Int32Array, base: number, field: number, number: number): void {
     const at = base + this.word[field]
     const shift = this.shift[field]
@@ -566,7 +558,7 @@ export class Layout {
     return field
   }
 
-  /** Widens a field until it can hold a number. */
+  /** Widens a field until `number` fits into it. */
   #widen(field: number, number: number): void {
     const before = this.capacity(field)
     if (number < before) return

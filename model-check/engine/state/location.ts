@@ -81,7 +81,10 @@ export class Location {
   lastKeys: ReadonlyArray<string> | undefined
   /** Whether containers with different numbers of keys have been seen here. */
   keysChange = false
-  /** Maps each set of keys to the order in which it was seen. Cleared once the location varies. */
+  /**
+   * Remembers the insertion order in which each set of keys was first seen. A second order means that the location
+   * varies, and the map is then cleared.
+   */
   readonly orders = new Map<string, string>()
   readonly children = new Map<string, Location>()
   #variants: Map<string, Location> | undefined

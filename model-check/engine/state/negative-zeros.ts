@@ -15,8 +15,8 @@ import type { Location } from "./location.ts"
 const SIGN = "#sign of "
 
 /**
- * Returns the path of an artificial location that tracks `-0` for a real one. It is marked as varying once `-0` has
- * been written to the real location.
+ * Returns the path of the artificial location that tracks `-0` for a real location. Writing `-0` to the real location
+ * marks the artificial one as varying.
  */
 export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
 

@@ -82,7 +82,7 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
       if (key === "get") return get
       if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
       // Count any other access as iteration, even a check of the object's type. A deep comparison checks the type, and
-      // then finds the proxy unequal. Marking the collection as iterated makes later trials use a real one instead.
+      // would wrongly find the proxy unequal. Once the collection counts as iterated, later trials get no proxy for it.
       noteIteration(watch())
       const member: unknown = Reflect.get(collection, key)
       return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
@@ -115,7 +115,7 @@ class Copies {
   readonly #value: object
   readonly #plain: Array<object | undefined> = []
   readonly #spied: Array<object | undefined> = []
-  /** Identifies the last trial that got a cached copy, by its reordering. Used to notice when that trial asks again. */
+  /** The reordering of the last trial that got a cached copy. A second request with it must get a fresh copy. */
   #reordering: Reordering | undefined
   #watch: Watch | undefined
 

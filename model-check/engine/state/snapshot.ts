@@ -25,7 +25,7 @@ const forbid = (value: object, methods: ReadonlyArray<string>): void => {
 
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
-/** Class instances cannot be frozen. So each snapshot that holds one has a test here, which detects mutation. */
+/** Class instances are not frozen. Instead, each snapshot that holds one has a test here that detects mutation. */
 const unchanged = new WeakMap<object, () => boolean>()
 
 /** Defines an own property under any key, including `__proto__`. */

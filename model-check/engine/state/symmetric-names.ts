@@ -28,13 +28,13 @@ export type Permutation = Int32Array<ArrayBuffer>
 export const UNASSIGNED = -1
 
 /**
- * In a {@link SymmetricNames.signature}, this placeholder replaces the name being described. A number follows it, which
- * identifies the name's group.
+ * In a {@link SymmetricNames.signature}, this placeholder replaces the name being described. It is followed by the
+ * index of the first name in that name's group.
  */
 const SELF = "\u0000self "
 /**
- * In a {@link SymmetricNames.signature}, this placeholder replaces all names but the one being described. A number
- * follows it, which identifies the replaced name's group.
+ * In a {@link SymmetricNames.signature}, this placeholder replaces each name but the one being described. It is
+ * followed by the index of the first name in the replaced name's group.
  */
 const OTHER = "\u0000other "
 
@@ -60,7 +60,7 @@ type Substitution = (name: number) => string
 export interface PermutationBudget {
   /** The maximum number of permutations to try. A function that reads a whole list of n names may need n factorial. */
   readonly limit: number
-  /** Whether exceeding the limit is an error. Otherwise the permutations tried are a sample, not a proof. */
+  /** Whether exceeding the limit is an error. Otherwise only a sample is tried, which may miss an asymmetry. */
   readonly isExhaustive: boolean
 }
 

@@ -15,7 +15,7 @@ export interface TraceStore {
   push(parent: number, instance: number): void
   /** Replaces the parent of a state when a better path is found. */
   set(state: number, parent: number, instance: number): void
-  /** The path to a state: the number of the initial state, then the action instances taken. */
+  /** Returns the path to a state: the index of its initial state, and the action instances taken from there. */
   path(state: number): { readonly initial: number; readonly instances: ReadonlyArray<number> }
 }
 

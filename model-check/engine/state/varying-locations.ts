@@ -21,8 +21,8 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * Says which calls need another audit once an insertion order is found to vary. If this search found it, those are its
- * `earlier` calls. If the finding was merged from another search, they are `all` calls.
+ * Says which calls need another audit once an insertion order is found to vary. If this search found it, only the
+ * `earlier` calls do. After a merge with a search that did not know all varying locations from its start, `all` do.
  */
 export type MissedCalls = "earlier" | "all"
 

@@ -19,7 +19,7 @@ export interface Batch {
   readonly hi: Int32Array
   /**
    * `insert` writes one result per successor here. A new state gets `FRESH`, or `FULL` if there is no room for it. A
-   * known state gets its state number, or `KNOWN` if the set stores no numbers.
+   * known state gets its index in the order of insertion, or `KNOWN` if the set does not store indices.
    */
   readonly found: Int32Array
 }
@@ -32,9 +32,9 @@ export const allocateBatch = (count: number): Batch => ({
   found: new Int32Array(count),
 })
 
-/** The probe result for a known state, if the set does not store state numbers. */
+/** The look-up result for a state that was seen before, if the set does not store the states' indices. */
 export const KNOWN = 0x7fff_ffff
-/** The probe result for a new state that does not fit. */
+/** The look-up result for a new state that does not fit. */
 export const FULL = -2
 
 /** States that have been seen. States are numbered from 0 in the order in which they are inserted. */
@@ -91,7 +91,7 @@ export class FingerprintSet implements VisitedSet {
   #isFull = false
 
   /**
-   * @param numbered - whether to keep the numbers of states, for 4 more bytes per bucket.
+   * @param numbered - whether to store the index of each state, for 4 more bytes per bucket.
    * @param expected - about how many states there will be.
    */
   constructor(memory: Memory, numbered: boolean, expected = 0) {
@@ -224,8 +224,8 @@ export class ExactSet implements VisitedSet {
   readonly #memory: Memory
   #log2 = VISITED_LOG2
   /**
-   * The hash table. Each bucket has two words: the state's number plus 1, and the low half of the state's fingerprint.
-   * Comparing that half first avoids most comparisons of vectors.
+   * The hash table. Each bucket has two words. The first is the state's index plus 1, so that 0 means empty. The second
+   * is the low half of the state's fingerprint; comparing it first avoids most comparisons of vectors.
    */
   #table: Int32Array<ArrayBuffer>
   readonly #pages: Array<Int32Array<ArrayBuffer>> = []

@@ -20,8 +20,8 @@ import { after, type Written } from "./outcomes.ts"
 import { compile, type ProverFactory, type Transitions } from "./transitions.ts"
 
 /**
- * A state of a {@link CompiledModel}, as an array with one number per field. Trailing zeros may be missing, so equal
- * states can differ in length. Compare them with {@link CompiledModel.fingerprint}.
+ * A state of a {@link CompiledModel}, as an array with one value ID or element count per field. Trailing zeros may be
+ * missing, so equal states can differ in length. Compare them with {@link CompiledModel.fingerprint}.
  *
  * @category Compiled models
  */
@@ -158,13 +158,13 @@ export class CompiledModel {
     const words = this.pack(state)
     this.#bind()
     const open = this.#gates.scan(words, 0)
-    // Sort by instance number. The scan's own order depends on where the set elements lie in the vector.
+    // Sort the instances by index. The scan's own order depends on where the set elements lie in the vector.
     return { instances: this.#gates.instances.subarray(0, open).toSorted(), words }
   }
 
   /**
-   * Makes sure that an action can be taken with these arguments, if a parameter lists only samples of a larger domain.
-   * Any other value of that domain is added to the parameter's list.
+   * Lets an action be taken with these arguments. A parameter may list only samples of a larger domain. If an argument
+   * is in that domain but not in the list, it is added to the list.
    */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.transitions.admit(action, parameters)
@@ -257,8 +257,8 @@ export class CompiledModel {
   }
 
   /**
-   * Returns the writes that an outcome (the cached result of an action) makes in a state, as
-   * `[field, number, field, number, …]`.
+   * Returns the writes that an action's cached result, `outcome`, makes in a state. The array alternates between a
+   * field and its new value ID or count.
    */
   writes(state: CompiledState, outcome: number): Written {
     return this.transitions.outcomes[outcome].map((number, at, writes) => {

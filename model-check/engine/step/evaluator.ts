@@ -27,7 +27,7 @@ export interface Read {
   readonly slot: Slot
   readonly found: ReadonlyArray<unknown>
   readonly missed: ReadonlyArray<unknown>
-  /** Whether the function searched the set or bag by pattern. If so, `missed` does not list every absent match. */
+  /** Whether the function queried the set or bag by pattern. If so, `missed` does not list every absent match. */
   readonly isSearched: boolean
 }
 

@@ -12,7 +12,7 @@ import { assertInvariant } from "../assert-invariant.ts"
 import { type Address, type Heap, NONE } from "../heap.ts"
 import type { Layout } from "../state/layout.ts"
 
-/** Lets a scan skip a set or bag element if all action instances that take it are known to be disabled. */
+/** Lets a scan skip a set or bag element if all action instances with that argument are known to be disabled. */
 export interface GateFilter {
   /**
    * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no action
@@ -32,11 +32,11 @@ export class Gates {
   ungated = 0
   /** Maps the field of a set or bag element to the action instances that need this element to be present. */
   readonly #behind: Array<Array<number> | undefined> = []
-  /** For each vector word: the mask of the bits that belong to gates. */
+  /** For each vector word, masks the bits of the set and bag elements that some action instance needs. */
   #masks: Int32Array<ArrayBuffer>
   /** Finds a gate's field from one of its bits in the vector. The index is `32 * word + bit`. */
   #fields: Int32Array<ArrayBuffer>
-  /** The gates not yet indexed in `#masks` and `#fields`. */
+  /** The fields of the elements that have not been entered in `#masks` and `#fields` yet. */
   #added: Array<number> = []
   /** The value of `layout.moves` when `#masks` and `#fields` were last updated. Setting it to -1 forces a rebuild. */
   #moves = -1
@@ -91,7 +91,7 @@ export class Gates {
       while (bits !== 0) {
         const field = fields[(word << 5) + 31 - Math.clz32(bits)]
         const copies = (present >>> shift[field]) & mask[field]
-        // A bag count has several bits. Clear them all, so that the gate is visited once.
+        // A bag's count has several bits. Clear them all, so that the loop visits this element only once.
         bits &= ~(copies << shift[field])
         const behind = this.#behind[field] as Array<number>
         for (let index = 0; index < behind.length; index++) {
@@ -111,7 +111,7 @@ export class Gates {
 
   /**
    * Parallel to {@link instances}: how many copies of each instance's set or bag element the scanned state holds. It is
-   * 1 for an instance that takes no element.
+   * 1 for an instance that has no such argument.
    */
   get copies(): Int32Array {
     return this.#copies
