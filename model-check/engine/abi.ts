@@ -11,7 +11,7 @@
 export const LO = 0
 /** The offset of the fingerprint's high half in a frontier record. */
 export const HI = 1
-/** The offset of the state's number in a frontier record. */
+/** The offset of the state's ID in a frontier record. */
 export const NUMBER = 2
 /** The offset of the state's depth in a frontier record. */
 export const DEPTH = 3
@@ -61,8 +61,8 @@ export const JOINT_DIRECT = 1
 /** The offset at which a joint tree node stores how many branches it has. */
 export const JOINT_BRANCHES = 2
 /**
- * The size in words of a joint node's header. The steps, the action instances without a decision tree, and the branches
- * follow it.
+ * The size in words of a joint tree node's header. Three lists follow the header: the enabled steps, the action
+ * instances without a decision tree, and the branches.
  */
 export const JOINT_HEADER = 3
 /** The joint tree node that stands for "no action instance is enabled". */
@@ -134,12 +134,12 @@ export const FOOTPRINT_FAULT = 1
 /** The offset at which a footprint stores where it ends, as an index into the array that holds all footprints. */
 export const FOOTPRINT_END = 2
 /**
- * The size in words of a footprint's header. It is followed by the outcome's writes to the fields that hold messages.
+ * The size in words of a footprint's header. After the header comes one entry per message field that the step writes.
  */
 export const FOOTPRINT_HEADER = 3
-/** A footprint has one entry for each message field that the step writes. The word at this offset names the field. */
+/** The offset of the field's index in a footprint's entry for a message field. */
 export const MESSAGE_WRITE_FIELD = 0
-/** The offset of the written number in a footprint's entry for a message field. */
+/** The offset of the written value in a footprint's entry for a message field. A negative value -n adds n copies. */
 export const MESSAGE_WRITE_NUMBER = 1
 /** The offset of the sending process in a footprint's entry for a message field. */
 export const MESSAGE_WRITE_FROM = 2
@@ -164,7 +164,7 @@ export const STRUCTS = {
     page: "Words",
     /** The size of a frontier record, in words. */
     stride: "i32",
-    /** An output for the liveness check: for each record, the kinds of its steps. */
+    /** An output for the liveness check. For each state in `page`, the kernel writes the kinds of the state's steps. */
     kinds: "Words",
     /**
      * For each frontier record: an ID for the state's combination of liveness labels. The kernel's `dropRecent` mixes
@@ -224,7 +224,7 @@ export const STRUCTS = {
      * gate.
      */
     gates: "Gates",
-    /** The tabulated results of the action instances that are behind `gates`. Null if no instance has a gate. */
+    /** Caches the outcomes of the action instances that `gates` selects. Null if no instance has a gate. */
     outcomes: "OutcomeTables",
     /** For each action instance: the root of its decision tree. */
     roots: "Words",
@@ -278,20 +278,20 @@ export const STRUCTS = {
     predicates: "List<i32>",
     /** The ranges of bits of the state vector that are concatenated to form the index into `cells`. */
     runs: "List<i32>",
-    /** An optional look-up table of bytes. A cell is 1 if none of the predicates decides its property. */
+    /** An optional cache of results. A byte is 1 if no predicate decides its property in the states with that index. */
     cells: "usize",
   },
   /** The cache of the steps that are known to satisfy all step predicates (`check/step-table.ts`). */
   StepTable: { groups: "List<List<i32>>", cellIndices: "Words" },
   /**
-   * A class of concrete steps that look the same to a refinement mapping, because they make the same writes to the
-   * fields that it reads (`check/refinement.ts`). `cells` is a look-up table indexed by the source state. If `cell &
-   * bit` is non-zero, the abstract model is known to allow these steps. `bit` is 0 if the class has no table.
+   * A group of concrete steps that make the same writes to the fields that a refinement mapping reads
+   * (`check/refinement.ts`). The source state selects an entry of the look-up table `cells`. If `bit` is set in that
+   * entry, the abstract model is known to allow the group's steps. `bit` is 0 if the group has no table.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
   /**
-   * The tables of `reduce/dead-messages/message-removal.ts`. A *key* identifies a field together with the number that
-   * it holds, and is computed as `keyBase[field] + number`.
+   * The tables of `reduce/dead-messages/message-removal.ts`. A *key* identifies a field together with its packed value:
+   * `keyBase[field] + value`.
    */
   Removal: {
     /** Per process: the fields of its local state. */
@@ -309,14 +309,14 @@ export const STRUCTS = {
      */
     edges: "Children",
     /**
-     * Removing the dead messages from a field takes two look-ups, and this table serves the first. It maps the
-     * receiver's local state and the field's key to a node in `cleaned`, or to `ALL_LIVE` if no message is dead. The
-     * local state is given as its ID + 1, because 0 marks an empty slot.
+     * The first of two look-ups that remove the dead messages from a field. The inputs are the receiver's local state
+     * and the field's key. The result is an input for `cleaned`, or `ALL_LIVE` if no message is dead. The local state
+     * is given as its ID + 1, because 0 marks an empty slot.
      */
     received: "Children",
     /**
-     * Gives a message field's number after its dead messages are removed. It is keyed by a node from `received` and the
-     * sender's local state. It stores the number + 1, because 0 means a miss.
+     * Gives a message field's packed value after its dead messages are removed. The inputs are a result of `received`
+     * and the sender's local state. The table stores the value + 1, because 0 means a miss.
      */
     cleaned: "Children",
     /**

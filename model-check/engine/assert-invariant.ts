@@ -1,8 +1,8 @@
 /**
  * Assertions of the engine's own invariants.
  *
- * A broken invariant usually hides states instead of crashing, and the check would then report `holds`. So assertions
- * are always on. They belong where a table is built or changed, never in the loop that looks it up.
+ * A broken invariant usually makes the search miss states instead of crashing, and the check would then report `holds`.
+ * So assertions are always on. They belong where a table is built or changed, never in the loop that looks it up.
  *
  * @module
  */

@@ -1,8 +1,8 @@
 /**
- * Speeds up refinement checks. For each step, it caches the states in which the abstract model is known to allow it.
+ * Speeds up refinement checks, by caching the states in which the abstract model is known to allow each step.
  *
- * Steps that depend on the same fields share a table, with one bit per step in each cell. So one memory access suffices
- * for all these steps from a state.
+ * Steps that depend on the same fields share a look-up table, which is indexed by those fields. Each entry has one bit
+ * per step. So one memory access answers for all the table's steps out of a state.
  *
  * @module
  */
@@ -16,11 +16,11 @@ const STEPS = 16
 /** The table and bit that record in which states a step is allowed. */
 export interface Allowed {
   readonly table: LookUpTable<Uint16Array<ArrayBuffer>>
-  /** The bit that is set in a cell of the table if the step is allowed in that cell's states. */
+  /** The step's bit in each entry of `table`. If it is set, the step is allowed in the states that select the entry. */
   readonly bit: number
 }
 
-/** Allocates table bits to steps. A table is garbage-collected when no step uses it. */
+/** Gives each step a bit in a shared look-up table. A table is garbage-collected when no step uses it. */
 export class AllowedSteps {
   readonly #layout: Layout
   /** Maps each set of fields to its newest table, and to the last bit that was allocated in that table. */

@@ -115,9 +115,9 @@ export class Checks {
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * Caches the witnesses that were found in a permutation of the current state, because decision trees do not. An entry
-   * lasts until that state has been checked. The check restarts whenever a time slice ends, so without this cache it
-   * might never finish.
+   * Caches the witnesses that were found in a permutation of the current state, until that state has been checked.
+   * Decision trees cannot serve this purpose, because they do not store such witnesses. The state's check restarts
+   * whenever a time slice ends, so without a cache it might never finish.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -231,7 +231,7 @@ export class Checks {
       const at = passed === undefined ? 0 : passed.at(words, base)
       if (passed?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Mark the cell as passed even if a predicate fails. The search that found the state reports that violation.
+      // Cache the result as passing even after a violation: the search that found the state reports it.
       if (passed !== undefined) passed.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.learnReads(words, base)
@@ -349,7 +349,7 @@ export class Checks {
     const instance = this.#successors.instances[index]
     const { current: { words }, stride } = this.#frontier
     const at = this.#successors.parents[index] * stride
-    // A walk may take a stuttering step, to which step properties do not apply.
+    // Skip a stuttering step, because step properties do not apply to it. A walk may take such a step.
     if (this.#successors.lo[index] === words[at + LO] && this.#successors.hi[index] === words[at + HI]) return
     const state = words[at + NUMBER]
     const depth = words[at + DEPTH] + 1
@@ -393,9 +393,9 @@ export class Checks {
   }
 
   /**
-   * Records the witness of a property. The first deciding state or step wins, since no later path is shorter. It may
-   * decide the property for several argument bindings. The smallest encoding then wins, so that the result does not
-   * depend on the order of evaluation.
+   * Records the witness of a property. The first deciding state or step is kept, since breadth-first search finds no
+   * shorter path later. That state or step may decide the property for several bindings of its arguments. The binding
+   * whose encoding sorts first is then kept, so that the result does not depend on the order of evaluation.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },

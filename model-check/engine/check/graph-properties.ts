@@ -17,7 +17,7 @@ interface TrackedProperty {
   readonly name: string
   /** The property's observer, which receives the states and steps of the search. */
   readonly follower: GraphObserver
-  /** The predicates that are evaluated on each state. The follower receives their results as the state's labels. */
+  /** The predicates that are evaluated on each state. Their results are passed to the property's observer. */
   readonly labels: ReadonlyArray<MemoizedCall>
 }
 

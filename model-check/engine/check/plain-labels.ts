@@ -14,7 +14,7 @@ import { bind } from "../step/bindings.ts"
 import { compile } from "../step/transitions.ts"
 import { memoizePredicate } from "./predicates.ts"
 
-/** Creates a call that applies a refinement mapping, and returns a number that identifies the abstract state. */
+/** Creates a call that applies a refinement mapping. The call's result is an ID for the abstract state. */
 const mappingCall = (calls: CallCache, name: string, { abstract, mapping }: Refines): MemoizedCall => {
   const target = compile(orderIndependent({ ...abstract, actions: {} }))
   const numbers = new Map<string, number>()

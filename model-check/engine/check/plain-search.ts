@@ -98,10 +98,10 @@ export class PlainSearch {
     })
     layout.onWrite = (slot, number, value) => {
       this.#written.set(`${slot} ${number}`, value)
-      // Add the original value to the substitutes. An action may return a sequence of updates, and the later ones must
-      // see this object.
+      // Make later reads in this call return the written object, not its interned copy. An action may return a sequence
+      // of updates, and the later updates must see this object.
       const field = layout.valueField[slot]
-      // A newly discovered element has no field until this callback returns. It will get the number `fieldCount`.
+      // A newly discovered element gets its field only after this callback returns. Its index will be `fieldCount`.
       const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
       this.#substitutes?.set(key, value)
     }
@@ -124,7 +124,7 @@ export class PlainSearch {
   /**
    * Checks and expands the next state. Returns false if no state is left, or if the search has to be abandoned.
    *
-   * @throws IdentityDependent if a function fails only on plain objects.
+   * @throws IdentityDependent if a function throws only on plain objects.
    */
   next(): boolean {
     if (this.isComplete) return false
@@ -237,9 +237,9 @@ export class PlainSearch {
     }
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
-      // Pass equal values as one object, so that `before.x === after.x` compares contents, as in a normal check. Try
-      // both choices: `first` uses the source state's objects, and `second` the target state's. If the results differ,
-      // the predicate makes some other comparison by reference, so each state keeps its own objects.
+      // If a field is unchanged, pass the same object in both states. Then `before.x === after.x` compares contents, as
+      // in a normal check. `first` takes that object from the source state, and `second` from the target state. If
+      // their results differ, the predicate makes some other comparison by reference. Then use `both` instead.
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -259,7 +259,7 @@ export class PlainSearch {
   ): { readonly next: Node; readonly isFault: boolean } | undefined {
     const compiled = this.#compiled
     // Compare the resulting states, not the actions' writes. A guard such as `draft !== saved` may differ between plain
-    // objects and interned copies, but it often only avoids a step that would change nothing.
+    // objects and interned copies. That is harmless if the guard only avoids a step that would change nothing.
     const effectOf = (outcome: number) =>
       outcome === FAILED ? "" : compiled.fingerprint(compiled.after(node.state, outcome))
     const outcome = this.#evaluate(call, node, substitutes, effectOf)
@@ -269,16 +269,16 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // Repeat the step on serialised copies, because a crashed process reads its state back from disk. A handler may
-      // also run in this step before the crash, and should really receive the originals. So give up if the copies
-      // change what the step writes.
+      // Repeat the step on serialised copies, because a crashed process reads its state back from disk. The copies are
+      // wrong for a handler that runs in this step before the crash, since it would receive the original objects. So
+      // give up if the copies change what the step writes.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
     // Run the call again to find the objects that existed before it. Both runs write those, and they keep their
     // identity.
     this.#run(call, substitutes)
-    // Adding an element to a set that already has an equal one keeps the old object.
+    // Ignore the write of an element that the set already contains, because the set keeps its old object.
     const isPresent = (field: number) => !this.#layout.isValue(field) && node.state[field] > 0
     const fresh = new Map(written.entries().filter(([field]) => !isPresent(field)))
     const values = this.#stored(node.values, state, fresh, this.#writtenIn(state, fields), received)
@@ -354,8 +354,8 @@ export class PlainSearch {
     effectOf: (result: number) => unknown = (result) => result,
   ): number {
     const expected = this.divergence === undefined ? this.#run(call) : undefined
-    // Give up if the call fails even on interned copies. The normal check did not report this error, so it cannot have
-    // reached this state.
+    // Give up if the call throws even on interned copies. The normal check did not report this error, so that check
+    // must have ended before it reached this state.
     if (expected === FAILED) throw new Abandoned()
     let result = this.#run(call, substitutes)
     if (expected !== undefined && result !== expected && effectOf(result) !== effectOf(expected)) {
@@ -396,8 +396,8 @@ export class PlainSearch {
       if (!diverges(this.#run(call, needed, {}))) needed.set(key, value)
     }
     if (needed.size === 0) {
-      // The result differs even if all inputs are interned copies. Either the function is impure, or it returns a
-      // sequence of updates in which a later update compares an object that an earlier update wrote.
+      // No input explains the difference, so there are two possible causes. The function may be impure: then give up.
+      // Or it returns a sequence of updates, and one update compares an object that an earlier update wrote.
       if (diverges(this.#run(call))) throw new Abandoned()
       for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
     }

@@ -9,7 +9,7 @@ import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
-/** Maps each field to its original value, or to its element for a set or bag. Only objects and `-0` are kept. */
+/** Maps the fields of a state to their original values, or elements of sets and bags. Holds only objects and `-0`. */
 export type Values = ReadonlyMap<number, unknown>
 
 /** Deep-copies a value as if it had been sent over the network or written to disk. The copy keeps `-0`. */
@@ -44,8 +44,8 @@ export class PlainValues {
   }
 
   /**
-   * Takes the values that a call wrote, and makes them safe to store. New objects are copied, because they may be
-   * proxies for the currently loaded state. Objects that existed before the call keep their identity.
+   * Makes the values that a call wrote safe to store. New objects are copied, because they may be proxies for the
+   * currently loaded state. Objects that existed before the call keep their identity.
    *
    * @param again - the values that a second run of the call wrote. An object that both runs wrote is not new.
    * @param received - the objects in the state on which the call ran.

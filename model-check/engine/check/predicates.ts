@@ -31,8 +31,8 @@ import { GROUP_BITS, GROUPING_COST, MANY_PREDICATES, MAX_FIELD_SETS } from "../t
 /** The bytes charged to the memory limit for a group of predicates, in addition to its look-up table. */
 const GROUP_BYTES = 500
 /**
- * A placeholder for a tree ID in `#changed`. It forces the predicates to be re-indexed although no state predicate's
- * tree has changed, for example after a property has been decided.
+ * A dummy tree ID. Adding it to `#changed` forces the predicates to be re-indexed even if no state predicate's tree has
+ * changed, for example after a property has been decided.
  */
 const OTHER = -1
 const show = (result: number): string => (result === TRUE ? "true" : "false")
@@ -98,9 +98,9 @@ export const progressKinds = ({ faults, stutters }: DeadlockFree): number => {
 export interface PredicateGroup {
   readonly predicates: ReadonlyArray<Predicate>
   /**
-   * Caches the states that pass the group, indexed by the fields that it reads. A cell is 1 if no predicate decides its
-   * property for those field values. Absent if the predicates cannot be tabulated, for example because they read too
-   * many bits.
+   * A cache that is indexed by the values of the fields that the group reads. An entry is 1 if no predicate decides its
+   * property for those values. Absent if the predicates cannot be tabulated, for example because they read too many
+   * bits.
    */
   readonly passed: LookUpTable<Uint8Array<ArrayBuffer>> | undefined
 }
@@ -204,7 +204,7 @@ export class Predicates implements OutcomeMarshaller {
         case "cycles":
           break
         default:
-          // A model that was built with another version of Touchstone can have an unknown kind of property. If it were
+          // Reject an unknown kind of property, which may come from another version of Touchstone. If the property were
           // skipped, it would be reported as holding.
           throw new InvalidDefinition({
             reason:

@@ -53,15 +53,15 @@ interface Part {
   readonly writes: Array<ReadonlyArray<readonly [field: number, number: number]>>
 }
 
-/** A class of concrete steps that look the same to the mapping: they make the same writes to the fields it reads. */
+/** A group of concrete steps that make the same writes to the fields that the mapping reads. */
 interface AbstractStep {
   readonly writes: ReadonlyMap<number, number>
-  /** The parts of the abstract state that these steps may change. */
+  /** The parts of the abstract state that the group's steps may change. */
   readonly parts: ReadonlyArray<number>
-  /** A decision tree over the source state. It caches the states in which these steps are known to be allowed. */
+  /** A decision tree that caches the source states in which the group's steps are known to be allowed. */
   readonly tree: number
   /**
-   * The abstract action instances that have matched a step of this class. They are tried in this order. A path in
+   * The abstract action instances that have matched a step of this group. They are tried in this order. A path in
    * `tree` ends at the first match, so appending an instance keeps the existing paths valid.
    */
   readonly allowing: Array<number>
@@ -116,15 +116,15 @@ export class Refinement implements OutcomeMarshaller {
   readonly #trees: DecisionTrees
   readonly #allowed: AllowedSteps
   readonly #steps = new Map<string, AbstractStep>()
-  /** Maps a step's outcome to its step class. Null means that the mapping reads none of the written fields. */
+  /** Caches the `AbstractStep` of each outcome. Null means that the mapping reads none of the written fields. */
   readonly #ofOutcome = new ByOutcome<AbstractStep | null>()
   /** The `readSetVersion` of the concrete model's trees when `#revalidate` last ran. */
   #readSetVersion = -1
   /** The total size of the refinement mapping's read sets at the last call of `#revalidate`. */
   #reads = 0
   /**
-   * A component of {@link version}. It is incremented when the steps must be classified anew, and when a class of steps
-   * gets a look-up table.
+   * A component of {@link version}. It is incremented when the steps must be regrouped, and when an `AbstractStep` gets
+   * a look-up table.
    */
   #changes = 0
   /** The number of learned paths that read at least `LONG_PATH_SHARE` of all fields. */
@@ -144,9 +144,9 @@ export class Refinement implements OutcomeMarshaller {
     const prover = symmetric && equivarianceProver(symmetric)
     this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // Keep the abstract model's decision trees by pretending that there are infinitely many states. The call cache
-    // abandons a tree that misses too often per state. These trees are bound to miss often, because they are used only
-    // after a miss in a step's tree.
+    // Stop the call cache from abandoning the abstract model's decision trees. It abandons a tree whose ratio of misses
+    // to states is too high, so claim infinitely many states. These trees are bound to miss often, because they are
+    // used only after a miss in a step's tree.
     abstractCalls.states = Infinity
     this.#initial = new Set(
       Array.from(abstract.initial.keys(), (index) => encode(layout.plain(this.#abstract.initial(abstract, index), 0))),
@@ -314,15 +314,15 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Discards the cached step classes if the mapping has read new fields. A step's class depends on its writes to the
-   * fields that the mapping reads.
+   * Clears `#ofOutcome` if the mapping has read new fields. Steps are grouped by their writes to the fields that the
+   * mapping reads, so the old groups may be wrong.
    */
   #revalidate(): void {
     const { trees } = this.#calls
     if (this.#readSetVersion !== trees.readSetVersion) {
       this.#readSetVersion = trees.readSetVersion
-      // Check whether the mapping has read new fields. Usually an action has instead, which does not matter here. Read
-      // sets never shrink, so it is enough to compare their total size.
+      // Check whether the mapping has read new fields, since the version also changes when an action does. Read sets
+      // never shrink, so it is enough to compare their total size.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -334,7 +334,7 @@ export class Refinement implements OutcomeMarshaller {
     }
   }
 
-  /** The step class of an outcome, or null if it writes nothing that the mapping reads. */
+  /** Returns the `AbstractStep` for an outcome, or null if the outcome writes nothing that the mapping reads. */
   #stepOf(outcome: number): AbstractStep | null {
     const known = this.#ofOutcome.get(outcome)
     return known === undefined ? this.#ofOutcome.set(outcome, this.#step(this.#outcomes[outcome])) : known
@@ -400,8 +400,8 @@ export class Refinement implements OutcomeMarshaller {
         if (!this.#isMapped(this.#after, part)) this.#after.parts[part] = number
       })
       this.#map(this.#after, step.parts)
-      // A step's class depends on its writes to the fields that the mapping reads. Evaluating the mapping may have
-      // extended that read set, so repeat until the class stays the same.
+      // Evaluating the mapping may have extended its read set, and so changed the outcome's `AbstractStep`. Repeat
+      // until `step` is stable.
     } while (step !== this.#find(outcome))
     const { allowing, parts } = step
     let tried = 0
@@ -420,9 +420,10 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Whether caching this step would be unsound under symmetry reduction. The symmetry check (`equivariance.ts`) reads
-   * extra fields, and only decision trees record those reads. If the mapping or an abstract action has no tree, the
-   * cached path would lack them. It would then also match states in which the function is not symmetric.
+   * Whether caching this step would be unsound under symmetry reduction. The cached path must include the fields that
+   * the symmetry check (`equivariance.ts`) reads. Only decision trees record those reads, so they are missing if the
+   * mapping or an abstract action has no tree. The path would then also match states in which that function is not
+   * symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -431,7 +432,7 @@ export class Refinement implements OutcomeMarshaller {
     )
   }
 
-  /** Allocates a table for a step once its tree is large enough, and replaces it when the read set grows. */
+  /** Gives a step a look-up table once its decision tree is large enough. Replaces the table if the read set grows. */
   #tabulate(step: AbstractStep): void {
     const { layout } = this.#calls
     const fields = fieldsIn(this.#trees.reads(step.tree))
@@ -555,8 +556,8 @@ export class Refinement implements OutcomeMarshaller {
     for (const part of parts) {
       if (this.#isMapped(state, part)) continue
       const { call } = this.#parts[part]
-      // Discard the last result, which a call without a decision tree keeps while one step is checked. Both states of
-      // the step are mapped, so that result may belong to the other state.
+      // Force a new evaluation. A call without a decision tree reuses its last result while one step is checked. That
+      // check maps both the source and the target state, so the last result may belong to the wrong state.
       this.#calls.forgetLastResult(call)
       state.parts[part] = this.#calls.evaluate(call, state.vector, 0)
       state.units[part] = this.#calls.slice.unit
@@ -564,8 +565,8 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Packs the mapped parts of each state into a vector of the abstract model. It first settles the abstract layout,
-   * which may move fields. That is safe because no other abstract vector is in use.
+   * Packs the mapped parts of each state into a vector of the abstract model. It first allocates bits for new values,
+   * which may move fields. Moving them is safe because no other abstract vector is in use.
    */
   #pack(states: ReadonlyArray<Mapped>): void {
     const { layout } = this.#abstract

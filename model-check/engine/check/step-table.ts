@@ -30,7 +30,7 @@ interface Table {
  */
 interface Group {
   readonly fields: Set<number>
-  /** One table per distinct set of writes to these fields. */
+  /** The cached results. Steps share a table if they make the same writes to `fields`. */
   readonly tables: Map<string, Table>
 }
 
@@ -38,7 +38,7 @@ interface Group {
 interface OutcomeSteps {
   /** The table for each group of predicates. */
   readonly tables: ReadonlyArray<Table>
-  /** Whether these steps write a field that is read by a predicate too large for a table (see `#wide`). */
+  /** Whether the outcome writes a field of a *wide* predicate: one that reads too many bits for a look-up table. */
   readonly touches: boolean
 }
 
@@ -63,7 +63,7 @@ export class StepTable implements OutcomeMarshaller {
   /** Computes each group's table index from the step's source state. */
   #gather: Gather = gatherer([])
   #indices = new Int32Array(0)
-  /** The number of the state for which `#indices` was computed, or -1. */
+  /** The ID of the state for which `#indices` was computed, or -1. */
   #gathered = -1
   /**
    * A predicate is *wide* if it reads too many bits for a table. This set holds the fields that the wide predicates
@@ -74,8 +74,9 @@ export class StepTable implements OutcomeMarshaller {
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /**
-   * A one-entry cache for the predicates that read too many bits for a table. Steps from the same state give the same
-   * result if they write none of these predicates' fields. This is the last state in which such a step satisfied them.
+   * A one-entry cache for the predicates that read too many bits for a look-up table. If two steps from one state write
+   * none of these predicates' fields, they get the same results. The entry is the ID of the last state from which such
+   * a step satisfied the predicates.
    */
   #wideCheckedState = -1
 
@@ -91,7 +92,7 @@ export class StepTable implements OutcomeMarshaller {
    * Returns true if a step is already known to satisfy the predicates. The step applies `outcome` to the state at
    * `words[base]`.
    *
-   * @param state - the number of that state.
+   * @param state - the ID of that state.
    */
   knows(
     predicates: ReadonlyArray<Predicate>,
@@ -146,7 +147,7 @@ export class StepTable implements OutcomeMarshaller {
     return heap.copy(tables.map((table) => (table.cells = heap.adopt(table.cells)).byteOffset))
   }
 
-  /** Forgets the cached state numbers. Call it when the search starts numbering states anew. */
+  /** Forgets the cached state IDs. Call it when the search starts to reuse IDs for other states. */
   forget(): void {
     this.#wideCheckedState = this.#gathered = -1
   }

@@ -2,7 +2,8 @@
  * The sample of a checkpoint's states that `audit.ts` explores again. It includes the ancestors of its states, so it is
  * a subtree of the search tree.
  *
- * A state's *id* is unique across a cluster: `runner · REMOTE_BASE + number`, where `runner` found the state.
+ * A state's *id* is unique across a cluster. It is `runner · REMOTE_BASE + local`, where `runner` found the state and
+ * gave it the local ID `local`.
  *
  * @module
  */
@@ -82,7 +83,7 @@ export class Sampler {
     return origins[2 * (state - REMOTE_BASE)] * REMOTE_BASE + origins[2 * (state - REMOTE_BASE) + 1]
   }
 
-  /** Converts an id to the number by which this search refers to the state. */
+  /** Converts a state's cluster-wide id to its local ID in this search. */
   numberOf(id: number): number {
     const runner = Math.floor(id / REMOTE_BASE)
     return runner === this.#runner ? id % REMOTE_BASE : this.search.traces.addRemote(runner, id % REMOTE_BASE)

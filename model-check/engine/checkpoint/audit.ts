@@ -25,8 +25,8 @@ import { batchOf, SampleSearch } from "./sample-search.ts"
 export interface Audited {
   readonly search: SampleSearch
   /**
-   * Maps a state's index in the audit's search (see `SampleSearch.ids`) to its number in the resumed search. It is
-   * meaningful only if the visited set stores state numbers.
+   * Maps a state's index in the audit's search (see `SampleSearch.ids`) to its ID in the resumed search. The map is
+   * meaningful only if the visited set stores state IDs.
    */
   readonly numbers: ReadonlyArray<number>
 }
@@ -121,8 +121,8 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // In a cluster, add an empty look-up to spread the news of a failure. Only one runner notices an unexpected new
-  // successor, but all must report the same reason.
+  // In a cluster, add an empty look-up, in which the runners exchange their statuses. Only one runner notices an
+  // unexpected new successor, but all runners must report that same error.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

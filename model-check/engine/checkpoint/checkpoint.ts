@@ -41,12 +41,12 @@ export interface StoredLiveness {
    * Identifies the liveness predicates whose results are stored for each state, so that a change to them is detected.
    */
   readonly meaning: string
-  /** The number of the first state of each level. */
+  /** The ID of the first state of each level. */
   readonly levels: ReadonlyArray<number>
   readonly nextCheck: number
   /**
-   * The number of *attachments*: the arrays of labels and abstract state numbers that the file holds between the header
-   * and the frontier. See `stored-labels.ts`.
+   * How many arrays the file holds between the header and the frontier. These *attachments* contain the labels and the
+   * abstract state IDs; see `stored-labels.ts`.
    */
   readonly attached: number
   readonly safety?: SafetyResults
@@ -72,8 +72,8 @@ export interface PartHeader {
   readonly counts: Counts
   readonly found: ReadonlyMap<string, Found>
   /**
-   * Two entries for each state that was received from another thread: the sending thread, and the state's number in
-   * that thread.
+   * Two entries for each state that was received from another thread: the sending thread, and the state's ID in that
+   * thread.
    */
   readonly far: ReadonlyArray<number>
   /** The elements of sets and bags, with their slots. */
@@ -190,7 +190,7 @@ class FileWriter {
   }
 
   write(bytes: Uint8Array): void {
-    // Node 22's `crc32` returns 0 for an empty array, whatever the checksum so far.
+    // Skip an empty array: Node 22's `crc32` returns 0 for it, which would reset the checksum.
     if (bytes.length === 0) return
     const { crc32, fs } = node()
     for (let at = 0; at < bytes.length;) at += fs.writeSync(this.#descriptor, bytes, at)
@@ -333,7 +333,7 @@ export class Part {
   static read(runFolder: RunFolder, thread: number, parity: number): Part | undefined {
     const { crc32, fs } = node()
     const path = pathOf(runFolder, thread, parity)
-    // A crash during the deletion of a checkpoint may leave only some of its files.
+    // Treat the part as missing unless both its files exist. A crash while they were being deleted may leave only one.
     if (![path, pathOf(runFolder, thread, "states")].every((path) => fs.existsSync(path))) return undefined
     const file = new InputFile(path)
     let sum = 0
@@ -344,7 +344,7 @@ export class Part {
   }
 
   /**
-   * The journalled states in chunks, each state as {@link RECORD} numbers.
+   * Reads the journalled states in chunks. Each state occupies {@link RECORD} words.
    *
    * @throws CheckpointFailed if the journal is too short or, after the last chunk, if the checksum is wrong.
    */
@@ -396,8 +396,8 @@ export const latestCheckpoint = (runFolder: RunFolder): ReadonlyArray<Part> | un
 
 /**
  * Whether a run has ever completed a checkpoint, even one that is now unreadable. Returns false if thread 0 has written
- * no part, or only its part of the first checkpoint. The other threads may not have finished that one. An unreadable
- * part counts as completed: parts are renamed into place, so a crash cannot corrupt them.
+ * no part. It also returns false if thread 0 has written only the first checkpoint, which other threads may not have
+ * finished. An unreadable part counts as completed: parts are renamed into place, so a crash cannot corrupt them.
  */
 export const hadCheckpoint = (runFolder: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(runFolder, 0, parity)))

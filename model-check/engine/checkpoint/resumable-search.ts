@@ -213,8 +213,8 @@ export class ResumableSearch implements LivenessSearch {
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // Restore the count of expanded states if only the cycle check is left, because that check does not advance it. At
-    // a count of 0, the call cache would abandon its decision trees, and the kernel would never start.
+    // If only the cycle check is left, restore the count of expanded states. The check does not advance that count, so
+    // it would stay at 0. The call cache would then abandon its decision trees, and the kernel would never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }

@@ -22,7 +22,7 @@ import type { StateNumbering } from "../transfer/state-transfer.ts"
 import type { CheckpointedSearch, CheckpointWriter } from "./checkpoint-writer.ts"
 import { behavesDifferently, differentSearch, type Part, RECORD, Stored } from "./checkpoint.ts"
 
-/** Numbers the states of all parts consecutively, thread by thread. */
+/** Gives consecutive IDs to the states of all threads in a checkpoint, thread by thread. */
 const numbering = (parts: ReadonlyArray<Part>): StateNumbering => {
   const first = new Map<number, number>()
   let count = 0
@@ -103,7 +103,7 @@ class Resumption {
     })
   }
 
-  /** Maps the numbers that a part of the checkpoint uses for action instances to this search's numbers. */
+  /** Maps the ID of each action instance in a checkpoint file to the instance's ID in this search. */
   #instancesOf({ header }: Part): Int32Array {
     const { exploration } = this.#search
     const numbers = new Map(exploration.transitions.instances.map((_, number) => [nameOf(exploration, number), number]))
@@ -186,7 +186,7 @@ export function* resume(
   }
 }
 
-/** The number of a frontier state, and the two halves of its fingerprint. */
+/** The ID of a frontier state, and the two halves of its fingerprint. */
 export interface FrontierState {
   readonly state: number
   readonly lo: number
@@ -205,8 +205,8 @@ export const samplesOf = ({ coming, stride, waiting }: LevelFrontier): ReadonlyA
 }
 
 /**
- * Checks that the stored path to a frontier state still leads to that state. This is needed because `audit.ts` does not
- * check the states that are stored with the frontier.
+ * Checks that the stored path to a frontier state still leads to that state. `audit.ts` checks the journalled states,
+ * but not the copies that are stored with the frontier.
  *
  * @param path - the path to a state; `undefined` if one of its steps no longer exists.
  * @throws CheckpointFailed if the path leads elsewhere.

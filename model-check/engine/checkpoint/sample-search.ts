@@ -58,7 +58,7 @@ export class SampleSearch implements VisitedSet {
   readonly ids: ReadonlyArray<number>
   /** The fingerprints of the successors that are not in the sample. */
   readonly outside = { lo: new Array<number>(), hi: new Array<number>() }
-  /** The id of each state that this search has explored, indexed by the state's number in this search. */
+  /** Maps the local ID of each state that this search has explored to the state's id in the sample. */
   readonly reached: Array<number> = []
   /** Maps the id of a sampled state to the minimum depth at which this search has reached the state. */
   readonly depths = new Map<number, number>()

@@ -1,7 +1,7 @@
 /**
  * Stores and restores the labels of a liveness search: the values of the liveness predicates in each state. A
  * checkpoint holds them as a sequence of arrays, its *attachments*. The chunks of `labels.ts` come first, followed by
- * the abstract state numbers of each refinement that checks liveness.
+ * the abstract state IDs of each refinement that checks liveness.
  *
  * A resumed search does not recompute all labels. But a predicate may have changed although its source text has not, so
  * a sample of the labels is recomputed and compared.
@@ -17,7 +17,7 @@ import { AUDITED_STEPS } from "../thresholds.ts"
 import type { Audited } from "./audit.ts"
 import { behavesDifferently, differentSearch, type Part, type StoredLiveness } from "./checkpoint.ts"
 
-/** The abstract state numbers of a refinement are stored in arrays of at most this length. */
+/** The abstract state IDs of a refinement are stored in arrays of at most this length. */
 const CHUNK = 2 ** 16
 
 /**
@@ -62,8 +62,8 @@ const differenceInSample = (checker: LivenessChecker, { numbers, search }: Audit
 }
 
 /**
- * States with equal labels form a class, and the audit's sample may lack a rare class. So this function recomputes the
- * label of the first state of each class, and describes the first difference from the stored label.
+ * Recomputes the labels of one state for each distinct combination of labels, and describes the first difference from
+ * the stored labels. This check is needed because the audit's sample may lack a rare combination.
  */
 const differenceInClasses = (checker: LivenessChecker, { paths }: Exploration): string | undefined => {
   const classes = new Set<number>()

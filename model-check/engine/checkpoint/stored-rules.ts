@@ -34,7 +34,7 @@ export const RELEASE = "the release of the shipped protocols"
 /** The last release that changed a step of a shipped protocol. */
 export const LATEST_RELEASE = "0.7.0"
 
-/** Whether a stored search is older than the latest changes to the shipped protocols. */
+/** Whether a checkpoint was written before the latest changes to Touchstone's built-in protocols. */
 export const isOutdated = (stored: SearchIdentity): boolean => stored[RELEASE] === undefined
 
 /**

@@ -48,7 +48,7 @@ interface RunnerStatus extends Progress {
 
 const NO_BATCH = allocateBatch(0)
 
-/** The maximum number of states that one runner may find. Higher numbers refer to states received from others. */
+/** The maximum number of states that one runner may find. Higher IDs are reserved for states from other runners. */
 const MAX_STATES = REMOTE_BASE - 2 ** 24
 
 /** Milliseconds for which a runner explores before it yields to the event loop. */
@@ -121,7 +121,7 @@ export class Session {
     const writer = set.writer as CheckpointWriter
     for (const origin of part.header.far) traces.origins.push(origin)
     const firstUses = await this.#lookUp(resume([part], this.#runner, writer, (_, state) => state))
-    // The checkpoint may contain unexpanded states of the current level.
+    // Resume work on the current level, because the checkpoint may contain unexpanded states of that level.
     frontier.isIdle = false
     if (this.#stopped === undefined) await this.#audit(writer, firstUses ?? [])
     const samples = this.#stopped === undefined ? samplesOf(frontier) : []
@@ -173,7 +173,7 @@ export class Session {
     }
     const own = this.#runner.search.stopped === undefined ? sampler?.sample : undefined
     const samples = await exchange(names.map(() => own))
-    // A runner without a sample has failed, and reports that in the next round.
+    // A runner without a sample has hit an error. Skip the audit, and run one more round to learn of that error.
     if (!samples.every((sample) => sample !== undefined)) return void await this.#round(undefined)
     const waiting = sampler!.unexpanded(samples)
     const unexpanded = await exchange(names.map(() => waiting))

@@ -132,7 +132,8 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
     parts.inspect !== undefined
   const recent = needsAll ? undefined : new Recent(memory, isLive ? (state) => liveness.classOf(state) : undefined)
   const checks = new Checks(model, transitions, frontier, successors, labellers, { ...options, repeats: isWalk })
-  // Some searches cannot use the kernel: it always lists all steps, and notifies only the liveness checker.
+  // Disable the kernel if the search has observers, tracks depths, or is a walk. The kernel notifies only the liveness
+  // checker, and always lists all steps of a state.
   const isObserved = !graphProperties.isEmpty || observe !== undefined || reopens || isWalk
   const labeller = isLive ? liveness : undefined
   const accelerator = isObserved

@@ -1,6 +1,6 @@
 /**
- * Confirms the findings of a search without dead messages. That search over-approximates the model, so a counterexample
- * or a witness counts only once a behaviour of the unreduced model decides the same property.
+ * Confirms the findings of a search that removes dead messages. That search over-approximates the model. So a
+ * counterexample or a witness counts only once a behaviour of the unreduced model decides the same property.
  *
  * @module
  */

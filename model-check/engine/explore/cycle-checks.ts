@@ -31,7 +31,7 @@ export type CycleCheck = Iterator<undefined, void>
 
 /** The cycle checks of one exploration. */
 export class CycleChecks {
-  /** The next periodic check is due once the state with this number is expanded. */
+  /** The next periodic check is due once the state with this ID is expanded. */
   next: number
 
   readonly #components: Components
@@ -55,7 +55,7 @@ export class CycleChecks {
 
   /**
    * The depth at which the next check is due in a breadth-first search. The check runs before any state at that depth
-   * is expanded. The depth is `Infinity` until state number `next` has been found.
+   * is expanded. The depth is `Infinity` until the state with ID `next` has been found.
    */
   get depth(): number {
     return this.#liveness.depthOf(this.next) + 1

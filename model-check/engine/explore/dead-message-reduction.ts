@@ -69,8 +69,9 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // Normally, assume that a step changes the state even if it only sends a dead message. If the network is a set, the
-    // unreduced state may already hold that message. The assumption could then hide a deadlock, so drop it.
+    // Assume that a step changes the state even if it only sends a dead message. The exception is a check of terminal
+    // states when the network is a set. The unreduced state may already hold that message, so the step may really
+    // stutter, and the assumption could mask a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }

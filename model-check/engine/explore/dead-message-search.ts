@@ -208,8 +208,8 @@ export class DeadMessageSearch implements Search {
   }
 
   /**
-   * Runs after each batch. It throws `Fallback` if a verdict may depend on dead messages, and periodically checks
-   * whether a step has refuted a removal.
+   * Runs after each batch. It throws `Fallback` if a verdict may depend on dead messages. Periodically, it also checks
+   * whether a removed message has turned out not to be dead.
    */
   #review(): void {
     const { counts } = this.#search.exploration

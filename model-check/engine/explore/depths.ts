@@ -9,7 +9,7 @@ import type { Memory } from "../memory.ts"
 /** The minimum depth of each state. */
 export class Depths {
   readonly #memory: Memory
-  /** The minimum depth of each state, indexed by state number. The entry is negated once the state is expanded. */
+  /** The minimum depth of each state, indexed by state ID. The entry is negated once the state is expanded. */
   #minDepths: Int32Array<ArrayBuffer>
   /** How many states there are at each depth. */
   readonly #states: Array<number> = []
@@ -30,7 +30,7 @@ export class Depths {
     this.#states[depth] = this.#states[depth] + states
   }
 
-  /** The depth of the deepest state, measured along its shortest known path. It can decrease as paths get shorter. */
+  /** The maximum over the known depths of all states. It can decrease when shorter paths are found. */
   get greatest(): number {
     return this.#states.findLastIndex((states) => states > 0)
   }

@@ -15,7 +15,7 @@ import type { KernelDriver } from "./kernel-driver.ts"
 import { representSuccessors } from "./representatives.ts"
 import type { SearchOptions } from "./search-options.ts"
 
-/** Turns initial states and batches of successors into numbered states. */
+/** Finds the new states among the initial states and successors, and gives each an ID. */
 export class Discovery {
   readonly #components: Components
   readonly #options: SearchOptions
@@ -154,7 +154,7 @@ export class Discovery {
     this.#found = 1
   }
 
-  /** The state number of the parent of the successor at `index` in the batch. */
+  /** Returns the parent's state ID for the successor at `index` in the batch. */
   #parent(index: number): number {
     const { frontier: { current, stride }, successors } = this.#components
     return current.words[successors.parents[index] * stride + NUMBER]
@@ -202,7 +202,7 @@ export class Discovery {
     this.#push(index, number)
   }
 
-  /** Puts a successor on the frontier, and returns the page that has it as its last record. */
+  /** Appends a successor to the frontier, and returns the page to which it was appended. */
   #push(index: number, number: number): Page {
     const { counts, frontier, successors, transitions } = this.#components
     const page = frontier.push()

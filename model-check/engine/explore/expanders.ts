@@ -50,8 +50,8 @@ export class Expanders {
   }
 
   /**
-   * Prepares a cycle check of the states numbered below `states`. The batch of successors must be empty. The check
-   * overwrites the frontier's current page.
+   * Prepares a cycle check of the first `states` states. The batch of successors must be empty. The check overwrites
+   * the frontier's current page.
    */
   partial(states: number): Scope {
     const queue = this.#queue ??= this.#spare()

@@ -254,8 +254,8 @@ export class Exploration {
   #expand(record: number, weight: 0 | 1): void {
     const { observers, checks, counts, frontier, isWalk, liveness, successors } = this.#components
     if (this.#enabled < 0) {
-      // Settle the layout, because the constraint may have discovered a new set element. The element's field needs its
-      // bits before a table can use it as an index.
+      // Allocate bits for new fields, because evaluating the constraint may have discovered a new set element. A
+      // look-up table cannot be indexed by that element's field until the field has its bits.
       if (!successors.isPaused) this.transitions.layout.settle()
       const enabled = successors.list(record, weight)
       counts.generated += enabled * weight

@@ -43,8 +43,8 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // Add a typed remark for each separate check of another model on which this verdict depends. These `obligations`
-    // are unrelated to fairness. The model also lists each as a plain remark, which the typed one replaces.
+    // The verdict may rely on separate checks of other models. Add a remark of kind `obligation` for each check; the
+    // name is unrelated to fairness. That remark replaces the plain remark that the model has for the same check.
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -114,7 +114,7 @@ export const overallVerdict = (properties: ReadonlyArray<PropertyResult>, isComp
 /** Rebuilds traces. */
 export interface Tracer {
   readonly trace: (found: Found) => Trace
-  /** Ensures that the path to a state can be rebuilt later. It may change the layout, and so repack stored vectors. */
+  /** Ensures that the path to a state can be rebuilt later. This may move fields, and so repack the stored states. */
   readonly prepare: (state: number) => void
 }
 
