@@ -71,7 +71,7 @@ export class Heap {
 
   /** Copies numbers into the heap, prefixed by their count. */
   list(numbers: ArrayLike<number>): Address {
-    // Allocation is sequential, so the numbers directly follow their count.
+    // Allocation is sequential, so two copies in a row put the items directly after their count.
     const address = this.copy([numbers.length])
     this.copy(numbers)
     return address

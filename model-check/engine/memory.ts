@@ -121,7 +121,7 @@ export class Memory {
       return new Int32Array(length)
     } catch (error) {
       if (!(error instanceof RangeError)) throw error
-      // The machine is out of memory, regardless of the limit.
+      // The machine itself is out of memory. Treat that like reaching the limit.
       this.give(4 * length)
       throw this.#exceed()
     }
@@ -133,8 +133,8 @@ export class Memory {
    */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
-    // Only an array at offset 0 has a buffer of its own. The kernel's heap reserves that offset, so no array there has
-    // it.
+    // An array at offset 0 has a buffer of its own, which is safe to detach. An array in the kernel's heap never starts
+    // at offset 0, which is reserved there.
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }

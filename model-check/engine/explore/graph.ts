@@ -30,7 +30,7 @@ class Graph implements Observer {
   readonly #transitions: Transitions
   readonly #limit: number
   readonly #states: Array<PlainState> = []
-  /** The outgoing steps of each state, indexed by state number. */
+  /** The outgoing steps of each state, indexed by state ID. */
   readonly #edges: Array<Array<Edge>> = []
   readonly #initial: Array<number> = []
 
@@ -83,7 +83,7 @@ export class GraphSearch {
    */
   constructor(model: AnyModel, limit: number, memory: Memory) {
     const observe = (transitions: Transitions) => this.#graph = new Graph(transitions, limit)
-    // Listing the graph does not check properties.
+    // Search without the model's properties, because only its states and steps are wanted.
     const options = { memory: memory.limit, symmetry: false }
     this.#search = new ExplicitSearch({ ...model, properties: {} }, options, { memory, observe })
   }

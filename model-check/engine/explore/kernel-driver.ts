@@ -1,7 +1,7 @@
 /**
  * Runs the WebAssembly kernel for an exploration, and does the bookkeeping that the JavaScript loops do per state.
  *
- * The kernel stops at the first record or successor that it cannot handle. `expand` and `discover` return that
+ * The kernel stops at the first frontier state or successor that it cannot handle. `expand` and `discover` return that
  * position, and the caller handles the item there in JavaScript.
  *
  * @module

@@ -57,8 +57,8 @@ import type { Reducible, Reduction } from "./parts.ts"
 const LOCAL_WRITE = 50
 
 /**
- * A step's write to the local state of a receiver. `after` is the written value. `before` remembers the value that it
- * last replaced, so that the same edge is not recorded twice in a row.
+ * A step's write to the local state of a receiver. `after` is the written value. `before` is the value that this write
+ * last replaced. Remembering it avoids recording the same edge twice in a row.
  */
 interface LocalWrite {
   readonly table: ObsoleteTable
@@ -84,8 +84,8 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Tell the look-up which step leads to each successor, so that an error in a model function gets the right trace.
-    // Initial states arrive in another batch, and their traces are already set.
+    // Looking up a successor may call a model function. Name the step to that successor first, so that an error gets
+    // the right trace. Skip this for initial states: they arrive in another batch, with their traces already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 

@@ -24,7 +24,7 @@ export interface Stores {
   readonly interner: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   readonly frontier: (layout: Layout, order: "bfs" | "dfs") => Frontier
   /**
-   * @param numbered - whether the set must store state numbers.
+   * @param numbered - whether the set must store each state's ID.
    * @param expected - an estimate of the state count.
    */
   readonly visited: (layout: Layout, exact: boolean, numbered: boolean, expected?: number) => VisitedSet
@@ -64,7 +64,7 @@ export interface Reduction {
 
 /** When to search the partly explored graph for fair cycles. See `cycle-checks.ts`. */
 export interface CycleSchedule {
-  /** When to run the first cycle check: after the breadth-first level that contains this state number. At least 1. */
+  /** The first cycle check runs after the breadth-first level that contains the state with this ID (at least 1). */
   readonly first?: number | undefined
   /** True if the depth bound limits only one round of iterative deepening, and not the whole search. */
   readonly isDeepened?: boolean

@@ -51,7 +51,7 @@ export interface LivenessSearch extends Search {
   run(milliseconds: number, states?: number): boolean
   /** Why the search ended early, if it did. */
   readonly stopped: Stopped | undefined
-  /** The number of states that had been found when the last page was completed. */
+  /** How many states had been found when the search last finished a frontier page. */
   readonly reached: number
   /** The number of states at which the next cycle check is due. */
   readonly nextCheck: number

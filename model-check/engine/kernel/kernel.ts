@@ -32,37 +32,39 @@ export interface KernelContext {
   readonly checks: Checks
   /**
    * The liveness checker; absent without liveness properties. `memoizedCalls` are the functions that it evaluates on
-   * every state. `classOf` returns a number that is equal for states with equal liveness labels.
+   * every state. `classOf` returns the same ID for states whose liveness labels are equal.
    */
   readonly labeller: { readonly memoizedCalls: ReadonlyArray<MemoizedCall>; classOf(state: number): number } | undefined
 }
 
-/** The result of {@link Kernel.list}: totals over the frontier records whose successors were listed. */
+/** The result of {@link Kernel.list}: totals over the frontier states whose successors were listed. */
 export interface Listed {
-  /** The first unprocessed record. */
+  /** The index of the first unprocessed state in the frontier page. */
   readonly end: number
   readonly generated: number
   readonly stuttering: number
   readonly outside: number
-  /** For each record of the page: the kinds of its steps, or `UNEXPANDED` if it is outside the constraint. */
+  /** For each state of the page: the kinds of its steps, or `UNEXPANDED` if it is outside the constraint. */
   readonly kinds: Int32Array
 }
 
 /** The result of {@link Kernel.relist}. */
 export interface Relisted {
-  /** The first unprocessed record. */
+  /** The index of the first unprocessed state in the frontier page. */
   readonly end: number
-  /** The stuttering steps of the relisted records, at `RELISTED` words each. */
+  /** The stuttering steps of the listed states. Each step occupies `RELISTED` words. */
   readonly stutters: ArrayLike<number>
 }
 
-/** The result of {@link Kernel.build}: the records of new states. Its arrays are overwritten by the next call. */
+/**
+ * The result of {@link Kernel.build}: the frontier entries of new states. Its arrays are overwritten by the next call.
+ */
 export interface Built {
   /** The batch index of the first unprocessed successor. */
   readonly end: number
   readonly count: number
   readonly records: Int32Array
-  /** Two words for each built state: the number of its parent, and the action instance that leads to it. */
+  /** Two words for each built state: its parent's ID, and the action instance that leads to it. */
   readonly steps: Int32Array
   /** For each built state, the results of the functions that the liveness checker evaluates on every state. */
   readonly labelResults: Int32Array
@@ -119,7 +121,7 @@ export class Kernel implements StepScanner {
   readonly #tables = new Map<StepTable | Refinement | MessageRemoval, Marshalled>()
   /** A copy of the current frontier page in the heap. */
   #page = new Int32Array(0)
-  /** The value of `layout.settled` when `#page` was copied, or -1 if `#page` holds an earlier page. */
+  /** The layout's version (`layout.settled`) when `#page` was copied, or -1 if `#page` holds an earlier page. */
   #copied = -1
   #records = new Int32Array(0)
   #steps = new Int32Array(0)
@@ -168,10 +170,10 @@ export class Kernel implements StepScanner {
   }
 
   /**
-   * Lists the successors of records, as {@link Successors.list} would, until the batch has enough of them. The layout
-   * must have settled.
+   * Lists the successors of frontier states, as {@link Successors.list} would, until the batch has enough of them. Call
+   * `Layout.settle` first.
    *
-   * @param depthLimit - listing stops before a record of this depth.
+   * @param depthLimit - listing stops before a state of this depth.
    */
   list(from: number, to: number, batchSize: number, depthLimit: number): Listed {
     const { checks, successors, transitions } = this.#context
@@ -186,8 +188,8 @@ export class Kernel implements StepScanner {
     const fair = this.#fair.at(transitions.instances.length)
     const deepest = Math.min(depthLimit, MAX_DEPTH)
     let end: number
-    // The kernel stops at an outcome that is not in its heap yet. Copy that outcome and retry, but only if no record
-    // has been listed yet. Copying can throw `HeapFull`, which would lose the counts of the listed records.
+    // The kernel stops at an outcome that is not in its heap yet. Copy that outcome and retry, but only if no state has
+    // been listed yet. Copying can throw `HeapFull`, which would lose the counts of the listed states.
     do {
       results.fill(0, 0, RESULT_WORDS)[RESULTS.count] = successors.count
       end = this.#functions.list(search, ...tables, outcomes.address, fair, from, to, batchSize, deepest)
@@ -203,7 +205,7 @@ export class Kernel implements StepScanner {
     }
   }
 
-  /** Lists the successors of expanded records again, and counts nothing. The layout must have settled. */
+  /** Lists the successors of expanded states again, and counts nothing. Call `Layout.settle` first. */
   relist(from: number, batchSize: number, recordsStutters: boolean): Relisted {
     const { frontier, successors, transitions } = this.#context
     this.#assertCanList(batchSize)
@@ -213,8 +215,7 @@ export class Kernel implements StepScanner {
     const tables = [this.#table.at(version + transitions.layout.memory.released), joint.root(unclustered)]
     const outcomes = this.#addressesOf(transitions)
     if (recordsStutters) {
-      // The kernel checks whether this buffer is full only between records. So leave room for the steps of one more
-      // record.
+      // Leave room for the steps of one extra state, because the kernel checks for a full buffer only between states.
       this.#stutters = this.#atLeast(this.#stutters, RELISTED * (batchSize + transitions.instances.length))
     }
     const idle = recordsStutters ? this.#stutters.byteOffset : NONE
@@ -235,7 +236,7 @@ export class Kernel implements StepScanner {
     return this.#firstUnknown(this.#functions.firstUnknownRefined, refinement, from)
   }
 
-  /** Removes dead messages from the batch, until it reaches a successor for which the tables lack an entry. */
+  /** Removes dead messages from the batch. It stops at a successor whose dead messages are not cached yet. */
   removeDead({ assumed, recent, removal, sample }: RemovalTask, { end, remaining }: Reduced): Reduced {
     const { successors: { count }, transitions: { layout } } = this.#context
     const results = this.#heap.words
@@ -266,10 +267,10 @@ export class Kernel implements StepScanner {
   }
 
   /**
-   * Builds the records of the batch's new states, starting at index `from`. It stops before a state that may be a
-   * counterexample or a witness of a property.
+   * Builds the frontier entries of the batch's new states, starting at index `from`. It stops before a state that may
+   * be a counterexample or a witness of a property.
    *
-   * @param first - the number of the first new state.
+   * @param first - the ID of the first new state.
    */
   build(from: number, first: number, maxCount: number): Built {
     const { checks, successors, transitions } = this.#context
@@ -297,7 +298,7 @@ export class Kernel implements StepScanner {
         end,
         successors.count,
       )
-      // The kernel reports the outcome that it missed, but not which of the two tables lacks it. So add it to both.
+      // The kernel does not say whether the missing outcome is absent from `outcomes` or `affected`, so add it to both.
     } while (this.#addMissingOutcome(outcomes) && this.#addMissingOutcome(affected))
     return { end, count: results[RESULTS.count], records, steps, labelResults }
   }
@@ -351,7 +352,7 @@ export class Kernel implements StepScanner {
   #current(): Address {
     const { frontier: { current, stride }, transitions: { layout: { memory, settled } } } = this.#context
     const search = this.#search.at(settled + memory.released)
-    // Copy the page again if the layout has settled since the last copy, because settling may repack its vectors.
+    // Copy the page again if the layout has changed since the last copy, because its vectors may have been repacked.
     if (this.#copied !== settled) this.#page.set(current.words.subarray(0, current.count * stride))
     this.#copied = settled
     return search

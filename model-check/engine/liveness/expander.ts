@@ -32,17 +32,17 @@ export interface ExpanderContext {
   readonly take: () => boolean
   readonly frontier: Pick<Frontier, "current" | "stride">
   /**
-   * Asks the kernel to list the successors of the current page's records, starting at record `from`. Returns
-   * `undefined` if the kernel lists no record.
+   * Asks the kernel to list the successors of the frontier page's states, starting at index `from`. Returns `undefined`
+   * if the kernel made no progress.
    */
   readonly relist: (
     from: number,
     notesStutters: boolean,
   ) => { readonly end: number; readonly stutters: ArrayLike<number> } | undefined
   readonly successors: Successors
-  /** The number of known states. A successor with this number or a higher one is reported as unknown. */
+  /** The number of known states. A successor is reported as unknown if its ID is this high or higher. */
   readonly states: number
-  /** The vector of a state, by its number. */
+  /** Returns the vector of the state with this ID. */
   readonly vector: (state: number) => Int32Array
   /** Looks up the batch's successors in the visited set. */
   readonly lookUp: (batch: Successors) => void
@@ -50,7 +50,7 @@ export interface ExpanderContext {
 
 /**
  * Receives each recomputed step, and returns whether to expand its successor too. `effect` is an index into
- * `Obligations.effects`. `to` is a state number, {@link UNKNOWN} or {@link NOWHERE}.
+ * `Obligations.effects`. `to` is a state ID, {@link UNKNOWN} or {@link NOWHERE}.
  */
 export type Follow = (from: number, effect: number, to: number) => boolean
 
@@ -63,8 +63,8 @@ export const NOWHERE = -1
 export const UNKNOWN = -2
 
 /**
- * An entry of `#unbatched` describes a step that has no successor in the batch. Its first number is a batch index. The
- * step is reported just before the successor at that index.
+ * The offset of the step's batch index in an entry of `#unbatched`. The step itself has no successor in the batch, so
+ * it is reported just before the successor at that index.
  */
 const UNBATCHED_INDEX = 0
 /** The offset of the step's source state in an entry of `#unbatched`. */
@@ -126,7 +126,7 @@ export class Expander {
     }
   }
 
-  /** Lists the successors of one record, as the kernel would. */
+  /** Lists the successors of one state of the frontier page, as the kernel would. */
   #list(record: number): NonNullable<ReturnType<ExpanderContext["relist"]>> {
     const { successors } = this.#context
     successors.list(record, 0)
@@ -138,15 +138,15 @@ export class Expander {
   }
 
   /**
-   * Computes the fairness effects of the steps out of records `from` to `end - 1`, and finds the pending obligations of
-   * these records. Their successors start at batch index `first`.
+   * Computes the fairness effects of the steps out of some states, and the obligations pending in those states. The
+   * states are at page indices `from` to `end - 1`, and their successors start at batch index `first`.
    */
   #assignEffects(from: number, end: number, first: number, stutters: ArrayLike<number>): void {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
-      // While processing the previous record, the fairness rules may have discovered new set elements. Their fields
-      // need positions in the vector.
+      // Give new fields their positions in the vector. The fairness rules may have discovered new set elements in the
+      // previous state.
       if (record > from) layout.settle()
       const { current: { words }, stride } = frontier
       const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]

@@ -89,7 +89,10 @@ export class FairComponents {
     }
   }
 
-  /** Whether two states are in the same component. Call {@link find} first. */
+  /**
+   * Whether {@link find} has put two states in the same component. All `SINGLETON` states count as one component here,
+   * and so do all states that are in no part.
+   */
   isTogether(one: number, other: number): boolean {
     return this.#part[one] === this.#part[other]
   }
@@ -172,8 +175,8 @@ export class FairComponents {
           const to = this.#graph.to[step]
           if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
           if (this.#index[to] === 0) enter(to)
-          // `to` is still on Tarjan's stack. Otherwise its component would be known, and it would have another part
-          // number.
+          // `to` is still on Tarjan's stack. Otherwise its component would be known, and it would have another ID in
+          // `#part`.
           else this.#low[state] = Math.min(this.#low[state], this.#index[to])
           continue
         }

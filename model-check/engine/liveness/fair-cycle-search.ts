@@ -29,8 +29,8 @@ export const lengthOf = (found: Lasso | CutOff): number => isLasso(found) ? foun
 
 /**
  * Describes the behaviours that violate a liveness property. After reaching an `isEntry` state, the behaviour stays in
- * `isWithin` states forever, and visits an `isVisited` state infinitely often. The predicates take the search's state
- * numbers.
+ * `isWithin` states forever, and visits an `isVisited` state infinitely often. The predicates receive the state IDs of
+ * the main search.
  */
 export interface ViolationPattern {
   readonly isWithin: (state: number) => boolean
@@ -76,7 +76,7 @@ interface StemTree {
   readonly before: Int32Array<ArrayBuffer>
 }
 
-/** The explored states among which to look for fair cycles. They are numbered from 0 to `states - 1`. */
+/** The explored states among which to look for fair cycles. Their IDs run from 0 to `states - 1`. */
 export interface Explored {
   readonly states: number
   /** An upper bound on the number of steps out of these states. */
@@ -86,7 +86,7 @@ export interface Explored {
   readonly isExpanded: (state: number) => boolean
   /** Whether a state has unexplored successors, because it is outside the constraint or at another bound. */
   readonly isCutOff: (state: number) => boolean
-  /** Whether a bound hides some of the behaviours from a state. A lasso through the state is still valid. */
+  /** Whether a bound excludes some of the behaviours from a state. A lasso through the state is still valid. */
   readonly isPartial: (state: number) => boolean
   /**
    * Whether a state has no further steps only because a process has exhausted its budget, or because time has stopped.
@@ -120,8 +120,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds a shortest lasso that violates a liveness property. If there is none, it looks for a *cut-off*: a state at
-   * which a bound of the model may hide such a lasso.
+   * Finds a shortest lasso that violates a liveness property. If there is none, it looks for a *cut-off*: a state at a
+   * bound of the model, beyond which such a lasso might exist.
    */
   *decide(
     kind: LivenessKind,
@@ -183,7 +183,10 @@ export class FairCycleSearch {
     return { state, isOutside: !this.#explored.isExpanded(state) }
   }
 
-  /** Returns a cut-off if some step led to an unknown state, which leaves the property undecided. It names state 0. */
+  /**
+   * Returns a cut-off if some step led to a state that the main search has not found. The property is then undecided.
+   * The cut-off is always reported at state 0.
+   */
   #unknownCutOff(): CutOff | undefined {
     return this.#isWhole ? undefined : { state: 0, isOutside: true }
   }
@@ -197,8 +200,8 @@ export class FairCycleSearch {
   }
 
   /**
-   * Finds a shortest fair lasso that matches the pattern. If there is none, it looks for a state at which a bound of
-   * the model may hide such a lasso.
+   * Finds a shortest fair lasso that matches the pattern. If there is none, it looks for a state at a bound of the
+   * model, beyond which such a lasso might exist.
    */
   *#find(pattern: ViolationPattern): Generator<undefined, Lasso | CutOff | undefined> {
     const { memory } = this.#transitions.layout
@@ -220,10 +223,10 @@ export class FairCycleSearch {
     const lasso = isPossible ? yield* this.#shortest(graph, stems, components, cycles) : undefined
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
-      // Some states are "spent": a process has exhausted its budget, or the clock has reached its horizon. They leave
-      // the property undecided only if staying in them violates it. So look for fair components among them. Ignore the
-      // obligations of disabled actions here: once time has stopped they cannot be fulfilled, so every behaviour would
-      // count as unfair.
+      // Look for fair components among the *spent* states, where a process has exhausted its budget or the clock has
+      // reached its horizon. These states leave the property undecided only if a behaviour violates it by staying in
+      // them. Ignore the obligations of disabled actions here. Once time has stopped they cannot be fulfilled, so every
+      // behaviour would count as unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)

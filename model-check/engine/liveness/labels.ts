@@ -31,7 +31,7 @@ export class Labels {
   readonly #next: Int32Array
   /** The chunks, each of which is filled before the next one is made. */
   readonly #chunks: Array<Int32Array<ArrayBuffer>> = []
-  /** Numbers each combination of labels, for {@link classOf}. Used only if a state's labels need several words. */
+  /** The ID of each combination of labels, for {@link classOf}. Used only if a state's labels need several words. */
   readonly #classes = new Map<string, number>()
 
   /** @param count - the number of labels per state. */
@@ -100,7 +100,10 @@ export class Labels {
     }
   }
 
-  /** Whether some back edge enters this state with the given label false at both ends. See {@link addBackEdge}. */
+  /**
+   * Whether a *back edge* (see {@link addBackEdge}) enters this state, and the given label is false both here and in
+   * the source of that edge.
+   */
   hasBackEdge(state: number, position: number): boolean {
     return this.#bit(state, position, LABELS_PER_WORD)
   }

@@ -35,7 +35,7 @@ const stepsTo = (node: SearchNode): ReadonlyArray<number> => {
 /** The key of a node. It is a string, because V8 hashes only the lowest 64 bits of a bigint. */
 const keyOf = ({ account, state }: SearchNode): string => `${state} ${account.toString(32)}`
 
-/** Extends a path to the nearest wanted node, by breadth-first search over states. */
+/** Extends a path until `isWanted` accepts it, by a breadth-first search that visits each state once. */
 const nearest = (accounts: Accounts, start: SearchNode, isWanted: (node: SearchNode) => boolean): SearchNode => {
   const nodes = new Map([[start.state, start]])
   for (const before of nodes.values()) {
@@ -89,7 +89,7 @@ export class Cycles {
     return this.#possible.get(component)!
   }
 
-  /** Whether the searches for a shortest cycle may still create nodes. */
+  /** Whether some of `LASSO_BUDGET` is left for finding shortest cycles. */
   get hasBudget(): boolean {
     return this.#nodes < LASSO_BUDGET
   }

@@ -52,7 +52,7 @@ export interface LivenessFinding {
 
 /** The states that one search for fair cycles covers. */
 export interface Scope {
-  /** The scope contains the states numbered below this. */
+  /** The scope contains the states with IDs from 0 to `states - 1`. */
   readonly states: number
   /** Whether the scope is the complete graph: it has all reachable states, and the exploration is over. */
   readonly isWhole: boolean
@@ -86,7 +86,7 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #labels: Labels
   /** Whether states are found level by level, as in breadth-first search. */
   readonly #isLevelled: boolean
-  /** The number of the first state of each level. */
+  /** The ID of the first state of each breadth-first level. */
   readonly #levels: Array<number> = [0]
   /**
    * The position of the label "this state has successors beyond a bound of the model", such as the clock's horizon. It
@@ -98,7 +98,7 @@ export class LivenessChecker implements Observer, Labeller {
    * process's budget.
    */
   readonly #isBounded: number
-  /** The position of the label "a bound hides some, but not all, of the behaviours from this state". */
+  /** The position of the label "a bound excludes some, but not all, of the behaviours from this state". */
   readonly #isPartial: number
   /** Whether stuttering steps can fulfil an obligation. */
   readonly countsStutters: boolean
@@ -107,7 +107,7 @@ export class LivenessChecker implements Observer, Labeller {
   readonly #counts: { readonly generated: number }
   /** The refinements that check liveness. */
   readonly #abstract: ReadonlyArray<RefinedLiveness>
-  /** For each refinement in `#abstract`, an array that maps each state to the number of its abstract state. */
+  /** For each refinement in `#abstract`, an array that maps each state to the ID of its abstract state. */
   readonly #abstractStates: ReadonlyArray<Array<number>>
 
   /**
@@ -169,7 +169,7 @@ export class LivenessChecker implements Observer, Labeller {
     return low
   }
 
-  /** The number of the first state at a depth. The initial states have depth 1. */
+  /** The ID of the first state at a depth. The initial states have depth 1. */
   firstAt(depth: number): number {
     return this.#levels[depth - 1] ?? this.states
   }
@@ -229,11 +229,11 @@ export class LivenessChecker implements Observer, Labeller {
 
   /**
    * Records a step to a known state. Two steps to the same state are interchangeable if their sources have the same
-   * depth and the same {@link classOf}. The caller needs to report only one of them.
+   * depth and the same labels (see {@link classOf}). The caller needs to report only one of them.
    */
   addEdge(from: number, to: number): void {
-    // Ignore a state without labels. Once the state limit is reached, the search drops new states, but they are still
-    // in the visited set.
+    // Ignore a target that has no labels. This happens after the state limit is reached: new states still enter the
+    // visited set, but the search drops them.
     if (to >= this.#labels.states) return
     const last = this.#levels.at(-1) as number
     if (this.#isLevelled ? from >= last || to < last : to <= from) this.#labels.addBackEdge(from, to)
@@ -360,7 +360,7 @@ export class LivenessChecker implements Observer, Labeller {
   /**
    * Compares this checker's labels with those of another search, which has explored some of the same states.
    *
-   * @param numbers - maps the other search's state numbers to this search's.
+   * @param numbers - maps the other search's state IDs to this search's.
    * @returns the first function whose result differs. Returns "steps" if the searches disagree on whether a state was
    * expanded, or on whether it has a fair step.
    */
@@ -475,8 +475,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Finds a shortest lasso that violates a property. If there is none, it looks for a *cut-off*: a state at which a
-   * bound of the model may hide such a lasso.
+   * Finds a shortest lasso that violates a property. If there is none, it looks for a *cut-off*: a state at a bound of
+   * the model, beyond which such a lasso might exist.
    */
   *#decide(
     { after, holds, kind }: BoundProperty,
@@ -486,7 +486,7 @@ export class LivenessChecker implements Observer, Labeller {
     const isDone = (state: number) => this.#labels.is(state, holds)
     const mustLast = kind === "eventuallyAlways" || kind === "leadsToAlways"
     // For `leadsToAlways`, run the full search whenever some state is at a bound of the model. Such a state leaves the
-    // property undecided only if it is reachable after the trigger, and the labels cannot tell that.
+    // property undecided only if it is reachable after the trigger, and the labels do not record reachability.
     const mayViolate = this.#mayViolate(mustLast ? NEVER : holds, (state) => !isDone(state), scope) ||
       (kind === "leadsToAlways" && scope.isWhole && cycleSearch.cutOff() !== undefined)
     if (mayViolate) return yield* cycleSearch.decide(kind, isDone, (state) => this.#labels.is(state, after))
@@ -503,7 +503,8 @@ export class LivenessChecker implements Observer, Labeller {
     const labels = this.#labels
     for (let state = 0; state < states; state++) {
       if (labels.hasBackEdge(state, position)) return true
-      // In a partial graph only lassos count, and a lasso cannot end in a state that is cut off.
+      // While the graph is incomplete, only a lasso counts as a finding. So skip a state at a bound of the model, where
+      // no lasso can end.
       if (!isWhole && this.#isCutOff(state)) continue
       if (isVisited(state) && (!labels.is(state, MUST_LEAVE) || this.#isCutOff(state))) return true
       if (isWhole && labels.is(state, this.#isPartial)) return true

@@ -3,7 +3,7 @@
  * obligations the step enables, fulfils and needs.
  *
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
- * search for fair cycles, the refinement of liveness and the replay of lassos all work with the numbers assigned here.
+ * search for fair cycles, the refinement of liveness and the replay of lassos all work with the IDs assigned here.
  *
  * **Under a view**, an obligation is identified by its action and that action's arguments, as the view has renumbered
  * them. A step that renumbers these arguments moves the obligation to another identity, and so counts as fulfilling it
@@ -33,7 +33,7 @@ import { ViewedNumbers } from "./viewed-numbers.ts"
  */
 export type Fulfilment = "taken" | "reset" | "renumbered"
 
-/** The effect of a step on fairness obligations, which are identified by number. */
+/** The effect of a step on fairness obligations. Each obligation is given by its index in {@link Obligations.all}. */
 export interface FairnessEffect {
   /**
    * The action instance that takes the step, or -1 for a pseudo-step. A pseudo-step only lists obligations that are
@@ -62,7 +62,7 @@ export interface FairnessEffect {
  */
 type Purpose = "action" | "family" | "supply"
 
-/** An entry of {@link Obligations.all}. Its index there is the obligation's number. */
+/** An entry of {@link Obligations.all}. Its index there is the obligation's ID. */
 export type Numbered = Obligation & { readonly purpose: Purpose }
 
 /** The effect of a step that is irrelevant to fairness: it changes nothing, and fulfils no obligation. */
@@ -71,8 +71,8 @@ export const NO_EFFECT = -1
 const NO_RULE: StepFairness = {}
 
 /**
- * The fairness obligations of one model, and the effects of its steps on them. Obligations and effects are numbered as
- * they are discovered.
+ * The fairness obligations of one model, and the effects of its steps on them. Obligations and effects get their IDs in
+ * order of discovery.
  */
 export class Obligations {
   readonly all: Array<Numbered> = []
@@ -170,7 +170,7 @@ export class Obligations {
 
   /**
    * Finds the obligations that are pending in the state at `words[base]` although their actions are disabled. Returns
-   * the number of a {@link FairnessEffect} that enables them, or {@link NO_EFFECT} if there are none.
+   * the ID of a {@link FairnessEffect} that enables them, or {@link NO_EFFECT} if there are none.
    *
    * @throws a ModelError.
    */
@@ -195,7 +195,7 @@ export class Obligations {
   }
 
   /**
-   * The fairness obligations that a step fulfils, and how it fulfils each. `effect` is the number of the step's
+   * The fairness obligations that a step fulfils, and how it fulfils each. `effect` is the ID of the step's
    * {@link FairnessEffect}.
    */
   fulfilledBy(effect: number): ReadonlyMap<number, Fulfilment> {
@@ -228,8 +228,8 @@ export class Obligations {
       const { action, parameters, purpose } = this.all[number]
       if (purpose === "action") return view.isAffected(parameters, renumbered)
       // A step fulfils a family obligation if it takes the action with the same or lower counter values. A "supply"
-      // obligation is compared the other way round. The supplying step comes first, and the view may lower its values
-      // before another step needs them.
+      // obligation instead requires the same or higher values. That is because the supplying step comes first, and the
+      // view may lower its values before another step needs them.
       return taken.some((one) =>
         one.purpose === purpose && one.action === action &&
         (purpose === "family" ? view.becomes(parameters, one.parameters) : view.becomes(one.parameters, parameters))

@@ -1,7 +1,7 @@
 /**
  * The liveness guarantees of an abstract model, which a refinement must preserve.
  *
- * The mapping takes each state to an abstract state, which gets a number here. Mapped to these states, every fair
+ * The mapping takes each state to an abstract state, which gets an ID here. Mapped to these states, every fair
  * behaviour must satisfy the abstract model's fairness assumptions and liveness properties.
  *
  * @module
@@ -19,7 +19,7 @@ import type { Bound } from "../step/parameter-domain.ts"
 import { fairSteps } from "./fair-steps.ts"
 import { Obligations } from "./obligations.ts"
 
-/** A liveness property or fairness condition of the abstract model, over abstract state numbers. */
+/** A liveness property or fairness condition of the abstract model. It refers to abstract states by their IDs. */
 export type AbstractGuarantee =
   | {
     readonly description: string
@@ -42,12 +42,12 @@ const formatCall = (name: string, parameters: Bound): string => {
 }
 
 /**
- * For one refinement, numbers the abstract states and evaluates the abstract model's liveness properties and fairness
- * conditions on them.
+ * Evaluates the liveness properties and fairness conditions of one refinement's abstract model. It also gives each
+ * abstract state an ID.
  */
 export class RefinedLiveness {
   readonly property: string
-  /** The memoised call that maps a state to its abstract state's number. */
+  /** The memoised call that maps a state to the ID of its abstract state. */
   readonly call: MemoizedCall
 
   readonly #abstract: CompiledModel

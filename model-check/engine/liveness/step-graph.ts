@@ -1,7 +1,7 @@
 /**
  * The step graph: a subset of a search's states, with the steps that matter for fairness. Each step takes 8 bytes.
  *
- * States are renumbered from 0, in the order of their numbers in the search.
+ * The graph indexes its states from 0, in the order of their IDs in the search.
  *
  * @module
  */
@@ -31,7 +31,7 @@ export class StepGraph {
   readonly #members: Int32Array<ArrayBuffer>
   /** `#prefixCounts[w]` counts the set bits of `#members` before word `w`, for `#rank`. */
   readonly #prefixCounts: Int32Array<ArrayBuffer>
-  /** For each state of this graph, its number in the search. */
+  /** For each state of this graph, its ID in the search. */
   #numbers: Int32Array<ArrayBuffer>
   /** The index of the first step out of each state. */
   #first: Int32Array<ArrayBuffer>
@@ -52,7 +52,7 @@ export class StepGraph {
 
   /**
    * Adds a state, and returns false if it is already present. Until {@link order} is called, states are identified by
-   * their numbers in the search.
+   * their IDs in the search.
    */
   add(state: number): boolean {
     const [at, bit] = [state >> 5, 1 << (state & 31)]
@@ -110,12 +110,12 @@ export class StepGraph {
     ) this.#memory.free(array)
   }
 
-  /** Translates a state's number in this graph into its number in the search. */
+  /** Translates a state's index in this graph into its ID in the search. */
   number(state: number): number {
     return this.#numbers[state]
   }
 
-  /** Counts the states in this graph whose number in the search is less than `number`. */
+  /** Counts the states in this graph whose ID in the search is less than `number`. */
   below(number: number): number {
     return number >> 5 >= this.#members.length ? this.states : this.#rank(number)
   }

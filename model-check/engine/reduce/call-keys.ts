@@ -63,8 +63,8 @@ export class CallKeys {
   }
 
   /**
-   * Returns the part of a call's name that is permuted. For an action, that is the whole name. A property's own name is
-   * left out, because each property must be symmetric by itself.
+   * Returns the portion of a call's name to which permutations apply. For an action, that is the whole name. For a
+   * property, it excludes the property's own name, because each property must be symmetric by itself.
    */
   #name({ callee: { kind, name }, part = "" }: MemoizedCall): Part {
     return this.#part(kind === "action" ? name : part, "")

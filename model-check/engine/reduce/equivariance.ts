@@ -1,5 +1,5 @@
 /**
- * Equivariance: the proof that a model is symmetric, as far as a search relies on it.
+ * Equivariance: the check that a model is symmetric, as far as a search relies on it.
  *
  * Let `f` be a function of the model with arguments `a`, and `π` a permutation of the names. Exploring one state `s` of
  * each orbit is sound if, for each explored `s` and **every** `π`,
@@ -19,16 +19,16 @@
  *   `π τ s` from `π s`. Then (1) holds for both permutations or for neither, provided that `τ f(a)(s) = f(a)(s)`. The
  *   read set grows during the check, so the check is repeated until the read set stops growing.
  * - *Memoisation by read set.* Everything read from `s` under any `π` is added to the log from which the decision tree
- *   learns, so the tree has results only for states in which (1) was proved. A *run* is one evaluation of the
- *   function, identified by its reads and their values. If a single run makes all reads of the proof, its result is
- *   proved in every state that leads to the same run. A later proof that reaches this run can stop there.
- * - *Memoisation of runs.* A function is called once per distinct run (`run-memo.ts`). So the proof makes about as many
- *   calls as a search without the reduction, and no proof for opaque functions can make fewer.
+ *   learns, so the tree has results only for states in which (1) was verified. A *run* is one evaluation of the
+ *   function, identified by its reads and their values. If a single run makes all reads of the check, its result is
+ *   verified for every state that leads to the same run. A later check that reaches this run can stop there.
+ * - *Memoisation of runs.* A function is called once per distinct run (`run-memo.ts`). So the check makes about as many
+ *   calls as a search without the reduction, and no sound check of opaque functions can make fewer.
  *
  * A library action may be equivariant by construction, provided that its *premise* is symmetric. The premise is a
- * predicate that contains all user-defined code of the action (`equivariant.ts`). Then only the premise is proved.
+ * predicate that contains all user-defined code of the action (`equivariant.ts`). Then only the premise is checked.
  *
- * A `reachable` predicate need not be symmetric. If it is true in `s`, there is nothing to prove; if it is true only in
+ * A `reachable` predicate need not be symmetric. If it is true in `s`, there is nothing to check; if it is true only in
  * some `π s`, that state is the witness.
  *
  * @module
@@ -56,7 +56,7 @@ import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 /** The size of a {@link Subject}, in bytes. */
 const SUBJECT = 200
 
-/** The proof of symmetry needs more permutations than its budget allows. */
+/** The symmetry check needs more permutations than its budget allows. */
 export class TooManyPermutations extends NotSymmetric {
   override get message(): string {
     return `the symmetry of ${this.asked.kind} ${this.asked.name} cannot be verified: ` +
@@ -65,20 +65,20 @@ export class TooManyPermutations extends NotSymmetric {
   }
 }
 
-/** A memoised call, with the data needed to prove that its results are equivariant. */
+/** A memoised call, with the data needed to check that its results are equivariant. */
 interface Subject {
   readonly call: MemoizedCall
   /** The root of the tree in `RunMemo` that caches this call's evaluations. */
   readonly root: number
   readonly images: Images<Subject>
   /**
-   * A predicate to prove symmetric in place of this call. Some library actions have all their user-defined code in one
-   * predicate, the *premise*. Such an action is equivariant if its premise is.
+   * A predicate whose symmetry is checked in place of this call. Some library actions have all their user-defined code
+   * in one predicate, the *premise*. Such an action is equivariant if its premise is.
    */
   readonly premise: Subject | undefined
 }
 
-/** Proves each result equivariant before a decision tree learns it. */
+/** Checks that each result is equivariant, before a decision tree learns that result. */
 class Equivariance implements Prover {
   readonly names: SymmetricNames
   readonly #calls: CallCache
@@ -95,13 +95,13 @@ class Equivariance implements Prover {
   readonly #permutation: LazyPermutation
   readonly #swap: Permutation
 
-  /** The call whose result is being proved. */
+  /** The call whose result is being checked for symmetry. */
   #call: MemoizedCall | undefined
-  /** The result that is being proved. */
+  /** The result that is being checked for symmetry. */
   #result = 0
   /** Caches the pairs of names that can be swapped without changing `#result`. Each pair is encoded as one integer. */
   readonly #fixing = new Set<number>()
-  /** The size of the proof's read set when `#noteGrowth` last checked it. */
+  /** The size of the read set when `#noteGrowth` last looked at it. */
   #size = 0
   /**
    * The `RunMemo` nodes at which the function's recent evaluations ended. The list is emptied whenever the read set
@@ -120,8 +120,8 @@ class Equivariance implements Prover {
     this.#run = new PermutedRun(calls, this.#facts, this.#reads, this.#memo)
     this.#permutation = new LazyPermutation(names)
     this.#swap = new Int32Array(names.names.length)
-    // Report a dependence on key order as an asymmetry. Permuting names reorders keys, so the dependence may be
-    // harmless without symmetry reduction.
+    // Report a dependence on key order as an asymmetry, and not as an error in the model. Permuting names reorders
+    // keys, so the same model may be fine without symmetry reduction.
     layout.orders.errorOf = (dependence) => {
       const { asked: callee, reason } = new OrderDependent(dependence)
       return new NotSymmetric({ asked: callee, names: [], reason: `it ${reason}`, trace: { steps: [] } })
@@ -149,14 +149,14 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Evaluates a call on the loaded states, and proves that permuting the arguments and states only permutes the result.
+   * Evaluates a call on the loaded states, and checks that permuting the arguments and states only permutes the result.
    * That is equation (1) at the top of this file.
    */
   #proved(subject: Subject): number {
     const { call, root } = subject
     const result = this.#run.evaluate(call, root)
-    // Skip the proof if this state is a witness of a `reachable` property, which is valid even without symmetry. Also
-    // skip it if an earlier proof covers this evaluation.
+    // Skip the symmetry check if this state is a witness of a `reachable` property, which is valid even without
+    // symmetry. Also skip it if an earlier check covers this evaluation.
     if (result === call.example || this.#memo.kind(this.#run.node) === PROVED) return result
     this.#call = call
     this.#result = result
@@ -168,8 +168,8 @@ class Equivariance implements Prover {
     } catch (cause) {
       throw this.#asAsymmetry(cause)
     }
-    // Let later proofs reuse this one. A positive entry is an evaluation that made every read of the proof. So the
-    // proof holds in any state in which the function reads the same values.
+    // Let later symmetry checks reuse this one. Mark only the evaluations that made every read of this check
+    // (`leaf > 0`). Their result is equivariant in any state in which the function reads the same values.
     for (const leaf of this.#leaves) if (leaf > 0) this.#memo.mark(leaf, PROVED)
     return result
   }
@@ -189,17 +189,17 @@ class Equivariance implements Prover {
       }
       this.#checkOne(subject)
       this.#noteLeaf()
-      // This permuted state has been proved before. Equivariance in one state of an orbit implies it in all of them.
+      // Stop if this permuted state has passed the check before. Equivariance in one state of an orbit implies it in
+      // all of them.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
-      // Group the interchangeable names into classes, to skip permutations. Do so for the first time when a choice has
-      // many options, and then whenever the read set has grown.
+      // Find the groups of interchangeable names, so that permutations within a group can be skipped. Do this first
+      // when a choice has many options, and again whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
         classifiedAt = this.#size
-        // If the classes have changed, start over: the enumeration so far skipped permutations based on the old
-        // classes.
+        // Start over if the groups have changed, because the permutations skipped so far relied on the old groups.
         if (classes.some((first, name) => first !== known?.[name])) {
           permutation.start(classes)
           continue
@@ -207,8 +207,8 @@ class Equivariance implements Prover {
       }
       if (!permutation.next()) break
     }
-    // The enumeration skipped permutations that only exchange names within a class of interchangeable names. That is
-    // sound only if such an exchange also leaves the result unchanged.
+    // The enumeration skipped permutations that only exchange interchangeable names. That is sound only if such an
+    // exchange also leaves the result unchanged.
     permutation.classes?.forEach((first, name) => {
       if (first !== name) this.#assertFixed(first, name)
     })
@@ -222,8 +222,9 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, keeps later proofs from stopping at the evaluations so far, by marking them `DEPENDENT`.
-   * A proof that stopped there would log too few reads. The decision tree would then report the function as impure.
+   * If the read set has grown, marks the evaluations so far as `DEPENDENT`, so that no later symmetry check stops at
+   * them. A check that stopped there would log fewer reads than the decision tree has learned. The tree would then
+   * report the function as impure.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -251,7 +252,7 @@ class Equivariance implements Prover {
     }
   }
 
-  /** Checks that swapping two names leaves the result that is being proved unchanged. */
+  /** Checks that swapping two names does not change `#result`. */
   readonly #assertFixed = (one: number, other: number): void => {
     const call = this.#call as MemoizedCall
     const pair = this.names.names.length * one + other
@@ -298,7 +299,7 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Returns a predicate to prove symmetric in place of a library action (see `Subject.premise`). Returns undefined if
+   * Returns a predicate whose symmetry implies that of a library action (see `Subject.premise`). Returns undefined if
    * the action has none, or if some permutation of its arguments is not an instance of the action.
    */
   #premiseOf(call: MemoizedCall): Subject | undefined {
@@ -328,14 +329,14 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Groups the names into classes of interchangeable names. Swapping two names of one class changes nothing that was
-   * read. A name that occurs in the call gets a class of its own.
+   * Splits the names into groups of interchangeable names. Swapping two names of one group changes nothing that was
+   * read. A name that occurs in the call gets a group of its own.
    */
   #classify({ images: { names: inCall } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
     // Repeat until the read set stops growing. `#isAutomorphism` can add reads, and a new read may distinguish two
-    // names that were already put in one class.
+    // names that were already put in one group.
     for (let before = -1; before < items.length;) {
       before = items.length
       this.names.group.forEach((group, name) => {
@@ -367,8 +368,8 @@ class Equivariance implements Prover {
         continue
       }
       if (!reads.members(side, decodeSearch(read)).every((field) => isFixed(side, field))) return false
-      // With the two names swapped, this pattern search may find other elements. So add the swapped search to the read
-      // set too.
+      // With the two names swapped, this set query may find other elements. So add the swapped query to the read set
+      // too.
       if (isMoved(this.#run.namesIn(decodeSearch(read)))) {
         reads.members(side, this.#run.searchUnder(decodeSearch(read), swap))
       }
@@ -384,7 +385,7 @@ class Equivariance implements Prover {
     if (decoder.kind(result) !== other.decoder.kind(otherResult)) return false
     const written = decoder.writes(result)
     const after = other.decoder.writes(otherResult)
-    // A refinement mapping writes to the layout of the abstract model.
+    // A refinement mapping returns a state of the abstract model, so permute its result in that model's layout.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
     // Before permuting anything, record whether the lists of names in `otherResult` are sorted. A sorted list counts as
     // a set, and is sorted again after permuting. One unsorted list turns this off for all lists under the same
@@ -396,7 +397,7 @@ class Equivariance implements Prover {
     for (let at = 0; at < written.length; at += 2) {
       const field = facts.field(written[at], permutation)
       const number = facts.number(written[at], written[at + 1], permutation)
-      // Permuting changes the order of the writes, so search the other result for the permuted field.
+      // Permuting changes the order of the writes, so look for the permuted field anywhere in the other result.
       let place = 0
       while (place < after.length && after[place] !== field) place += 2
       if (after[place + 1] !== number) return false
@@ -432,7 +433,7 @@ class Equivariance implements Prover {
 }
 
 /**
- * Makes a compiled model prove that each result is equivariant under permutations of these names. A call whose result
+ * Makes a compiled model verify that each result is equivariant under permutations of these names. A call whose result
  * is not equivariant throws `NotSymmetric`.
  */
 export const equivarianceProver = (names: SymmetricNames): ProverFactory => (calls, actions) =>

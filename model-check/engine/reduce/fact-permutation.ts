@@ -42,7 +42,7 @@ export class FactPermutation {
    * for a set or bag, in its element.
    */
   readonly #fields: Array<Images<number> | undefined> = []
-  /** Caches of permuted values, indexed by field and then by the number of the original value. */
+  /** Caches of permuted values, indexed by field and then by the ID of the original value. */
   readonly #values: Array<Array<ValueImages | undefined>> = []
 
   /** Returns the one `FactPermutation` of a layout, so that all callers share its caches. */
@@ -81,7 +81,7 @@ export class FactPermutation {
     return this.#fieldEntry(field).names
   }
 
-  /** The names that occur in the value with this number. */
+  /** The names that occur in the value with this ID. */
   namesInValue(field: number, number: number): ReadonlyArray<number> {
     return this.layout.isValue(field) ? this.#valueEntry(field, number).inValue : NONE
   }
@@ -113,8 +113,8 @@ export class FactPermutation {
   }
 
   /**
-   * Permutes the contents of a field. For a variable, returns the interned number of the permuted value. For an element
-   * of a set or bag, returns the count unchanged.
+   * Permutes the contents of a field. For a variable, returns the ID of the permuted value. For an element of a set or
+   * bag, returns the count unchanged.
    */
   number(field: number, number: number, permutation: Permutation): number {
     if (!this.layout.isValue(field)) return this.#copies(this.field(field, permutation), number)
@@ -131,12 +131,13 @@ export class FactPermutation {
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
     const isValue = this.layout.isValue(field)
-    // Reuse the stored key if the permuted field and value are interned, as they usually are after the symmetry check.
+    // Reuse the layout's fingerprint key if the permuted field and value are interned. The symmetry check has usually
+    // interned them already.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
     if (other !== undefined && image !== undefined && image < layout.capacity(other)) {
       const at = layout.keyBase[other] + image
-      // A bag count that has never occurred has no key yet.
+      // A bag count that has never occurred has no stored key yet, so its key is computed below.
       if (layout.keyLo[at] !== 0) return [layout.keyLo[at], layout.keyHi[at]]
     }
     const value = isValue ? layout.value(field, number) : layout.elementOf(field)
@@ -172,8 +173,8 @@ export class FactPermutation {
   }
 
   /**
-   * Widens the field of a bag element to fit a count, and returns that count. A negative number needs no room, because
-   * it is an increment: -2 adds two copies.
+   * Widens the field of a bag element to fit a count, and returns that count. A negative `number` is an increment, not
+   * a count, so it needs no room. For example, -2 adds two copies.
    */
   #copies(field: number, number: number): number {
     const isBag = this.layout.slots[this.layout.slotOf[field]]?.kind === "bag"

@@ -1,6 +1,6 @@
 /**
- * Caches the result of permuting the names in an object, such as a value or a pattern search. That result depends only
- * on how the names in the object are mapped.
+ * Caches the result of permuting the names in an object, such as a value or a set query. That result depends only on
+ * how the names in the object are mapped.
  *
  * @module
  */

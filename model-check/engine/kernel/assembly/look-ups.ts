@@ -58,7 +58,7 @@ export function walk(trees: Trees, root: i32, layout: Layout, vector: Words): i3
   while (child > 0) {
     const node = trees.pool.from(child)
     const field = node[FIELD]
-    // A node with a negative field marks the end of a search through a set. It reads nothing, and has one child.
+    // A node with a negative field marks the end of a set query. It reads nothing, and has one child.
     const value = field < 0 ? 0 : valueOf(layout, vector, field)
     child = value < node[ARITY] ? node[CHILDREN + value] : childOf(trees.others, child, value)
   }
@@ -70,7 +70,7 @@ export function writesOf(outcome: Outcome): Words {
   return changetype<Words>(changetype<usize>(outcome) + offsetof<Outcome>())
 }
 
-/** A record of the current page. */
+/** Returns the state at an index of the current frontier page: its header, followed by its vector. */
 export function recordOf(search: Search, number: i32): Words {
   return search.page.from(number * search.stride)
 }

@@ -1,5 +1,5 @@
 /**
- * Builds the frontier records of the new states in a batch of successors. It stops before a state that may be a
+ * Builds the frontier entries of the new states in a batch of successors. It stops before a state that may be a
  * counterexample or a witness of a property.
  *
  * @module
@@ -16,7 +16,7 @@ function hold(search: Search, groups: List<PredicateGroup>, vector: Words): bool
   for (let index = 0; index < groups.length; index++) {
     const group = groups[index]
     const cell = group.cells == NONE ? NONE : group.cells + gathered(group.runs, vector)
-    // A cell of 1 means that these field values have already passed all predicates of the group.
+    // Skip the group if its cache has a 1 for these field values: they have already passed all its predicates.
     if (cell != NONE && load<u8>(cell) == 1) continue
     for (let at = 0; at < group.predicates.length; at += 2) {
       const result = walk(search.trees, group.predicates[at], search.layout, vector)
@@ -55,14 +55,13 @@ function apply(search: Search, outcome: Outcome, vector: Words): bool {
 }
 
 /**
- * Builds the records of the new successors in the batch, starting at index `from`.
+ * Builds the frontier entries of the new successors in the batch, starting at index `from`.
  *
- * @param built - the output buffer, for up to `capacity` records.
- * @param steps - receives two words for each record: the number of its parent, and the action instance that leads to
- * it.
+ * @param built - the output buffer, for up to `capacity` entries.
+ * @param steps - receives two words for each new state: its parent's ID, and the action instance that leads to it.
  * @param roots - the trees of the predicates that liveness evaluates on every state.
- * @param labels - receives the results of those predicates for each record.
- * @param first - the state number of the first new record.
+ * @param labels - receives the results of those predicates for each new state.
+ * @param first - the ID of the first new state.
  * @returns the index of the first unprocessed successor.
  */
 export function build(

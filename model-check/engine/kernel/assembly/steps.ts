@@ -49,9 +49,9 @@ export function firstUnknownRefined(
   from: i32,
   count: i32,
 ): i32 {
-  /** The address of the last table cell that was used. It is cached because most steps from one state share a cell. */
+  /** The address of the cache entry that was used last. Most steps from one state share an entry. */
   let cell = 0
-  /** The address of the table that contains `cell`. */
+  /** The address of the cache table that contains `cell`. */
   let cells = 0
   /** The source state for which `cell` was computed, as an index into the frontier page. */
   let record = -1
@@ -64,8 +64,8 @@ export function firstUnknownRefined(
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
-    // Try the cache first. Several abstract steps share one look-up table, and each step owns one bit of every 16-bit
-    // cell. A set bit means that the step is already known to be allowed.
+    // Skip the step if the cache already knows that it is allowed. Up to 16 abstract steps share one cache table, and
+    // each step owns one bit of every entry.
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells

@@ -96,13 +96,13 @@ function noteUngated(search: Search, table: TransitionTable, root: i32, vector: 
  */
 function gatedOutcome(search: Search, table: TransitionTable, instance: i32, copies: i32, vector: Words): i32 {
   const tables = table.outcomes
-  // Use the table of cached outcomes only if the state has exactly one copy of the element. Row 0 means "no table".
+  // Cached outcomes apply only if the state has exactly one copy of the element. Otherwise set `row` to 0, which
+  // bypasses the cache.
   const row = copies == 1 ? tables.entered[tables.tableOf[instance]] : 0
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
   const outcome = walk(search.trees, table.roots[instance], search.layout, vector)
-  // The table's cell was empty. If the table can store this result, leave the state to JavaScript, which fills the
-  // cell.
+  // The outcome was not cached. If the cache could hold it, leave the state to JavaScript, which will store it.
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
@@ -123,8 +123,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
     const present = vector[word] & gates.masks[word]
     if (present == 0) continue
     let open = tables.alwaysOpen[word]
-    // Find the elements that may enable an instance. Each table row starts with a mask of them for each word of the
-    // vector. Words that are newer than the tables have no mask.
+    // Find the elements that may enable an instance. Each outcome table has a cached bit mask of those elements, per
+    // vector word. Words that were added after the tables were built have no mask.
     if (word < tables.stride) {
       for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
     }
@@ -167,7 +167,7 @@ function noteStutter(number: i32, instance: i32, outcome: i32): void {
 }
 
 /**
- * Lists a record's successors from the tables of the *clusters*. A cluster is a group of actions that touch so few bits
+ * Lists a state's successors from the tables of the *clusters*. A cluster is a group of actions that touch so few bits
  * that one table holds all their successors. Returns false on a table miss.
  */
 function listClusters(search: Search, clusters: List<Cluster>, number: i32): bool {
@@ -206,7 +206,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
 
 /**
  * Adds the successor of each step to the batch. `steps` holds pairs of an action instance and its outcome. Returns
- * false if an outcome is not in the heap yet, or if a bag element reaches a new count.
+ * false if an outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
  */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
@@ -264,7 +264,7 @@ function mayEnd(search: Search, ends: List<i32>, vector: Words): bool {
   return true
 }
 
-/** Lists the successors of a record; false if JavaScript must do it. Counters change only on success. */
+/** Lists a state's successors, or returns false if JavaScript must do it. Counters change only on success. */
 function listRecord(
   search: Search,
   table: TransitionTable,
@@ -278,8 +278,8 @@ function listRecord(
     const within = walk(search.trees, ends.constraint[0], search.layout, vector)
     if (within == 0) results.outside++
     search.kinds[number] = UNEXPANDED
-    // A state outside the constraint has no successors to list. If the result is unknown (-1), JavaScript handles the
-    // state.
+    // Stop unless the state is within the constraint. A state outside it (0) is done, as it has no successors to list.
+    // If the constraint's result is not cached (-1), JavaScript must handle the state.
     if (within != TRUE) return within == 0
   }
   if (!listClusters(search, table.clusters, number)) return false
@@ -302,10 +302,10 @@ function listRecord(
 }
 
 /**
- * Lists the successors of records until the batch is full, a record is too deep, or a cache misses.
+ * Lists the successors of frontier states until the batch is full, a state is too deep, or a cache misses.
  *
  * @param root - the root of the merged decision tree for `noteUngated`; 0 if that tree is stale or missing.
- * @returns the first unprocessed record.
+ * @returns the page index of the first unprocessed state.
  */
 export function list(
   search: Search,
@@ -329,7 +329,7 @@ export function list(
   return number
 }
 
-/** Lists the steps of a record that was expanded before; false if JavaScript must do it. Nothing is counted. */
+/** Lists the steps of an expanded state again, and counts nothing. Returns false if JavaScript must do it. */
 function relistRecord(
   search: Search,
   table: TransitionTable,
@@ -357,10 +357,10 @@ function relistRecord(
 }
 
 /**
- * Lists the steps of expanded records again for `liveness/expander.ts`, until the batch is full or a cache misses.
+ * Lists the steps of expanded states again for `liveness/expander.ts`, until the batch is full or a cache misses.
  *
  * @param idle - the output buffer for stuttering steps; absent if they are not needed.
- * @returns the first unprocessed record.
+ * @returns the page index of the first unprocessed state.
  */
 export function relist(
   search: Search,

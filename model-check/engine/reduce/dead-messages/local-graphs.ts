@@ -33,7 +33,10 @@ const LINK = 50
  */
 const MAX_ECHOES = 2
 
-/** Each message is delivered twice to check that its handler is pure, but only in this many local states. */
+/**
+ * To check that a message's handler is pure, the message is delivered twice in the first few local states that are
+ * examined. This is the number of those states.
+ */
 const PURITY_CHECKS = 4
 
 /** The local state of one process: the values of its state and of its ghost variables. */

@@ -2,7 +2,7 @@
  * Locates a system's messages in its layout, and presents ordered and unordered networks through one interface.
  *
  * A *message field* holds messages from one process to another: either an element of an unordered network, or a
- * channel. A message is identified by the number that its field would hold if it had no other message.
+ * channel. A message is identified by its field, and by what that field would hold if this were its only message.
  *
  * @module
  */
@@ -19,8 +19,7 @@ export interface MessageField {
   readonly to: number
   readonly isQueue: boolean
   /**
-   * Caches the messages in each value of the field, by the value's interned number. The array is padded with
-   * `undefined` to avoid holes.
+   * Caches the messages in each value of the field, by value ID. The array is padded with `undefined` to avoid holes.
    */
   readonly contents: Array<Contents | undefined>
 }

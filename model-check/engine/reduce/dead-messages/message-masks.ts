@@ -32,8 +32,8 @@ export class MessageMasks {
     this.masks = memory.words(0)
     this.fields = memory.words(0)
     this.ends = memory.words(0)
-    // Intern the empty queue before any state is packed, so that it gets the number 0. An empty message field then has
-    // no bits set.
+    // Intern the empty queue before any state is packed, so that it gets the value ID 0. An empty message field then
+    // has no bits set.
     for (const { field } of index.queues) layout.number(field, [])
   }
 

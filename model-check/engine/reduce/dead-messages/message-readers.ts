@@ -25,7 +25,7 @@ export class MessageReaders implements Watcher {
   readonly names = new Set<string>()
   /**
    * The reads that rule out removing dead messages altogether, because any removal could change their result. An
-   * example is a search for all messages.
+   * example is a query for all messages.
    */
   readonly dependences: Array<Dependence> = []
 
@@ -49,8 +49,7 @@ export class MessageReaders implements Watcher {
     this.#propertyOf = propertyOf
     this.#tainted = new Set([...messaging.tainted, ...messaging.frozen].map((path) => layout.slotAt(path)))
     recorder.watcher = this
-    // If a new message matches an earlier pattern search, mark it as read too. That search depended on the message's
-    // absence.
+    // Mark a new message as read if it matches an earlier query. That query's result depended on the message's absence.
     layout.onElement((slot, field, element) => {
       if (slot !== index.slot) return
       if (this.#searches.values().some((search) => recorder.searches[search].matches(element))) this.fields.add(field)
@@ -88,8 +87,8 @@ export class MessageReaders implements Watcher {
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
     // Find parameters that range over a *tainted* set. A set is tainted if a dead message can change it, or if the
-    // reduced model never updates it. Its elements may never be interned, so `bind` below could miss the parameter.
-    // Inspect the declarations instead, and assume that a domain given by a function may range over any variable.
+    // reduced model never updates it. `bind` below could miss such a parameter, because the set's elements may never be
+    // interned. So inspect the declarations, and assume that a domain given by a function may range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)

@@ -62,7 +62,7 @@ export class MessageRemoval {
   readonly #extended: ChildTable
   /** The most recently allocated ID. Inner nodes of `#ids` and entries of `#received` take their IDs from here. */
   #node = Math.max(LOCALS_ROOT, ALL_LIVE)
-  /** The value of `novelty` when `#clear` last emptied the tables. */
+  /** How many table entries had been added (`novelty`) when `#clear` last emptied the tables. */
   #clearedAt = 0
   readonly #writes = new Writes()
   /** The array that holds the loaded state, starting at `#base`. */
@@ -74,7 +74,7 @@ export class MessageRemoval {
   #outcome = 0
   /** The ID of the local state that this step leads to, or -1 if the step changes no local state. */
   #next = -1
-  /** The removals, as pairs of a field and its new number. Only the first `#removed` items are valid. */
+  /** The removals, as pairs of a field and its new contents. Only the first `#removed` items are valid. */
   readonly #removals: Array<number> = []
   #removed = 0
   /** The kernel's scratch space for local states and removals. */
@@ -174,8 +174,8 @@ export class MessageRemoval {
   }
 
   /**
-   * Writes a struct that describes the tables into the kernel's heap, and returns its address. The struct is valid
-   * until the next `Layout.settle`, or until one of the arrays is reallocated.
+   * Writes a struct that describes the removal's look-up tables into the kernel's heap, and returns its address. The
+   * struct is valid until the next `Layout.settle`, or until one of the arrays is reallocated.
    */
   marshal(heap: Heap): Address {
     const { fields } = this.#graphs
@@ -225,7 +225,9 @@ export class MessageRemoval {
     }
   }
 
-  /** Removes the dead messages from one field. `number` is the field's value number after the step. */
+  /**
+   * Removes the dead messages from one field. `number` is the value ID or count that the field holds after the step.
+   */
   #clean(field: number, number: number, from: number, to: number): void {
     const key = this.#layout.keyBase[field] + number
     const receiver = this.#locals[to]
