@@ -34,14 +34,15 @@ export const MAX_MISS_RATE = 3 / 4
 export const FEW_BYTES = 2 ** 20
 /**
  * A decision tree path that reads the whole state is never reused. A tree is abandoned if it has more than this many
- * such paths, and most states have added one. `LEARN_EVERY` uses this threshold too.
+ * such paths, and most states have added such a path. Refinement checking also slows its learning after this many long
+ * paths (see `LEARN_EVERY`).
  */
 export const FEW_FULL_PATHS = 1_024
 /** A path of a decision tree is *long* if it has more reads than this. */
 export const LONG_PATH = 64
 /**
- * A decision tree is abandoned if it misses in most states, has more than this many paths, and gets a new path with
- * more than `LONG_PATH` reads.
+ * Stops decision trees that keep growing long paths. A tree with a high miss rate and more than this many paths is
+ * abandoned as soon as it gets a path with more than `LONG_PATH` reads.
  */
 export const LONG_PATHS = 16
 /** A tree of more bytes than this is always abandoned. */
@@ -60,7 +61,7 @@ export const ALL_TREES_SHARE = 1 / 8
  * at most this many paths, and takes at most `TREE_ALLOWANCE` bytes.
  */
 export const YOUNG_PATHS = 8
-/** The initial number of words for the nodes of all trees; a multiple of 128. */
+/** The initial size of the array that holds the nodes of all decision trees, in 32-bit words; a multiple of 128. */
 export const SMALLEST_POOL = 4_096
 /**
  * Discarding a decision tree leaves dead entries in tables that all trees share. A sweep removes them once they are
@@ -74,9 +75,9 @@ export const REFINEMENT_BYTES = 2 ** 26
 /** A path in a refinement's decision tree is *long* if it reads at least this share of all fields. */
 export const LONG_PATH_SHARE = 2 / 3
 /**
- * After refinement checking adds a long path to a decision tree, it waits this many misses before it adds another path.
- * Long paths rarely recur, and adding one costs more than checking the step. The limit applies after `FEW_FULL_PATHS`
- * long paths in total.
+ * Limits how often refinement checking adds long paths to its decision trees. Long paths rarely recur, and adding one
+ * costs more than checking the step. The first `FEW_FULL_PATHS` long paths are added freely. After each later one, the
+ * tree waits for this many misses before it adds another path.
  */
 export const LEARN_EVERY = 8
 
@@ -89,8 +90,8 @@ export const MEMOISED_HANDLERS = 2 ** 16
  */
 export const CLUSTER_BITS = 12
 /**
- * Replaces `CLUSTER_BITS` when an action instance joins a cluster with which it shares no field. The limit is lower,
- * because such an instance multiplies the number of table cells to fill.
+ * A lower limit than `CLUSTER_BITS`, used when an action instance shares no field with the cluster that it joins. Such
+ * an instance multiplies the number of table entries to fill.
  */
 export const SMALL_BITS = 8
 /**
@@ -101,14 +102,14 @@ export const STABLE_MIN = 64
 /** A rebuild of the transition tables waits at most this many states for the decision trees to be stable. */
 export const STABLE_MAX = 4_096
 /**
- * The transition tables are rebuilt after at most this many states, so that their 32-bit visit counters cannot
- * overflow.
+ * Forces a rebuild of the transition tables after this many states. A rebuild resets their 32-bit visit counters, which
+ * could otherwise overflow.
  */
 export const MAX_VISITS = 2 ** 30
 /**
- * Delays the rebuild of the transition tables in models with very many action instances. Each instance without a gate
- * adds about one state expansion to the cost of a rebuild. So the rebuild waits one state for each such instance, not
- * counting the first `FEW_UNGATED`.
+ * Delays the rebuild of the transition tables in models with very many action instances. An instance is *ungated* if it
+ * takes no element of a set or bag as an argument. Each one adds about one state expansion to the cost of a rebuild. So
+ * the rebuild waits at least one state for each ungated instance beyond this many.
  */
 export const FEW_UNGATED = 1_024
 /**
@@ -123,8 +124,8 @@ export const FEW_GATED = 256
  */
 export const GROUPED_INSTANCES = 256
 /**
- * A group of action instances splits when the action reads an argument on which they differ. If a resulting subgroup
- * has fewer instances than this, they are evaluated individually.
+ * A group of action instances splits when the action reads an argument on which they differ. A subgroup with fewer
+ * instances than this is dissolved, and its instances are evaluated individually.
  */
 export const SMALLEST_GROUP = 4
 /**
@@ -145,18 +146,18 @@ export const GROUP_BITS = 12
 /** A look-up table of a refinement's allowed steps is indexed by fields of at most this many bits in total. */
 export const TABULATED_BITS = 20
 /**
- * Decides which extra fields index an outcome table. For example, 4 admits a field if at least a quarter of the table's
- * action instances read it.
+ * An outcome table caches the results of several action instances, indexed by the fields that they read. A further
+ * field may join the index if enough instances read it. For example, 4 requires a quarter of them.
  */
 export const INSTANCES_PER_READER = 4
 /** The maximum number of outcome tables. It is small, because every table is consulted in every state. */
 export const MAX_OUTCOME_TABLES = 64
-/** The maximum number of cells in all outcome tables together. */
+/** Caps the total number of entries in the outcome tables, which cache the results of action instances. */
 export const MAX_OUTCOME_CELLS = 1 << 22
 
 /**
- * Grouping many state predicates into shared look-up tables is postponed until their decision trees are stable. "Many"
- * means that a step may affect at least this many predicates, and at least a quarter of all.
+ * State predicates are grouped, so that they can share look-up tables. If a step may affect at least this many
+ * predicates, and at least a quarter of all, grouping is postponed until their decision trees are stable.
  */
 export const MANY_PREDICATES = 128
 /**
@@ -177,14 +178,14 @@ export const LOOK_BACK = 8
  * because the decision trees may change again. The rebuild waits this many look-ups per discarded branch.
  */
 export const REST = 1
-/** The maximum number of words in a joint tree. */
+/** Caps the total size of the joint trees, in 32-bit words. A joint tree merges many decision trees. */
 export const MAX_JOINT_WORDS = 1 << 24
 
 /** A state's steps are sorted with insertion sort, until that needs more than this many moves per step. */
 export const SORT_MOVES = 8
 /**
- * A state's steps can be sorted by scanning all instance numbers from the lowest to the highest. That scan replaces a
- * comparison sort if it visits at most this many numbers per step.
+ * When insertion sort is too slow for a state's steps, they can be sorted by scanning the range of their instance IDs.
+ * The scan is used if that range has at most this many IDs per step. Otherwise a comparison sort is used.
  */
 export const DENSE_RANGE = 16
 
@@ -221,7 +222,7 @@ export const EXACT_PAGE = 1 << 14
 export const TRACE_CHUNK_LOG2 = 12
 /** A chunk of `threads/vector-store.ts` holds `2 ** VECTOR_CHUNK_LOG2` vectors. It must fit two scratch vectors. */
 export const VECTOR_CHUNK_LOG2 = 12
-/** `canonical-paths.ts` rebuilds states to choose a deterministic counterexample. It can pause after this many. */
+/** The choice of a deterministic counterexample (`canonical-paths.ts`) can pause after rebuilding this many states. */
 export const REBUILD_WORK = 1_024
 /** A resumed search looks up the checkpoint's fingerprints in batches of this size. */
 export const RESUME_BATCH = 2 ** 16
@@ -247,7 +248,7 @@ export const SIGNATURE_CACHE = 1 << 16
 export const DELTA_CACHE = 1 << 17
 /** The symmetry check (`equivariance.ts`) memoises function calls in a trie of their reads. This is its node limit. */
 export const MEMOISED_RUNS = 1 << 20
-/** Two caches may each take this share of the memory limit: the symmetry check's trie, and the handler results. */
+/** The symmetry check's cache of calls may take this share of the memory limit. So may the cache of handler results. */
 export const MEMOISED_SHARE = 1 / 16
 /**
  * In the symmetry check's trie of function evaluations, this many children of a node are kept in a linked list, which
@@ -255,8 +256,8 @@ export const MEMOISED_SHARE = 1 / 16
  */
 export const LISTED_CHILDREN = 8
 /**
- * The symmetry check can skip permutations that differ only in interchangeable names. It looks for such names only once
- * it has to choose among more than this many. With fewer, looking costs more than it saves.
+ * The symmetry check can skip permutations that differ only in interchangeable names. It looks for interchangeable
+ * names only once it must choose among more than this many names. With fewer, looking costs more than it saves.
  */
 export const FEW_NAMES = 3
 /**
@@ -274,8 +275,8 @@ export const SPLIT_TEXTS = 2 ** 14
 /** The positions of symmetric names are cached only for strings of at most this length. */
 export const SPLIT_LENGTH = 200
 /**
- * A view lowers the counters in a value, and caches the result by the amounts that it subtracted. Amounts below this
- * radix become the digits of a numeric key. A larger amount needs a string key.
+ * A view normalises a value by subtracting an amount from each counter in it. The result is cached, with the amounts as
+ * the key. Amounts below this radix become the digits of a numeric key. A larger amount needs a string key.
  */
 export const VIEW_RADIX = 64
 
@@ -295,11 +296,11 @@ export const HEAP_SHARE = 1 / 8
  */
 export const HEAP_BYTES_PER_STATE = 16
 /**
- * The search backs off from the WebAssembly kernel while its calls make no progress. For example, with 4 it skips one
- * call per attempt after 4 futile attempts in a row, and two after 8.
+ * The search skips calls of the WebAssembly kernel while they make no progress. After `n` futile calls in a row, it
+ * skips the next `n / BACK_OFF_AFTER` calls, rounded down.
  */
 export const BACK_OFF_AFTER = 4
-/** The maximum number of kernel calls that are skipped between two attempts. */
+/** While the kernel makes no progress, the search skips at most this many calls before it tries the kernel again. */
 export const MAX_BACK_OFF = 63
 
 /**
@@ -357,11 +358,12 @@ export const COLLECT_AFTER = 1 << 22
 /** An operation on decision diagrams can pause each time it has taken this many steps. */
 export const DIAGRAM_WORK = 1 << 12
 /**
- * Before each round, symbolic search fills the decision trees with a *warm-up* of random walks. The warm-up ends at the
- * latest after this many steps that add nothing to the trees, but see `WARM_UP_REWARD`.
+ * Before each round, symbolic search fills the decision trees with a *warm-up* of random walks. The warm-up counts the
+ * steps that add no path to a tree, and ends at the latest when the count reaches this limit. A step that does add a
+ * path lowers the count by `WARM_UP_REWARD`.
  */
 export const WARM_UP_STEPS = 3_000
-/** The maximum length of a warm-up walk. */
+/** The maximum length of each random walk with which symbolic search warms up its decision trees. */
 export const WARM_UP_DEPTH = 60
 /**
  * Symbolic search warms up its decision trees with random walks. A step that adds a path to a tree prolongs the warm-up
@@ -375,13 +377,13 @@ export const WARM_UP_REWARD = 20
 export const MAX_WARM_UP = 16
 /**
  * Symbolic search evaluates a check on states that are projected onto a few fields. If the check reads another field,
- * finding that field's value takes a search of the whole state set. After this many such searches, it is cheaper to
- * project onto more fields.
+ * that field's value must be looked up in the whole state set. After this many such look-ups, it is cheaper to project
+ * onto more fields.
  */
 export const MAX_COMPLETIONS = 8
 /**
- * Symbolic search projects its states onto the fields that the checks read. It projects again for a group of checks if
- * the group reads less than this fraction of those fields.
+ * Symbolic search projects its states onto the fields that the checks read. A group of checks gets a narrower
+ * projection of its own if it reads less than this fraction of those fields.
  */
 export const PROJECTION_SHARE = 0.7
 /**
@@ -390,8 +392,8 @@ export const PROJECTION_SHARE = 0.7
  */
 export const REORDER_GROWTH = 2
 /**
- * Symbolic search checks step properties and deadlocks in its last round. An infinite search has no last round, so they
- * are also checked in the round with this number, and at doubling intervals after it.
+ * Symbolic search checks step properties and deadlocks in its last round. An infinite search has no last round, so
+ * these checks also run after this many rounds, after twice as many, after four times as many, and so on.
  */
 export const FIRST_FULL_ROUND = 8
 /** The number of iterations of the FORCE heuristic, which chooses the variable order of the decision diagrams. */
@@ -401,7 +403,10 @@ export const FORCE_ITERATIONS = 30
  * it postpones a property that has more than this many cases for one choice of arguments.
  */
 export const FIRST_ALLOWANCE = 256
-/** Each time symbolic search retries its postponed properties, it allows them this many times as many cases. */
+/**
+ * Symbolic search postpones a property that reads too many combinations of values. Each retry multiplies the allowed
+ * number of combinations by this factor.
+ */
 export const ALLOWANCE_GROWTH = 4
 /**
  * A breadth-first symbolic search retries the properties that it has postponed as too expensive. The first retry is at
@@ -442,7 +447,7 @@ export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 
 
 // Budgets. Unlike the thresholds above, these can change a report.
 
-/** The audit of a checkpoint samples the first `AUDITED` states, and `AUDITED / 32` of the remaining ones. */
+/** The audit of a checkpoint samples this many of its first states, and up to `AUDITED / 32` later states. */
 export const AUDITED = 2 ** 15
 /** The audit of a checkpoint also replays the stored paths to states on at most this many frontier pages. */
 export const AUDITED_PAGES = 32
@@ -453,9 +458,12 @@ export const AUDITED_PAGES = 32
 export const AUDITED_STEPS = 2 ** 18
 /** The *probe* is a short search that compares two copies of a model. It visits at most this many states. */
 export const PROBE_STATES = 2_048
-/** Once the probe has an eighth of `PROBE_STATES`, it keeps at most this many new states from each batch. */
+/**
+ * The probe (see `PROBE_STATES`) becomes a beam search once it has found an eighth of its states. It then keeps at most
+ * this many new states from each batch.
+ */
 export const PROBE_BEAM = 8
-/** The probe keeps no new states once it has made more than this many calls of the model's functions. */
+/** The probe (see `PROBE_STATES`) keeps no new states after this many calls of the model's functions. */
 export const PROBE_CALLS = 20_000
 /**
  * The audit of a view is a bounded search that tests whether the view is sound. Its budget is `VIEW_AUDIT_MIN` plus
@@ -504,9 +512,9 @@ export const SCOUT_GROWTH = 16
 /** The scout (see `SCOUT_SAMPLE`) may find this many states on top of those that `SCOUT_GROWTH` allows. */
 export const SCOUT_STATES = 2 ** 15
 /**
- * The scout (see `SCOUT_SAMPLE`) drops no states while its queue is short. Otherwise it could die out within a few
- * levels, and each round would get only a little further than the last. A queue is short up to this fraction of the
- * total states of all earlier rounds.
+ * The scout (see `SCOUT_SAMPLE`) drops states only while its queue is long: more than this fraction of all states in
+ * earlier rounds. If it always dropped states, it could die out within a few levels. Each round would then get only a
+ * little further than the last.
  */
 export const SCOUT_BEAM = 1 / 128
 /**

@@ -175,7 +175,7 @@ export class SearchThread {
     // next level.
     const number = Atomics.load(words, Word.checkpoint)
     // Do not write the checkpoint while this thread is idle. The checkpoint records which workers take part, and the
-    // thread that ends the level may still be admitting some.
+    // thread that ends the level may still be adding new workers.
     if (number === checkpoints.number || this.barrier.isIdle) return
     checkpoints.write({ number, helpers: Atomics.load(words, Word.workers) })
     Atomics.store(words, Word.due, clock() + checkpoints.interval)

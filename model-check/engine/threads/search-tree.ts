@@ -7,22 +7,22 @@ import type { Exploration } from "../explore/exploration.ts"
 import { type PartitionedTraceStore, REMOTE_BASE } from "../transfer/partitioned-trace-store.ts"
 import { nameOf } from "../transfer/portable-trace.ts"
 
-/** One thread's part of the search tree. States are numbered in order of discovery, and so level by level. */
+/** One thread's part of the search tree. State IDs follow the order of discovery, and so grow level by level. */
 export interface SearchTree {
   /**
-   * Two entries for each state: the number of its parent, and the action instance that leads from the parent to the
-   * state. For an initial state, the entries are -1 and its index among the initial states.
+   * Two entries for each state: the ID of its parent, and the action instance that leads from the parent to the state.
+   * For an initial state, the entries are -1 and its index among the initial states.
    */
   readonly steps: Int32Array<ArrayBuffer>
-  /** Says where each received state came from, as a pair: the sending thread, and the state's number there. */
+  /** Says where each received state came from, as a pair: the sending thread, and the state's ID in that thread. */
   readonly origins: Int32Array<ArrayBuffer>
-  /** The name of each action instance. Unlike an instance's number, its name is the same in all threads. */
+  /** The name of each action instance. Unlike an instance's ID, its name is the same in all threads. */
   readonly names: ReadonlyArray<string>
-  /** For each violated property, the numbers of the states that violate it: see `Checks.violators`. */
+  /** For each violated property, the IDs of the states that violate it: see `Checks.violators`. */
   readonly violators: ReadonlyMap<string, ReadonlyArray<number>>
 }
 
-/** Identifies a state by the thread that found it, and by its number in that thread. */
+/** Identifies a state by the thread that found it, and by its ID in that thread. */
 export interface StateId {
   readonly thread: number
   readonly state: number

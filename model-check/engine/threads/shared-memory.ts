@@ -1,6 +1,5 @@
 /**
- * The shared memory of a parallel search. It contains no interned model values, because each thread numbers those
- * differently.
+ * The shared memory of a parallel search. It contains no IDs of interned values, because each thread assigns its own.
  *
  * @module
  */
@@ -130,8 +129,8 @@ export interface Sizes {
    */
   readonly canonical?: boolean
   /**
-   * If `canonical-paths.ts` cannot choose a deterministic counterexample, the search is repeated on one thread to get
-   * one. A search with more states than this is not repeated.
+   * The largest search, in states, that may be repeated on one thread to get a deterministic counterexample. The
+   * repetition is needed only if `canonical-paths.ts` cannot choose the counterexample.
    */
   readonly again: number
   /** The number of states per frontier page. Threads transfer whole pages. */
@@ -154,7 +153,7 @@ export interface Sizes {
    * How many states each thread explores to verify that it has the same model (`probe.ts`). Default: `PROBE_STATES`.
    */
   readonly probe?: number
-  /** A resumed search audits this many of the checkpoint's first states, and some later ones. Default: `AUDITED`. */
+  /** Sizes the sample of states that a resumed search audits. See `AUDITED`, which is the default. */
   readonly audit?: number
 }
 

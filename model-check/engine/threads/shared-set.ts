@@ -154,8 +154,8 @@ export class SharedSet implements VisitedSet {
     const capacity = 2 ** words[Word.log2]
     const more = capacity * (2 ** times - 1)
     if (8 * more > room[0]) return false
-    // Count only the added cells, at 8 bytes each. The table grows in place, and its current size is already part of
-    // the threads' published memory usage.
+    // Check only the added entries against the memory limit, at 8 bytes each. The table grows in place, and its current
+    // size is already part of the threads' published memory usage.
     return 2 * (capacity + more + OVERFLOW_CELLS) <= this.#table.length &&
       8 * more + publishedTotal(this.#shared, "memoryBytes") <= memory
   }
@@ -180,9 +180,9 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Grows a table by rehashing it in place. An entry at position `p` moves to about `2p` or beyond. So a backward scan
- * inserts only into the region that is already rehashed. A few entries near the start do not move forward, and are
- * inserted last.
+ * Grows a table by rehashing it in place. An entry at position `p` moves to about `2p` or beyond. So it scans from the
+ * end, and each entry lands in the part that is already rehashed. A few entries near the start do not move forward, and
+ * are inserted last.
  */
 const rehashInPlace = (table: Int32Array, log2: number, larger: number): void => {
   const shift = 32 - larger

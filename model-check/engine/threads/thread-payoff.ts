@@ -23,8 +23,8 @@ export interface LevelSample {
 const STARTUP_SECONDS = 1.5
 
 /**
- * A second thread pays off if the remaining search takes at least this many times as long as the thread's start-up.
- * That is because it saves about a third of the remaining time. Start-up includes filling the call cache.
+ * A second thread saves about a third of the remaining time. So it pays off if the remaining time is at least this many
+ * times its start-up time. Start-up includes filling the call cache.
  */
 const BREAK_EVEN = 3
 

@@ -23,7 +23,10 @@ export interface ModelSource {
   /** The name of the model. */
   readonly model: string
   readonly given?: unknown
-  /** On resume, the settings that Touchstone's protocols had in the checkpoint (`stored-rules.ts`). */
+  /**
+   * Set when the search resumes from a checkpoint. It says which settings Touchstone's built-in protocols had when the
+   * checkpoint was written (`stored-rules.ts`).
+   */
   readonly rules?: string | undefined
 }
 
@@ -88,7 +91,7 @@ export class Threads {
     this.#entry = entry
   }
 
-  /** The workers' numbers, from 1. The calling thread is 0. */
+  /** The workers' thread IDs, which start at 1. The calling thread has ID 0. */
   get numbers(): ReadonlyArray<number> {
     return Array.from({ length: this.count }, (_, index) => index + 1)
   }
@@ -172,7 +175,7 @@ const start = (entry: URL | undefined): Thread => {
   const file = import.meta.url.endsWith(".ts") ? "./worker.ts" : "./worker.js"
   // Discard the worker's output: this thread has already printed whatever the model prints while loading.
   const output = { stdout: true, stderr: true }
-  // A model may depend on the command-line arguments.
+  // Pass the command-line arguments to the worker, because the model may depend on them.
   const argv = globalThis.process.argv.slice(2)
   const worker = new Worker(entry ?? new URL(file, import.meta.url), {
     argv,

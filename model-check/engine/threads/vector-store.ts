@@ -8,7 +8,7 @@ import type { Layout } from "../state/layout.ts"
 import { VECTOR_CHUNK_LOG2 } from "../thresholds.ts"
 
 /**
- * Stores state vectors by number. The results of {@link chunk} and {@link base} are valid until the next
+ * Stores state vectors by index. The results of {@link chunk} and {@link base} are valid until the next
  * `layout.settle()`, which may move the vectors.
  */
 export class VectorStore {
@@ -42,7 +42,7 @@ export class VectorStore {
   }
 
   /**
-   * The chunk that holds a vector. New vectors must be accessed in the order of their numbers.
+   * Returns the chunk that holds the vector with this index. Access new vectors in ascending order of index.
    *
    * @throws LimitReached
    */

@@ -77,8 +77,8 @@ port.on("message", async (request: Request) => {
   }
   if (!searchThread.barrier.join()) return respond({ search })
   try {
-    // Stop immediately if the search is aborted. The state limit is not in this list: there, each thread must finish
-    // its batch, so that all inserted states are counted.
+    // Stop immediately if the search is aborted. Reaching the state limit does not abort it: each thread must then
+    // finish its batch, so that all inserted states are counted.
     while (!searchThread.search.run(SLICE) && !["disk", "memory", "stopped"].includes(searchThread.barrier.ending));
     if (searchThread.search.stopped === "memory") searchThread.barrier.end("memory")
     respond({ search, partial: portableReport(searchThread) })

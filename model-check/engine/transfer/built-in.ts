@@ -32,9 +32,9 @@ const HANDLE = "$touchstoneFunction"
 const scripts = new Map<string, string>()
 
 /**
- * Returns those of the functions that Touchstone itself defines. It asks V8's inspector, since nothing else knows where
- * a function comes from. The inspector session is synchronous, stays in this thread, and opens no port. Without an
- * inspector, all functions count as the user's.
+ * Filters a list of functions, keeping those that Touchstone itself defines. It asks V8's inspector, since nothing else
+ * knows where a function comes from. The inspector session is synchronous, stays in this thread, and opens no port.
+ * Without an inspector, all functions count as the user's.
  */
 export const builtInAmong = (functions: Iterable<Function>): ReadonlySet<Function> => {
   let session: import("node:inspector").Session

@@ -16,7 +16,10 @@ import { slotEncoder } from "../state/interner.ts"
 import { builtInAmong } from "./built-in.ts"
 import { FAIRNESS, livenessFunctions, livenessTexts } from "./liveness-identity.ts"
 
-/** The inputs of a search by name, as strings that can be compared. A string that starts with `#` is a digest. */
+/**
+ * Describes the inputs of a search, so that two searches can be compared. It maps each input's name to a string. A
+ * string that starts with `#` is a digest.
+ */
 export type SearchIdentity = { readonly [name: string]: string }
 const DIGEST = "#"
 
@@ -97,7 +100,7 @@ const innerFunctions = (model: AnyModel): ReadonlyArray<readonly [string, Functi
 /** The version of this package; empty if its `package.json` cannot be located. */
 const version = (): string => {
   const { process } = globalThis
-  // Bun has no `findPackageJSON`.
+  // The call is optional, because Bun has no `findPackageJSON`.
   const path = process.getBuiltinModule("node:module").findPackageJSON?.(import.meta.url)
   if (path === undefined) return ""
   const { version } = JSON.parse(process.getBuiltinModule("node:fs").readFileSync(path, "utf8")) as { version: string }
@@ -191,9 +194,9 @@ export const storedIdentityOf = (
 }
 
 /**
- * Migrates an identity from checkpoint format 2, so that it can be compared with `now`. It ignores the stored
- * Touchstone version and the digests of built-in functions. Format 2 lacks the {@link innerFunctions}, so their entries
- * are copied from `now`. Only the audit can then detect a change in them.
+ * Migrates an identity from checkpoint format 2, so that it can be compared with the current identity, `now`. It
+ * ignores the stored Touchstone version and the digests of built-in functions. Format 2 lacks the
+ * {@link innerFunctions}, so their entries are copied from `now`. Only the audit can then detect a change in them.
  */
 export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): SearchIdentity => ({
   ...Object.fromEntries(Object.entries(stored).filter(([name]) => name !== VERSION)),
@@ -209,7 +212,7 @@ export const fromFormat2 = (stored: SearchIdentity, now: SearchIdentity): Search
  * variables and fairness, because an upgrade of Touchstone may change those.
  */
 export const differenceInProgram = (then: SearchIdentity, now: SearchIdentity): string | undefined => {
-  // An absent constraint still has an entry: the digest of the string "undefined".
+  // Treat the digest of the string "undefined" as absent. That is the entry of a model without a constraint.
   const isAbsentOrBuiltIn = (text = BUILT_IN): boolean => text.endsWith(BUILT_IN) || text === digest(String(undefined))
   const isOurs = (name: string): boolean =>
     name.startsWith(VARIABLE) || name === FAIRNESS || [then, now].every((one) => isAbsentOrBuiltIn(one[name]))

@@ -78,7 +78,7 @@ export abstract class LevelFrontier implements Frontier {
     this.next.remove(this.next.waiting.length)
   }
 
-  /** Adds received states to a level. `numbered` gives each state its number in this search. */
+  /** Adds received states to a level. `numbered` assigns each state its local ID. */
   refill(transfer: StateTransfer, numbered: StateNumbering, level: "now" | "next" = "next"): void {
     this.unpack(transfer, this[level], numbered)
   }

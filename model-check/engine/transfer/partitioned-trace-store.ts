@@ -5,7 +5,7 @@
  */
 import { ChunkedTraceStore } from "../state/trace-store.ts"
 
-/** State numbers from this value upwards refer to states that other threads found. */
+/** State IDs from this value upwards refer to states that other threads found. */
 export const REMOTE_BASE = 2 ** 30
 
 /** A path to a state: the action instances taken, starting from an initial state or from a state of another thread. */
@@ -16,10 +16,10 @@ export interface TraceSegment {
 
 /** The parent pointers of one thread's states. */
 export class PartitionedTraceStore extends ChunkedTraceStore {
-  /** Says where each received state came from, as a pair: the sending thread, and the state's number there. */
+  /** Says where each received state came from, as a pair: the sending thread, and the state's ID in that thread. */
   readonly origins: Array<number> = []
 
-  /** Allocates a local number for a state of another thread. */
+  /** Allocates a local ID for a state of another thread. */
   addRemote(thread: number, state: number): number {
     return REMOTE_BASE + this.origins.push(thread, state) / 2 - 1
   }
@@ -40,7 +40,7 @@ export class PartitionedTraceStore extends ChunkedTraceStore {
     }
   }
 
-  /** Appends a complete path from an initial state, and returns the number of its last state. */
+  /** Appends a complete path from an initial state, and returns the ID of its last state. */
   addPath(initial: number, instances: ReadonlyArray<number>): number {
     this.push(-1, initial)
     for (const instance of instances) this.push(this.count - 1, instance)

@@ -1,5 +1,5 @@
 /**
- * Traces that can be sent between threads. Each thread numbers action instances differently, so steps are identified by
+ * Traces that can be sent between threads. Each thread has its own IDs for action instances, so steps are identified by
  * name.
  *
  * @module
@@ -34,8 +34,8 @@ export const portableTraceTo = (
 export class NoSuchStep extends Error {}
 
 /**
- * Replays named steps from an initial state, and returns their local instance numbers. It calls `layout.settle()`, so
- * fields and stored vectors may move.
+ * Replays named steps from an initial state, and returns this thread's IDs for their action instances. It calls
+ * `layout.settle()`, so fields and stored vectors may move.
  */
 export const retrace = (
   exploration: Exploration,

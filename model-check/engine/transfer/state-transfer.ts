@@ -19,13 +19,13 @@ interface SentField {
   readonly mask: number
   /** For a field of a set or bag: its element, and an upper bound on its count. Absent for a value field. */
   readonly element?: { readonly it: unknown; readonly most: number }
-  /** Maps each interned number in this field back to its value. It covers only the transferred states. */
+  /** Maps each value ID in this field back to its value. It covers only the transferred states. */
   readonly values: ReadonlyArray<readonly [number: number, value: unknown]>
 }
 
 /** A batch of states that one thread sends, as frontier records. Checkpoints store it, so do not rename its fields. */
 export interface StateTransfer {
-  /** The sending thread. The state numbers in the records are local to that thread. */
+  /** The sending thread. The state IDs in the records are local to that thread. */
   readonly from: number
   readonly stride: number
   readonly fields: ReadonlyArray<SentField>
@@ -34,7 +34,7 @@ export interface StateTransfer {
   readonly hasInstances: boolean
 }
 
-/** Lists the distinct interned numbers that occur in one field of the records. */
+/** Lists the distinct value IDs that one field holds in a batch of states. */
 const numbersIn = (
   records: Int32Array,
   stride: number,
@@ -98,7 +98,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
 /** A callback for each state that is received from another search. */
 export type StateVisitor = (words: Int32Array, base: number, state: number) => void
 
-/** Maps another thread's state number to a local one. */
+/** Maps another thread's state ID to a local ID. */
 export type StateNumbering = (thread: number, state: number) => number
 
 /** The offsets of the four words in an entry of `Translation.moves`. */
@@ -114,8 +114,8 @@ interface Translation {
    */
   readonly moves: Int32Array
   /**
-   * The fields that need translation, because the sender and the receiver number their values differently. `bits[n]`
-   * replaces the sender's number `n`. It is already shifted into place for the target word `to`.
+   * The fields that need translation, because the sender and the receiver use different value IDs. `bits[n]` is the
+   * receiver's ID for the sender's ID `n`, already shifted into place for the target word `to`.
    */
   readonly others: ReadonlyArray<
     Pick<SentField, "word" | "shift" | "mask"> & { readonly to: number; readonly bits: Int32Array }
@@ -157,7 +157,7 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
   return { moves: Int32Array.from([...moves.values()].flat()), others }
 }
 
-/** Unpacks states onto a frontier. It calls `layout.settle()`, so fields and stored vectors may move. */
+/** Adds received states to a frontier. This may change the layout, and so move fields and stored vectors. */
 export const unpack = (
   layout: Layout,
   transfer: StateTransfer,

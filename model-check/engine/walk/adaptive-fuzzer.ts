@@ -5,9 +5,9 @@
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * The choice between the two reads no clock, so a seed always gives the same walks. It counts new outcomes rather than
- * calls, because audits add calls. `check/order-review.ts` relies on that to repeat the same walks with different
- * audits.
+ * The fuzzer reads no clock to choose the kind of walk, so a seed always gives the same walks. It counts new action
+ * results rather than calls, because audits add calls. So `check/order-review.ts` can repeat the same walks with
+ * different audits.
  *
  * @module
  */
@@ -19,7 +19,10 @@ import { draw } from "./random.ts"
 import type { RenewingWalker } from "./renewing-walker.ts"
 import type { WalkerOptions } from "./walker.ts"
 
-/** Memoised walks may find this many new outcomes per step, and still be nearly as fast as direct walks. */
+/**
+ * The tolerated number of cache misses per step. A miss is an action result that was not seen before. Up to this rate,
+ * memoised walks are nearly as fast as direct walks.
+ */
 const TOLERATED_MISS_RATE = 0.35
 /**
  * Every cache starts empty, so the fuzzer forgives this many extra misses before it makes any direct walk. A short run
@@ -32,12 +35,12 @@ const WARM_UP_MISSES = 300
  */
 const STEPS_PER_MISS = 200
 /**
- * Faults may occur throughout a direct walk. `ProfileFuzzer` normally confines them to the first third, but at the
- * default depth most faults would not start that early.
+ * Lets faults occur throughout a direct walk. `ProfileFuzzer` normally confines them to the first third. At the default
+ * depth, that third is too short for most faults to start.
  */
 const FAULTY_SHARE = 1
 
-/** Whether direct walks can stand in for guided ones: they can run the model, and evaluate all its properties. */
+/** Whether direct walks can run this model and evaluate all its properties, and so can replace guided walks. */
 export const isAdaptable = (model: AnyModel): boolean =>
   obstacleToDirectWalks(model) === undefined && isCheckedDirectly(model)
 
@@ -74,15 +77,15 @@ export class AdaptiveFuzzer {
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
       // The direct walk ended early, so the model is probably bounded, and memoisation will pay off. Replace the walk
-      // with a guided one. A model whose behaviours are all shorter than `depth` thus gets every guided walk.
+      // with a guided one. If all behaviours are shorter than `depth`, the run thus loses none of its guided walks.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions
     const known = outcomes.length
     // Seed a guided walk by its own counter, not by `index`. It then gets the same seed as with the scheduler `swarm`.
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
-    // Earn direct walks only once every `reachable` property has a witness. A test may require these witnesses, and
-    // guided walks find rare ones sooner.
+    // Raise the budget for direct walks only once every `reachable` property has a witness. A test may require these
+    // witnesses, and guided walks find rare ones sooner.
     if (!this.#witnesses.some(isOpen)) {
       this.#credit += STEPS_PER_MISS * (outcomes.length - known - TOLERATED_MISS_RATE * walk.length)
     }

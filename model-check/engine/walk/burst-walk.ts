@@ -30,7 +30,7 @@ const RESTART_ONE_IN = 12
  */
 const BACKTRACK_ONE_IN = 3
 
-/** Each random choice passes its own number to `draw`, so that the choices from one seed are independent. */
+/** The `round` argument of `draw` for each random decision. Distinct rounds make the decisions independent. */
 const ROUND = { afresh: 0, changes: 1, pick: 2, back: 3 }
 
 /** The end of a burst, and the path to it. */
@@ -112,11 +112,11 @@ export class BurstWalker {
       if (burst?.isWholeFault) this.#changes.remember(end, changes(state, stop.state))
     }
     const { lastPath } = walker
-    // If the walk got stuck, add one number. A replay detects a deadlock only when it attempts another step.
+    // If the walk got stuck, append an extra choice. A replay detects a deadlock only when it attempts another step.
     const more = isStuck || path.length > walk.length ? [0] : []
     let segments: Segments | undefined
-    // `segments` is computed lazily, because deriving the replay numbers costs more than the walk itself, and most
-    // walks are discarded.
+    // Compute `segments` lazily. Finding the choices that replay a walk costs more than the walk itself, and most walks
+    // are discarded.
     return Object.defineProperty(walk, "segments", {
       enumerable: true,
       get: () => segments ??= [[...walker.numbers(lastPath), ...more]],

@@ -54,8 +54,8 @@ const KINDS: ReadonlyArray<Kind> = [
 ]
 
 /**
- * Each random choice passes its own number to `draw`, so that the choices from one seed are independent. The numbers
- * from `actions` upwards are for choices that are made once per action.
+ * The `round` argument of `draw` for each random decision. Distinct rounds make the decisions independent. The rounds
+ * from `actions` upwards are for decisions that are made once per action.
  */
 const ROUND = { step: 0, fault: 1, anyProcess: 2, whole: 3, kind: 4, quarters: 5, among: 6, actions: 7 }
 
@@ -146,7 +146,7 @@ export class Bursts {
     const isAmong = (quarters: number, hash: number): boolean => draw(seed ^ hash, ROUND.among, 4) < quarters
     const takingPart = { none: 0, some: 1 + draw(seed, ROUND.quarters, 3), all: 4 }[others]
     const recovers = kind === WHOLE && this.#faults.has(ownAction)
-    // Choose which actions may continue this burst. The action that has continued bursts most often always may; in a
+    // Choose which actions may continue this burst. Always allow the one that has continued bursts most often. In a
     // system, that is message delivery. Timers, inputs and other actions usually need a burst of their own.
     const mostFrequent = this.#followed.indexOf(Math.max(...this.#followed))
     const mayContinue = this.#followed.map((_, action) =>

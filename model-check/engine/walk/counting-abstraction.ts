@@ -64,8 +64,8 @@ interface AbstractValue {
 export class CountingAbstraction {
   readonly #layout: Layout
   /**
-   * Caches the results of `#abstract`, by field and value number. An entry is `null` if the abstraction ignores the
-   * value, as it does for an empty channel or an absent element.
+   * Caches the results of `#abstract`, by field and value ID. An entry is `null` if the abstraction ignores the value,
+   * as it does for an empty channel or an absent element.
    */
   readonly #values: Array<Array<AbstractValue | null>> = []
 

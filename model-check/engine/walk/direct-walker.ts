@@ -82,8 +82,9 @@ const isCheckedAtEachStep = (property: Property): property is StateProperty | St
   (property.about === "states" || property.about === "steps") && isStatic(property.parameters)
 
 /**
- * Whether direct walks check all of this model's properties that memoised walks check. Direct walks skip refinements,
- * liveness, and properties with state-dependent parameters. Neither kind checks a property of the whole graph.
+ * Whether direct walks would check this model as fully as memoised walks do. Direct walks skip refinements, liveness,
+ * and properties with state-dependent parameters. Properties of the whole graph do not matter, since no walk checks
+ * them.
  */
 export const isCheckedDirectly = ({ properties }: AnyModel): boolean =>
   Object.values(properties).every((one) => one.about === "ends" || one.about === "graph" || isCheckedAtEachStep(one))
@@ -93,8 +94,8 @@ export class DirectWalker {
   /** The candidate steps of each action, by the action's name. */
   readonly candidates: ReadonlyMap<string, Candidates>
   /**
-   * Collects notes for the report: the remarks that steps have triggered, and the errors that they have caught. It uses
-   * the format of `Transitions.milestones`, so that the two sets can be merged.
+   * Collects notes for the report: the remarks that steps have triggered, and the errors that steps have caught. It
+   * uses the format of `Transitions.milestones`, so that the two sets can be merged.
    */
   readonly remarks = new Set<string>()
   readonly state: DirectState

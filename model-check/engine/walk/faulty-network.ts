@@ -10,7 +10,10 @@ import type { Candidates, DirectStep, DirectWalker } from "./direct-walker.ts"
 import type { Profile } from "./fault-profiles.ts"
 import type { Random } from "./random.ts"
 
-/** A scan of an action's steps starts at a random offset below this. The bound keeps offsets in V8's small integers. */
+/**
+ * To pick a random step, the scheduler scans an action's steps cyclically from a random offset. Offsets stay below this
+ * bound, so that V8 stores them as small integers.
+ */
 export const OFFSETS = 2 ** 30
 
 interface Link {

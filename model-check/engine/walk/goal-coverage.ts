@@ -24,7 +24,7 @@ export interface Goal {
  * Without a trigger, it is always due. A property is *met* once a due goal holds, for any choice of arguments.
  */
 export class GoalCoverage {
-  /** The properties whose goal some walk has had to wait for. */
+  /** The properties whose goal was required, but false, in some state of a walk. */
   readonly #due = new Set<string>()
   readonly #met = new Set<string>()
 

@@ -1,10 +1,10 @@
 /**
- * Coverage-guided walks from numbers, as used by `guidedWalks`, `conforms` and the `uniform` scheduler. Users store
- * their seeds, so the choices made here must not change.
+ * Coverage-guided walks from lists of random choices, as used by `guidedWalks`, `conforms` and the `uniform` scheduler.
+ * Users store their seeds, so the choices made here must not change.
  *
- * A purely random walk rarely takes several unlikely steps in a row. So the numbers that first led to something new are
- * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and Clune,
- * *First return, then explore*, Nature 590, 2021).
+ * A purely random walk rarely takes several unlikely steps in a row. So the choices that first led to something new are
+ * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and
+ * Clune, *First return, then explore*, Nature 590, 2021).
  *
  * As in the latter paper, novelty is measured in *cells*. Here a cell is a state without the elements of its sets and
  * bags, such as the messages of an unordered network. If those counted, almost every state would be new.
@@ -23,12 +23,12 @@ import type { Walk } from "./walk.ts"
 import type { Walker, WalkerOptions } from "./walker.ts"
 
 /**
- * A walk with all its numbers, including those of the earlier walk that it continued.
+ * A walk with all its random choices, including those of the earlier walk that it continued.
  *
  * @category Fuzzing
  */
 export interface GuidedWalk extends Walk {
-  /** The numbers that replay this walk: pass them as `walks(model)(...segments)`. */
+  /** The choices that replay this walk: pass them as `walks(model)(...segments)`. */
   readonly segments: Segments
 }
 
@@ -72,12 +72,12 @@ const RESTART_ONE_IN = 8
 const TOURNAMENT_SIZE = 6
 
 /**
- * The number that a walk passes to `draw` to decide whether it makes some action instances rare. It passes
- * `SLOWNESS + 1` to choose those instances.
+ * The `round` argument of `draw` that decides whether a walk makes some action instances rare. Round `SLOWNESS + 1`
+ * selects those instances.
  */
 const SLOWNESS = TOURNAMENT_SIZE + 1
 
-/** Cuts a walk's numbers down to its first `steps` steps. */
+/** Truncates a walk's choices, so that they replay only its first `steps` steps. */
 const prefixOf = (segments: Segments, steps: number): Segments => {
   const taken: Array<ReadonlyArray<number>> = []
   let left = steps
@@ -89,7 +89,7 @@ const prefixOf = (segments: Segments, steps: number): Segments => {
   return taken
 }
 
-/** Generates the random numbers for one walk of a run: a swarm seed, and then one number per step. */
+/** Generates the random choices for one walk of a run: a swarm seed, and then one choice per step. */
 export const numbersOf = (seed: number, walk: number, steps: number): ReadonlyArray<number> => {
   const from = draw(seed, walk, 2 ** 32)
   return Array.from({ length: steps + 1 }, (_, step) => draw(from, step, 2 ** 32))

@@ -5,10 +5,10 @@
  * no fair step is enabled, can stop there. Either is a counterexample only if it is fair, and is not caused by a bound
  * of the model. A walk that merely takes long proves nothing, and is never reported.
  *
- * The search replays the walk up to three times. Each pass costs more than the one before, and runs only if that one
- * found something. The first pass finds repeated and idle states, the second evaluates the properties' predicates, and
- * the third collects the fairness obligations. The search only proposes lassos; `lasso-validation.ts` confirms them by
- * the definition.
+ * The finder replays the walk up to three times. Each pass costs more than the previous pass, and runs only if the
+ * previous pass found something. The first pass finds repeated and idle states, the second evaluates the properties'
+ * predicates, and the third collects the fairness obligations. The finder only proposes lassos; `lasso-validation.ts`
+ * confirms them by the definition.
  *
  * @module
  */
@@ -58,7 +58,7 @@ interface FairnessRecord {
   readonly mayRecur: boolean
 }
 
-/** Validation is slow, so a walk is abandoned after this many rejected lassos. */
+/** The finder gives up on a walk after this many of its lassos fail validation, because validation is slow. */
 const MAX_REJECTED = 2
 
 /** Finds lassos in the walks of one walker. */
@@ -217,7 +217,9 @@ export class LassoFinder {
     return records
   }
 
-  /** Looks for the shortest cycle between `from` and `end` that closes at `end` and seems fair. Returns its start. */
+  /**
+   * Returns the start of the shortest cycle that ends at position `end` and seems fair. It starts at `from` or later.
+   */
   #fairLoop(
     records: ReadonlyArray<FairnessRecord>,
     fingerprints: ReadonlyArray<number>,

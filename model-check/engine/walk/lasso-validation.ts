@@ -53,8 +53,9 @@ const unfairness = (compiled: CompiledModel, cycle: ReadonlyArray<CompiledState>
       usable: steps.filter(({ to }) => to === next || to === here),
     }
   })
-  // Find the steps that can recur forever. A step may need certain obligations to be fulfilled infinitely often. So
-  // drop each step whose `needs` the remaining steps do not fulfil, and repeat until nothing changes.
+  // Find the steps that can recur forever. Some steps can recur only if certain fairness obligations, their `needs`,
+  // are fulfilled infinitely often. So drop each step whose `needs` the remaining steps do not fulfil, and repeat until
+  // nothing changes.
   let recurring = states.flatMap(({ usable }) => usable).filter((step) => effectOf(step).mayRecur)
   let fulfilled = new Set<number>()
   for (let before = -1; before !== recurring.length;) {

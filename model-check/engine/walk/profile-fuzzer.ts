@@ -21,7 +21,7 @@ import type { Walker, WalkerOptions } from "./walker.ts"
 
 /** By default, faults are confined to this first fraction of a walk's depth. The rest is left for recovery. */
 const FAULTY_SHARE = 1 / 3
-/** Shrinking the faulty part of a counterexample may take this many steps in total. */
+/** The total number of steps that may be spent on shrinking the part of a counterexample before its fair suffix. */
 const SHRINK_EFFORT = 100_000
 
 /** The result of a walk. */

@@ -47,8 +47,7 @@ export class ProfileScheduler {
     const scheduled = new Set([STABILIZE, "deliver", "timeout", "tick", ...RECOVERIES])
     this.#walker = walker
     this.#processes = processes
-    // The action `timeout` is listed among the faults, because a timeout that wrongly suspects a process counts as a
-    // fault.
+    // Include the action `timeout`, because a timeout that wrongly suspects a process counts as a fault.
     this.#faults = names.filter((name) => actions[name].fault === "alone" || name === "timeout")
     this.#crashesInStep = names.filter((name) => actions[name].fault === "in a step")
     this.#inputs = names.filter((name) => actions[name].fault === undefined && !scheduled.has(name))
@@ -83,7 +82,7 @@ export class ProfileScheduler {
     }
   }
 
-  /** Continues the walk without faults, until no step is left or it has this length. */
+  /** Continues the walk without faults, until no step is possible or the walk has `length` steps. */
   settle(random: Random, length: number): void {
     const walker = this.#walker
     const isOpen = (): boolean => walker.path.length < length && walker.violated === undefined
@@ -136,7 +135,7 @@ export class ProfileScheduler {
     return false
   }
 
-  /** Takes the first possible step of an action. The search starts at index `start`, and wraps around. */
+  /** Takes the first possible step of an action. The scan starts at index `start`, and wraps around. */
   #first(action: string, start: number, isFault: boolean, isWanted: (step: DirectStep) => boolean = always): boolean {
     const { at, count } = this.#walker.candidatesOf(action)
     for (let offset = 0, all = count(); offset < all; offset++) {

@@ -1,11 +1,12 @@
 /**
- * Defines how a list of numbers determines a walk. Users store these numbers, so their meaning must never change.
+ * Defines how a list of integers, called *choices*, determines a walk. Users store these lists, so their meaning must
+ * never change.
  *
- * Each number chooses a step by *rendezvous hashing*. It is hashed with each step's name and arguments, and the enabled
- * step with the highest hash wins. So a number tends to select the same step wherever that step is enabled, and a walk
- * shrinks well when numbers are removed.
+ * Each choice selects a step by *rendezvous hashing*. Every step is ranked by a hash of the choice and the step's name
+ * and arguments, and the enabled step with the highest rank wins. So a choice tends to select the same step wherever
+ * that step is enabled, and a walk shrinks well when choices are removed.
  *
- * The numbers come in *segments*. The first number of a segment is a *swarm seed*, which takes no step and makes some
+ * The choices come in *segments*. The first entry of a segment is a *swarm seed*, which takes no step and makes some
  * actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all
  * actions equally likely. The bits of a seed above the lowest 32 make individual action instances rarer, which slows
  * down one process or one message.
@@ -20,7 +21,7 @@ import type { Transitions } from "../step/transitions.ts"
 import type { ChoicePoint } from "./scheduler.ts"
 
 /**
- * The numbers of a walk. Each segment has a swarm seed, and then one number per step.
+ * The random choices that determine a walk. Each segment has a swarm seed, and then one integer per step.
  *
  * @category Fuzzing
  */
@@ -58,7 +59,7 @@ export const SLOW = 2 ** 32
 /** The rarity (inverse weight) that a seed gives to the action or action instance with this hash. */
 const rarityOf = (seed: number, hash: number): number => seed === 0 ? 1 : RARER ** (mix(seed, hash) % (RAREST + 1))
 
-/** Translates a walk's numbers into an initial state and action instances, and back. It serves one compiled model. */
+/** Translates a walk's choices into an initial state and action instances, and back. It serves one compiled model. */
 export class Rendezvous {
   readonly #transitions: Transitions
   readonly #initialHashes: ReadonlyArray<number>
@@ -103,7 +104,7 @@ export class Rendezvous {
     this.#actionHashes.forEach((hash, action) => void (this.#rarities[action] = rarityOf(seed % SLOW, hash)))
   }
 
-  /** Returns the action instance that the number `choice` selects, or -1 if `mayTake` rejects them all. */
+  /** Returns the action instance that the random `choice` selects, or -1 if `mayTake` rejects them all. */
   pick(choice: number, open: Iterable<number>, mayTake: (instance: number) => boolean): number {
     const { hashes } = this
     let best = -1
@@ -120,8 +121,8 @@ export class Rendezvous {
   }
 
   /**
-   * Ranks an action instance for the random number `choice`. This is a race of exponential clocks, with the times
-   * negated. So an instance that is four times as rare is a quarter as likely to rank highest.
+   * Ranks an action instance for a random `choice`. The chance of ranking highest is inversely proportional to the
+   * instance's rarity. To achieve that, the rank is a negated exponential variate, scaled by the rarity.
    */
   #rank(choice: number, instance: number): number {
     const hash = this.#hashes[instance]
@@ -130,10 +131,10 @@ export class Rendezvous {
   }
 
   /**
-   * Finds the smallest number that makes `pick` choose this action instance. It evaluates nearly all other instances.
+   * Finds the smallest choice for which `pick` returns this action instance. It evaluates nearly all other instances.
    */
   numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
-    // The search below tries many numbers. So remember which instances are enabled, to evaluate each only once.
+    // Many choices are tried below. So remember which instances are enabled, to evaluate each instance only once.
     const [candidates, enabled] = [new Set(open), new Set<number>()]
     const mayTake = (one: number): boolean => {
       if (enabled.has(one) || isEnabled(one)) enabled.add(one)
@@ -144,8 +145,8 @@ export class Rendezvous {
   }
 
   /**
-   * Finds the same number as `numberByPicks`, with fewer calls. A number is ruled out by any *rival*: an enabled action
-   * instance with a higher rank. A few rivals are enough to rule out most numbers.
+   * Finds the same choice as `numberByPicks`, with fewer calls of the model. A choice is ruled out by any *rival*: an
+   * enabled action instance with a higher rank. A few rivals are enough to rule out most choices.
    *
    * @param rivals - the rivals from earlier states, whose outcomes are probably memoised. New rivals are added.
    */

@@ -48,8 +48,8 @@ export interface Traits {
   /** Whether the instance needs one particular element to be in a set. For example, a delivery needs its message. */
   readonly isGated: boolean
   /**
-   * Counts the variants of this step, such as one input of one process with different arguments. They all share this
-   * counter, and the swarm scheduler divides their weights by it.
+   * Counts the instances that are variants of this step, such as the same input of the same process with other
+   * arguments. The variants share this counter. The swarm scheduler divides their weights by the count.
    */
   readonly alternatives: { count: number }
 }

@@ -24,8 +24,8 @@ interface Phase {
   /** The seed that determines the weights, and which steps are held back. */
   readonly seed: number
   /**
-   * Seeds the weight of each kind of step, such as "vote yes". Half of the walks keep the same seed in all phases.
-   * Their preferences then last, so that all participants may vote the same way.
+   * Seeds the weight of each kind of step, such as "vote yes". Half of the walks keep this seed in all phases, and so
+   * prefer the same kinds throughout. That makes it likely, for example, that all participants vote the same way.
    */
   readonly kindSeed: number
   readonly steps: number
@@ -50,7 +50,7 @@ interface Phase {
   readonly holdsBacklog: boolean
 }
 
-/** Each random choice passes its own number to `draw`, so that the choices from one seed are independent. */
+/** The `round` argument of `draw` for each random decision. Distinct rounds make the decisions independent. */
 const ROUND = { weight: 0, held: 1, rank: 2 }
 
 /** If this many phases in a row allow no step, the scheduler ignores the phase and takes any enabled step. */
@@ -94,8 +94,8 @@ function* phases(random: Random): Generator<Phase, never> {
 }
 
 /**
- * Makes a weighted random choice among the enabled action instances, as a race of exponential clocks. An instance is
- * evaluated only if its time would beat the best so far.
+ * Makes a weighted random choice among the enabled action instances. Each instance draws an exponentially distributed
+ * time, and the earliest wins. An instance is evaluated only if its time beats the best so far.
  *
  * @param rarity - the inverse of the weight; 0 excludes an instance.
  * @param isFault - whether the step must be a fault, or must not.

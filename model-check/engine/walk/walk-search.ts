@@ -35,7 +35,7 @@ export interface WalkOptions {
   readonly walks?: number
   /** The maximum number of steps of a walk. Default: 100. */
   readonly depth?: number
-  /** The same model and seed give the same walks. Default: 0. */
+  /** The random seed. The same model and seed give the same walks. Default: 0. */
   readonly seed?: number
   /**
    * `swarm` varies the rates of faults and timeouts, and ends walks with a fair schedule. `profiles` is for long runs of
@@ -81,7 +81,7 @@ export const validateWalks = (
 
 /** The number of steps that may be spent on shortening a witness or a counterexample. */
 const EFFORT = { example: 2_000, counterexample: Infinity }
-/** The scheduler `profiles` gets fewer steps for shortening, because its long walks are slow to replay. */
+/** Replaces `EFFORT` if the `scheduler` option is `profiles`. It is lower, because those walks are slow to replay. */
 const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
@@ -243,8 +243,8 @@ export class WalkSearch implements Search {
     this.#shortenings = decided.filter(this.#isOpen).map((property) => this.#shorten(property, path))
     const lassos = this.#lassosOf?.(walker)
     if (lassos === undefined) return
-    // In a replay, look for a lasso for every liveness property. One walk may violate several, and its numbers do not
-    // say which one was reported.
+    // In a replay, look for a lasso for every liveness property. One walk may violate several, and the `replay` option
+    // does not say which one was reported.
     const found = replay === undefined ? [lassos.find(path, this.#isOpen, this.#goals)] : lassos.findEach(path)
     for (const lasso of found) if (lasso !== undefined) this.#shortenings.push(this.#shortenLasso(lassos, lasso))
   }
@@ -305,8 +305,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // Only the scheduler `profiles` may use the frugal method, which finds the same numbers with fewer model calls. It
-    // leaves the walker's cache in a different state, and that would change later guided walks.
+    // The last argument saves calls of the model, but leaves the walker's cache in a different state. That would change
+    // later guided walks. So set it only for the `profiles` scheduler, whose walks do not depend on the cache.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 

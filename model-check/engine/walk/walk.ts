@@ -34,7 +34,7 @@ export interface Walk {
   readonly trace: Trace
 }
 
-/** The path of a walk: the index of its initial state, and the numbers of its action instances. */
+/** The path of a walk: the index of its initial state, and the IDs of its action instances. */
 export interface WalkPath {
   readonly start: number
   readonly taken: ReadonlyArray<number>

@@ -49,7 +49,7 @@ export interface WalkerOptions {
    * contain such a step.
    */
   readonly passesDeadlocks?: boolean
-  /** Creates an observer of the walks. The states of each walk are numbered from 0. */
+  /** Creates an observer of the walks. State IDs restart at 0 in each walk. */
   readonly observe?: (transitions: Transitions) => Observer
 }
 
@@ -144,7 +144,7 @@ export class Walker {
   }
 
   /**
-   * Makes a walk whose steps a scheduler chooses. {@link numbers} converts it into numbers.
+   * Makes a walk whose steps a scheduler chooses. To get the choices that replay it, call {@link numbers}.
    *
    * @param steer - returns the next action instance; -1 if none can be taken; `undefined` if the walk is long enough.
    * @throws a ModelError.
@@ -213,9 +213,9 @@ export class Walker {
   }
 
   /**
-   * Converts a path into the smallest numbers that reproduce it, as one segment.
+   * Converts a path into the smallest choices that replay it, as one segment.
    *
-   * @param isFrugal - finds the same numbers with far fewer calls of the model. Never set it in a run with guided
+   * @param isFrugal - finds the same choices with far fewer calls of the model. Never set it in a run with guided
    *   walks. The cache would fill more slowly, and guided walks depend on when a full walker is replaced.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
@@ -238,14 +238,14 @@ export class Walker {
   }
 
   /**
-   * The numbers that reproduce a walk. A deadlock needs one extra number, because it is detected only when another step
-   * is attempted.
+   * Returns the choices that replay a walk. A deadlock needs one extra choice, because it is detected only when another
+   * step is attempted.
    */
   replayOf(path: WalkPath, isDeadlock: boolean, isFrugal = false): ReadonlyArray<number> {
     return [...this.numbers(path, isFrugal), ...isDeadlock ? [0] : []]
   }
 
-  /** Schedules these action instances as the next steps, followed by a deadlock check. */
+  /** Schedules the action instances in `taken` as the next steps, followed by a deadlock check. */
   #take(taken: WalkPath["taken"], visit?: (point: ChoicePoint, position: number) => void): void {
     let next = 0
     this.#choose = (open, count, words, base) => {
@@ -257,8 +257,8 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        // Let `#chosen` stop at a deadlock even if the path leaves it by a fault, because a replay from numbers would
-        // stop there. Otherwise shrinking could produce a path that cannot be replayed.
+        // Let `#chosen` stop at a deadlock even if the path leaves it by a fault, because a replay of the walk's
+        // choices would stop there. Otherwise shrinking could produce a path that cannot be replayed.
         return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }

@@ -1,5 +1,5 @@
 /**
- * The public function that turns numbers into walks.
+ * The public function that turns a list of random choices into a walk.
  *
  * @module
  */
