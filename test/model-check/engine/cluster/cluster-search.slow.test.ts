@@ -121,7 +121,7 @@ const intercepted = (all: ReadonlyArray<Runners>, onSend: (self: number, message
 it("shares the work", async () => {
   const generated = [0, 0, 0]
   const runners = intercepted(runnersInMemory(3), (self, [{ message }]) => {
-    generated[self] = message?.told?.generated ?? generated[self]
+    generated[self] = message?.status?.generated ?? generated[self]
   })
   await runCluster(model, {}, runners)
   expect(Math.min(...generated)).toBeGreaterThan(whole.generated / 4)
