@@ -36,7 +36,13 @@ const hashOf = (encoding: string): number => keyOf(0, [], encoding)[0]
 export interface PortableConstants {
   readonly found: ReadonlySet<number>
   readonly lacked: ReadonlySet<number>
+  /** Whether `lacked` is incomplete, because the search has looked up too many values to list them. */
+  readonly isTruncated: boolean
 }
+
+/** Whether a search may have looked up a constant without finding it. */
+const mayHaveLacked = ({ found, isTruncated, lacked }: PortableConstants, hash: number): boolean =>
+  lacked.has(hash) || (isTruncated && !found.has(hash))
 
 /** The constants that a search has seen so far. */
 export class Constants {
@@ -123,8 +129,8 @@ export class Constants {
   /** Whether a known constant has this encoding. If such a constant turns up only later, `onLate` is called. */
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
-    if (this.#sought.size < MAX_ENTRIES && !this.#sought.has(key)) {
-      this.#sought.add(key)
+    if (!this.#sought.has(key)) {
+      if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
       if (!isKnown && this.#merged?.found.has(hashOf(key))) this.markLate()
     }
     return isKnown
@@ -136,6 +142,7 @@ export class Constants {
     return {
       found: new Set([...this.#merged?.found ?? [], ...this.#latest.keys().map(hashOf)]),
       lacked: new Set([...this.#merged?.lacked ?? [], ...lacked.keys().map(hashOf)]),
+      isTruncated: this.#sought.size === MAX_ENTRIES || this.#merged?.isTruncated === true,
     }
   }
 
@@ -144,12 +151,14 @@ export class Constants {
    * other looked up without success. That other search then audited some calls without the constant.
    */
   merge(other: PortableConstants): boolean {
-    const { found, lacked } = this.portable()
+    const own = this.portable()
     this.#merged = {
       found: other.found.union(this.#merged?.found ?? new Set()),
       lacked: other.lacked.union(this.#merged?.lacked ?? new Set()),
+      isTruncated: other.isTruncated || this.#merged?.isTruncated === true,
     }
-    return !found.isDisjointFrom(other.lacked) || !lacked.isDisjointFrom(other.found)
+    return own.found.values().some((hash) => mayHaveLacked(other, hash)) ||
+      other.found.values().some((hash) => mayHaveLacked(own, hash))
   }
 
   /** Given a value from the state, returns the constant that it was most likely copied from, if any. */
@@ -168,7 +177,7 @@ export class Constants {
       const found = located.get(at) ?? this.#latest.get(key)
       // A full `#sought` records no more look-ups. To be safe, assume then that the audit has looked up every value.
       const wasSought = this.#sought.has(key) || this.#sought.size === MAX_ENTRIES ||
-        this.#merged?.lacked.has(hashOf(key)) === true
+        (this.#merged !== undefined && mayHaveLacked(this.#merged, hashOf(key)))
       if (found !== value && wasSought && this.watching === "call") this.markLate()
       this.#byLocation.set(key, located.set(at, value))
       this.#latest.set(key, value)
