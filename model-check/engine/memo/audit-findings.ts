@@ -1,5 +1,5 @@
 /**
- * Summarises what the audits of one or more searches have found and left out, for a result.
+ * Summarises the audits for the result of a check: what they found, and how many calls they skipped.
  *
  * @module
  */
@@ -9,11 +9,11 @@ import { AUDITS, type SkippedCalls, type Suspicion, type VaryingLocations } from
 /** The findings of the audits of several searches. */
 export type Findings = ReadonlyArray<VaryingLocations>
 
-/** The functions whose result a trial of the identity audit has changed. */
+/** Lists the suspicions of the identity audit. Each names a function whose result changed in a trial. */
 export const suspicionsIn = (findings: Findings): ReadonlyArray<Suspicion> =>
   findings.flatMap(({ suspicions }) => [...suspicions.values()])
 
-/** Groups suspicions by their cause. A search on plain objects has checked `states` states. */
+/** Groups suspicions by their cause. `states` is how many states the follow-up search on plain objects has checked. */
 export const unauditedOf = (suspicions: ReadonlyArray<Suspicion>, states: number): ReadonlyArray<Unaudited> =>
   Array.from(Map.groupBy(suspicions, ({ cause }) => cause), ([kind, some]) => {
     const functions = [...new Set(some.map(({ kind, name }) => `${kind} ${name}`))].toSorted()
@@ -24,7 +24,7 @@ export const unauditedOf = (suspicions: ReadonlyArray<Suspicion>, states: number
 export const skippedIn = (findings: Findings): ReadonlyArray<readonly [name: string, SkippedCalls]> =>
   findings.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction]))
 
-/** Sums the entries of each audit, and drops an audit that has left nothing out. */
+/** Adds up the skipped calls per kind of audit. An audit that skipped no call is omitted. */
 export const mergedAudits = (samples: ReadonlyArray<SampledAudit>): ReadonlyArray<SampledAudit> =>
   AUDITS.flatMap((audit) => {
     const some = samples.filter((one) => one.audit === audit && one.skipped > 0)
@@ -32,7 +32,7 @@ export const mergedAudits = (samples: ReadonlyArray<SampledAudit>): ReadonlyArra
     return some.length === 0 ? [] : [{ audit, skipped: some.reduce((sum, one) => sum + one.skipped, 0), functions }]
   })
 
-/** The calls that each audit has left out. */
+/** Reports, per kind of audit, how many calls it skipped and of which functions. */
 export const sampledAuditsOf = (findings: Findings): ReadonlyArray<SampledAudit> =>
   mergedAudits(
     skippedIn(findings).flatMap(([name, counts]) =>

@@ -1,9 +1,9 @@
 /**
- * Chooses the calls that are audited for purity, insertion order and object identity, and counts those that are left out.
+ * Chooses which calls to audit for purity, insertion order and object identity, and counts the others.
  *
- * An audit repeats a call, so auditing all calls would multiply the cost of a search. The *sample* of a function is its
- * first calls, its first calls that use an object, and a few of the rest. These sizes decide what is detected, so they
- * are not in `thresholds.ts`.
+ * An audit repeats a call, so auditing all calls would multiply the cost of a search. Only a *sample* is audited: each
+ * function's first calls, its first calls that use an object, and a few of the rest. The sample's size decides what is
+ * detected, so its constants are not in `thresholds.ts`.
  *
  * @module
  */
@@ -18,18 +18,18 @@ import type { MemoizedCall } from "./memoized-call.ts"
 import { OrderAudit } from "./order-audit.ts"
 import { type Caller, RecordedCall } from "./recorded-call.ts"
 
-/** The sample has this many of a function's first calls, and as many of its first calls that use an object. */
+/** Audit each function's first this many calls, and also its first this many calls that use an object. */
 const FIRST_CALLS = 2_000
 /**
- * The sample has this many further calls that use an object, for all functions together. A small model is then audited
- * completely, even if one function makes most of its calls.
+ * Beyond `FIRST_CALLS`, audit this many more calls that use an object. All functions share this allowance. A small
+ * model is then audited completely, even if one function makes most of its calls.
  */
 const SPARE_CALLS = 2 ** 13
-/** The sample has one in this many of the later calls. It is prime, so as not to hit the same action instance each time. */
+/** After `FIRST_CALLS`, audit one call in this many. A prime avoids picking the same action instance each time. */
 const INTERVAL = 61
 /**
- * A function's first `FIRST_READS` reads of each slot suggest that it takes a new branch. Such a call gets the trials of
- * the identity audit even if it is not in the sample.
+ * A function that starts to read another slot has probably taken a new branch. So its first this many reads of each
+ * slot trigger the identity audit, even in calls that are not sampled.
  */
 const FIRST_READS = 8
 
@@ -39,29 +39,33 @@ interface AuditedCaller extends Caller {
   readonly isAbstract: boolean
 }
 
-/** Audits the calls of one model. Its state describes the call between {@link begin} and {@link end}. */
+/** Audits the calls of one model. Between {@link begin} and {@link end}, its fields describe the current call. */
 export class CallAuditor {
   readonly order: OrderAudit
   readonly identity: IdentityAudit
-  /** Whether the call is in the sample. */
+  /** Whether the current call has been chosen for auditing. */
   isSampled = false
   /**
-   * Set if the call is the first to reach some milestone, and so is audited. The first calls of each action are not
-   * enough: one action runs all handlers of a system, and its first calls miss most of them.
+   * Set if the current call is the first to reach some coverage milestone. Such a call is always audited. Auditing an
+   * action's first calls is not enough: one action runs all handlers of a system, and its first calls miss most of
+   * them.
    */
   isNovel = false
-  /** Whether the call has had trials, and all have returned its result. That shows as much as a repetition would. */
+  /** Whether trials have repeated the current call, all with the same result. That also serves as a purity check. */
   isReproduced = false
 
   readonly #caller: AuditedCaller
   readonly #orders: InsertionOrders
-  /** The decision trees that have learned reads which only a trial has made. */
+  /** The IDs of the decision trees that contain a read which a trial made, but the original call did not. */
   readonly #extended = new Set<number>()
-  /** The counts of callback calls and of received objects before the call. */
+  /** The values of `callbackCalls()` and `Recorder.objects` when the current call started. */
   #callbacks = 0
   #objects = 0
   #spareCalls = SPARE_CALLS
-  /** The watch to restore after the call: an abstract model's call can be nested in a concrete one's. */
+  /**
+   * The value of `Constants.watching` to restore after the call. An abstract model's call can be nested in a concrete
+   * model's call.
+   */
   #outer: Constants["watching"]
 
   constructor(caller: AuditedCaller) {
@@ -82,7 +86,7 @@ export class CallAuditor {
     if (!this.#orders.isOn) return
     this.#callbacks = callbackCalls()
     this.#objects = this.#caller.recorder.objects
-    // A review repeats a search that has already audited its sample.
+    // Sample nothing during a review (`check/order-review.ts`): the original search has audited these calls.
     if (!this.#orders.isReview && this.#isInSample(stats.computed + 1)) this.#sample()
   }
 
@@ -91,7 +95,7 @@ export class CallAuditor {
     if (!this.isSampled) return
     const { constants } = this.#orders
     this.identity.compareElementsWithConstants(this.#objects)
-    // The trials of earlier calls lacked a constant that this call has revealed.
+    // This call has revealed a model constant that earlier trials should have used. Count that as a skipped audit.
     if (constants.isLate) stats.skipped.identity++
     this.isSampled = false
     constants.watch(this.#outer)
@@ -109,8 +113,8 @@ export class CallAuditor {
   }
 
   /**
-   * Adds a call that has just run to the sample, if it is among the first of its function to use an object. Returns
-   * whether it has been added. The function must then run again, because its reads and writes were not watched.
+   * Chooses a finished call for auditing if it is among its function's first calls that use an object. Returns true if
+   * the call is newly chosen. The function must then run again, because its reads and writes were not watched.
    */
   samplesLate(memoized: MemoizedCall, result: number): boolean {
     const { isOn, isReview } = this.#orders
@@ -124,22 +128,22 @@ export class CallAuditor {
   }
 
   /**
-   * Whether object identity can matter to the call, because it has received an object that may have an equal copy; or
-   * to later calls, because it has written an object, which may be a constant.
+   * Whether a call needs the identity audit. It does if it received an object that may have an equal copy. It also does
+   * if it wrote an object, because that may be a model constant which later calls compare by identity.
    */
   #usesObjects({ callee, decoder, hasObjectArguments }: MemoizedCall, result: number): boolean {
     const { layout, recorder } = this.#caller
     if (recorder.objects > this.#objects) return true
-    // An argument is either a copy of the model's own object, or an element of a set.
+    // An object argument may have an equal twin in two cases: it is a set element, or a copy of the model's own object.
     if (hasObjectArguments && (recorder.hasEqualElements.length > 0 || givenArguments.has(callee.parameters))) {
       return true
     }
-    // The result of a refinement mapping is written to the abstract state, where identities mean nothing.
+    // Ignore the writes of a refinement mapping. They go to the abstract state, where identity does not matter.
     if (decoder?.layout !== layout) return false
     const writes = decoder.writes(result)
     for (let at = 0; at < writes.length; at += 2) {
       const [field, number] = [writes[at], writes[at + 1]]
-      // The field of an element holds its count, and 0 removes it.
+      // The field of a set or bag element holds its count. Writing 0 removes the element, and so writes no object.
       const isWritten = layout.isValue(field)
         ? recorder.isObject(field, layout.value(field, number))
         : number !== 0 && isObject(layout.elementOf(field))
@@ -166,22 +170,22 @@ export class CallAuditor {
    */
   audit(memoized: MemoizedCall, result: number): number {
     const { direct, steps, tree } = memoized
-    // Without a decision tree, a call is logged only on demand.
+    // A call without a decision tree may not have logged its reads. It cannot be audited then.
     if (!this.#orders.isOn || (direct && !this.needsReads)) return result
     const tried = isAudited(memoized, result) ? this.#try(memoized, result) : undefined
     if (direct) return tried?.partial ?? result
     const further = tried?.further ?? []
     if (further.length > 0) this.#extended.add(tree)
     if (this.#extended.has(tree)) {
-      // The trials differ from call to call, so they may add different reads. A tree needs a consistent order of reads,
-      // so the log starts with the reads that the tree already makes in this state.
+      // Different calls get different trials, which may add different reads. A tree needs a consistent order of reads.
+      // So rebuild the log, starting with the reads that the tree already makes in this state.
       const { recorder, trees } = this.#caller
       recorder.replay([...trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }
     return tried?.partial ?? result
   }
 
-  /** Makes the trials that are due, if any. */
+  /** Runs the order audit and the identity audit on a call, if they are due. Returns undefined if neither is. */
   #try(memoized: MemoizedCall, result: number): RecordedCall | undefined {
     const { hasNegativeZero, isReview } = this.#orders
     assertInvariant(this.#orders.reordered === undefined, "a trial is not audited itself")
@@ -198,13 +202,16 @@ export class CallAuditor {
     return call
   }
 
-  /** Counts the logged reads of each slot, and returns whether one is among the function's `FIRST_READS` of its slot. */
+  /**
+   * Counts the call's reads per slot. Returns true if the function had read one of these slots fewer than `FIRST_READS`
+   * times.
+   */
   #readsNewSlot({ stats }: MemoizedCall): boolean {
     const { layout: { slotOf, slots }, recorder: { log } } = this.#caller
     const reads = stats.slotReads ??= new Uint8Array(slots.length)
     let isNew = false
     for (let at = 0; at < log.length; at += 2) {
-      // A negative entry ends a search, and reads no field.
+      // Skip negative log entries: they mark the end of a set query, and read no field.
       if (log[at] < 0 || reads[slotOf[log[at] >> 1]] === FIRST_READS) continue
       reads[slotOf[log[at] >> 1]]++
       isNew = true
@@ -213,6 +220,9 @@ export class CallAuditor {
   }
 }
 
-/** A derived call repeats the work of another, which is audited itself. An aborted call has no result to compare. */
+/**
+ * Excludes two kinds of calls from audits. A derived call only repeats the work of an audited call, and an aborted call
+ * has no result to compare.
+ */
 const isAudited = ({ isDerived, isPartial }: MemoizedCall, result: number): boolean =>
   isDerived !== true && isPartial?.(result) !== true

@@ -67,7 +67,7 @@ export class CallCache {
   onReads: ((callee: ModelCall, log: ReadonlyArray<number>) => void) | undefined
   /** The memo of a system's handler results, if there is one. Audits of purity and of insertion order bypass it. */
   handlers: HandlerMemo | undefined
-  /** Calls of the user's functions. */
+  /** Counts the calls of the user's functions. */
   userCalls = 0
   /** The function that was called last. */
   running: ModelCall | undefined
@@ -97,7 +97,7 @@ export class CallCache {
     return this.layout.orders.reordered !== undefined
   }
 
-  /** The call context for an abstract model that this model refines. */
+  /** Creates the call context for an abstract model, which this model refines. */
   onBehalf(): CallContext {
     return {
       ...this.#context,
@@ -116,7 +116,7 @@ export class CallCache {
   /**
    * Sets the state or step that errors in subsequent calls refer to.
    *
-   * @param state - the number of the state, or -1 for an initial state.
+   * @param state - the ID of the state, or -1 for an initial state.
    * @param instance - the action instance of the step out of that state, or -1 to refer to the state itself. If `state`
    * is -1, this is the index of the initial state.
    */
@@ -146,7 +146,7 @@ export class CallCache {
     return stats?.hasRead === false ? stats.unread : undefined
   }
 
-  /** The counts of a function's calls that the audits have left out. */
+  /** Returns the counters of how many calls of a function each audit has skipped. */
   skippedCallsOf({ kind, name }: ModelCall): SkippedCalls {
     return this.layout.orders.skippedCallsOf(`${this.isAbstract ? "abstract " : ""}${kind} ${name}`)
   }
@@ -304,12 +304,14 @@ export class CallCache {
       // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
       if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
       if (!auditor.isRepetitionDue(memoized)) {
-        // A call that has joined the sample late needs a second watched run, which reveals the constants that it writes.
+        // The call was chosen for auditing only after its first run. Finding the model constants that it writes takes
+        // two watched runs, so run it once more.
         if (auditor.isSampled && !auditor.isReproduced) this.#repeatUncounted(memoized, result)
         return result
       }
-      // A review (`check/order-review.ts`) reruns a search that has already repeated this call. A repetition that is
-      // skipped still counts, since a review measures its progress through the original search by the number of calls.
+      // Skip the repetition if trials have reproduced the result, or if this is a review (`check/order-review.ts`) of a
+      // search that has already made it. Count it as a call anyway, because a review tracks its progress through the
+      // original search by the number of calls.
       if (auditor.isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
       this.#assertRepeats(memoized, result)
       return result
@@ -329,8 +331,8 @@ export class CallCache {
     const { stats } = memoized
     const checked = stats.purityChecks < PURITY_CHECKS ? this.#checkPurity(memoized) : undefined
     if (checked !== undefined && memoized.isPartial?.(checked) !== true) stats.purityChecks++
-    // A prover must evaluate the call even if the purity check has just done so. The prover may read further fields to
-    // verify the result, and the tree has to learn those reads too.
+    // The symmetry check (`prover`) must evaluate the call even if the purity check has just done so. It may read
+    // further fields, and the tree has to learn those reads too.
     const result = this.#audited(memoized, this.prover?.evaluate(memoized) ?? checked ?? this.#run(memoized))
     if (this.recorder.log.length > 0) stats.hasRead = true
     try {
@@ -360,7 +362,10 @@ export class CallCache {
     return this.auditor.audit(memoized, result)
   }
 
-  /** Repeats a call that has joined the sample late. A review does not, so the repetition is left out of `userCalls`. */
+  /**
+   * Repeats a call that was chosen for auditing only after it ran. The repetition is not counted in `userCalls`,
+   * because a review (`check/order-review.ts`) skips it and must reach the same count.
+   */
   #repeatUncounted(memoized: MemoizedCall, result: number, prover?: Prover): void {
     const { userCalls } = this
     this.#assertRepeats(memoized, result, prover)
@@ -368,9 +373,9 @@ export class CallCache {
   }
 
   /**
-   * Runs the function again, and through the prover if the log must have its reads too.
+   * Runs the function again, as a purity check. Pass `prover` if the log must also hold the symmetry check's reads.
    *
-   * @throws ImpureFunction unless it returns this result.
+   * @throws ImpureFunction if the result differs from `result`.
    */
   #assertRepeats(memoized: MemoizedCall, result: number, prover?: Prover): void {
     const again = this.#unmemoized(() => prover?.evaluate(memoized) ?? this.#run(memoized))
@@ -393,15 +398,15 @@ export class CallCache {
   }
 
   /**
-   * Runs the function, and returns its result. If a run both searches a set and discovers a new element, the function
-   * runs again. The first search did not examine the new element, so its read log is incomplete.
+   * Runs the function, and returns its result. A run is repeated if it both queries a set and discovers a new element.
+   * The query may have missed that element, which would leave the read log incomplete.
    */
   #run(memoized: MemoizedCall): number {
     for (;;) {
       const fields = this.layout.fieldCount
       const result = this.call(memoized)
       const { log } = this.recorder
-      // A negative entry in the read log marks a search through a set.
+      // A negative entry in the read log marks a query of a set or bag.
       if (fields === this.layout.fieldCount || !log.some((read, at) => at % 2 === 0 && read < 0)) return result
     }
   }

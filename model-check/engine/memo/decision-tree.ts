@@ -8,7 +8,7 @@
  * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − result`.
  * The children for values from `n` on are stored in a hash table.
  *
- * A search of a set reads only the elements that have been discovered so far, and ends with a *mark*: a node with a
+ * A query of a set reads only the elements that have been discovered so far, and ends with a *mark*: a node with a
  * negative field and a single child. When another matching element is discovered, a read of it is inserted there.
  *
  * @module
@@ -43,14 +43,14 @@ const NO_READS = new Set<number>()
 
 /** Supplies the field values when a tree is {@link DecisionTrees.retrace | retraced}. */
 export interface Reader {
-  /** Returns the value number in a field. */
+  /** Returns the value ID in a field. */
   readonly read: (field: number) => number
-  /** Called at each mark, which is the node where a search of a set or bag has read all known matching elements. */
+  /** Called at the end of each query of a set or bag, after all known matching elements have been read. */
   readonly endSearch: (search: number) => void
 }
 
 /**
- * The tree node at which a search of a set or bag ends. If a matching element is discovered later, a read of that
+ * The tree node at which a query of a set or bag ends. If a matching element is discovered later, a read of that
  * element is inserted at this node.
  */
 interface Mark {
@@ -60,7 +60,7 @@ interface Mark {
   node: number
 }
 
-/** The decision trees of one model, identified by number. */
+/** The decision trees of one model, each identified by an integer ID. */
 export class DecisionTrees {
   /**
    * A version number for structures derived from the trees. It increases when a tree gets its first path, when it is
@@ -111,7 +111,7 @@ export class DecisionTrees {
    * these are the reads of its guard.
    */
   readonly #readsOfZero: Array<Set<number>> = []
-  /** Per search of a set or bag: the nodes at which it ends. Reads of newly discovered elements are inserted there. */
+  /** Per query of a set or bag: the nodes at which it ends. Reads of newly discovered elements are inserted there. */
   readonly #marks: Array<Array<Mark>> = []
   /** Per tree: the number of its *entries*. An entry is an item of `#marks` or of `#overflow`. */
   readonly #entriesOf: Array<number> = []
@@ -133,7 +133,7 @@ export class DecisionTrees {
     this.#pool = this.#memory.words(SMALLEST_POOL)
     this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
     this.#overflow = new ChildTable(this.#memory)
-    // The recorder subscribed to new elements earlier, so it has already added this element to the matching searches.
+    // The recorder subscribed to new elements earlier, so it has already added this element to the matching queries.
     layout.onElement((_slot, field) => {
       recorder.searches.forEach((search, number) => {
         // `search.fields` is in order of discovery. So if the new element matches, its field is at the end of that
@@ -166,7 +166,7 @@ export class DecisionTrees {
     return this.#reads[tree]
   }
 
-  /** The read set of a tree's paths to result 0, as `2 · field + side`. */
+  /** The reads on the paths that end in result 0, such as an action's guard. Each is `2 · field + side`. */
   readsOfZero(tree: number): ReadonlySet<number> {
     return this.#readsOfZero[tree]
   }
@@ -207,7 +207,7 @@ export class DecisionTrees {
     let child = this.#roots[tree]
     while (child > 0) {
       const field = pool[child + FIELD]
-      // A negative field denotes a mark (the end of a set search). It reads nothing, and has a single child.
+      // A negative field denotes a mark (the end of a set query). It reads nothing, and has a single child.
       if (field < 0) {
         child = pool[child + CHILDREN]
         continue
@@ -240,8 +240,8 @@ export class DecisionTrees {
   }
 
   /**
-   * Returns the child of a node for a value. Marks (the nodes that end a set search) are skipped. Pass node 0 to get
-   * the root.
+   * Returns the child of a node for a value. Marks (the nodes that end a set query) are skipped. Pass node 0 to get the
+   * root.
    *
    * @returns the index of a node that reads a field, `−1 − result` for a leaf, or 0 if the child has not been learned.
    */
@@ -271,7 +271,7 @@ export class DecisionTrees {
 
   /**
    * Follows the path that the recorder's loaded states select in a tree. Returns the reads along that path, encoded
-   * like the keys of `Recorder.log`. The end of each pattern search in a set is an entry too.
+   * like the keys of `Recorder.log`. The end of each query of a set or bag is an entry too.
    */
   path(tree: number, steps: boolean): ReadonlyArray<number> {
     const reads: Array<number> = []
@@ -314,7 +314,7 @@ export class DecisionTrees {
     }
     /**
      * Follows the current edge, and skips nodes that repeat an earlier read. The log has each read only once, but a
-     * path may have it twice: the read of a new set element is inserted after every search that the element matches.
+     * path may have it twice: the read of a new set element is inserted after every query that the element matches.
      */
     const skip = (at: number, wanted?: number): number => {
       for (;;) {
@@ -473,7 +473,7 @@ export class DecisionTrees {
   }
 
   /**
-   * Adds a mark, the node that ends a search of a set or bag. It needs one child, but has room for two: `#splice` later
+   * Adds a mark, the node that ends a query of a set or bag. It needs one child, but has room for two: `#splice` later
    * turns it into a node that reads a newly discovered element.
    */
   #addMark(tree: number, mark: number, steps: boolean): number {
@@ -513,7 +513,7 @@ export class DecisionTrees {
   }
 
   /**
-   * Inserts a read of a newly discovered element at each mark (end node) of a search. The element was absent from all
+   * Inserts a read of a newly discovered element at each mark (end node) of a query. The element was absent from all
    * earlier states, so the subtree learned so far becomes the child for the value 0, which means "absent".
    */
   #splice(search: number, field: number): void {

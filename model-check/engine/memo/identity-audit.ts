@@ -7,9 +7,10 @@
  * - no object occurs twice;
  * - objects are the model's own constants, where possible.
  *
- * If that is cheap, it also tries the *aliasing patterns* in between, in which only some equal objects are the same.
- * It negates the zeros at locations to which `-0` has been written. A changed result is only a *suspicion*, since
- * the model may never reach such a state. A search on plain objects then decides (`check/plain-search.ts`).
+ * The audit also tries the *aliasing patterns* in between, if there are few. In these, only some equal objects are the
+ * same object. Where the model has written `-0`, the audit also replaces 0 by `-0`. A changed result is only a
+ * *suspicion*, since the model may never reach such a state. A second search, on plain objects, then decides
+ * (`check/plain-search.ts`).
  *
  * @module
  */
@@ -39,10 +40,10 @@ const SINGLE_ZEROS = 8
  */
 const HYPOTHETICAL_CALLS = 1_024
 
-/** The most aliasing patterns that are tried for one call: by default, and with `auditAll`. */
+/** Try at most this many aliasing patterns for one call. With `auditAll`, the limit is `MAX_PATTERNS`. */
 const FEW_PATTERNS = 24
 const MAX_PATTERNS = 720
-/** By default, the trials of aliasing patterns have an allowance: this many at first, and more for each audited call. */
+/** The initial budget for trying aliasing patterns, in trials. Each audited call adds to it. `auditAll` ignores it. */
 const ALLOWANCE = 256
 const ALLOWANCE_PER_CALL = 1 / 8
 
@@ -52,7 +53,10 @@ const ALLOWANCE_PER_CALL = 1 / 8
  */
 type Variation = (value: unknown, at: Location) => unknown
 
-/** Repeats a call on varied inputs and the `originals` of its arguments, and reports a changed result as a suspicion. */
+/**
+ * Runs one trial: applies `vary` to a call's inputs, repeats the call, and records a suspicion if the result changes.
+ * `originals` replaces arguments by the model's own objects, from which they were copied.
+ */
 type Attempt = (cause: Suspicion["cause"], vary: Variation, originals?: ModelCall["parameters"]) => void
 
 interface Input {
@@ -66,7 +70,7 @@ interface Occurrence {
   readonly key: string
 }
 
-/** The cache of the objects within each value (`#occurrences`) is cleared once it lists more objects than this. */
+/** `#occurrences` caches the objects nested in each value. It is cleared once it holds more than this many. */
 const MAX_OCCURRENCES = 2 ** 15
 
 const NONE: ModelCall["parameters"] = {}
@@ -93,11 +97,15 @@ const unsharing = (): Variation => {
 }
 
 /**
- * Yields a variation for each aliasing pattern. In a pattern, each object is either an equal one that came earlier, the
- * constant that it equals, or distinct from these. Each variation must be applied before the next is requested.
+ * Enumerates the ways in which equal objects can alias each other, and yields a variation for each. Every object
+ * becomes an earlier equal object, an equal model constant, or a distinct object. Apply each variation before
+ * requesting the next.
  */
 function* aliasingPatterns(constants: Constants): Iterable<Variation> {
-  /** The choice for each object in turn, as the digits of an odometer. Missing digits are 0. */
+  /**
+   * Per object, in order of visit: the index of its replacement. The array counts up like an odometer, and missing
+   * digits are 0.
+   */
   let choices: Array<number> = []
   for (;;) {
     const [groups, seen] = [new Map<string, Array<object>>(), new Set<object>()]
@@ -137,11 +145,11 @@ export class IdentityAudit {
   #hypothetical = 0
   #allowance = ALLOWANCE
   /**
-   * Maps the encoding of each object within an element of a set or bag to the slot of that element, and to the value of
-   * `Recorder.objects` before the element was discovered.
+   * The objects found in set and bag elements, keyed by encoding. `slot` is the set or bag. `since` is the value of
+   * `Recorder.objects` just before the element was discovered.
    */
   readonly #inElements = new Map<string, { readonly slot: number; readonly since: number }>()
-  /** The number of constants that have been compared with the elements. */
+  /** How many of the known model constants `compareElementsWithConstants` has processed. */
   #compared = 0
 
   constructor(layout: Layout, recorder: Recorder, isAbstract: boolean) {
@@ -154,12 +162,12 @@ export class IdentityAudit {
   }
 
   /**
-   * Finds out whether a new element has a part in common with another element or a constant. Until then, no trial can
-   * change the elements of its set, so calls that iterate the set need none.
+   * Sets `hasEqualElements` if an object in a new set element also occurs in another element or in a model constant.
+   * While that flag is unset, no trial can change the set's elements, so calls that iterate the set need no trials.
    */
   #addElement(element: object, slot: number, at: Location): void {
     const { hasEqualElements } = this.#recorder
-    // The call that has written the element may have taken it from a constant.
+    // Count the current call as using an object, because it may have taken the new element from a model constant.
     const since = this.#recorder.objects++
     if (hasEqualElements[slot]) return
     for (const { key } of this.#occurrencesIn(element, at)) {
@@ -170,7 +178,7 @@ export class IdentityAudit {
   }
 
   /**
-   * Compares the constants that a call has revealed with the elements of sets and bags.
+   * Sets `hasEqualElements` for each set or bag whose elements contain a copy of a newly found model constant.
    *
    * @param before - the value of `Recorder.objects` before the call.
    */
@@ -181,19 +189,19 @@ export class IdentityAudit {
       const element = this.#inElements.get(key)
       if (element === undefined) continue
       this.#recorder.hasEqualElements[element.slot] = true
-      // Earlier calls may have received the element without any trial, and were not counted as left out.
+      // Earlier calls may have received the element without being audited or counted as skipped, so report the gap.
       if (element.since < before) constants.markLate()
     }
     this.#compared = constants.known.size
   }
 
-  /** Counts a call that a reduction makes outside any step, and returns whether its objects are to be varied. */
+  /** Counts a call that a reduction makes outside any step. Returns whether to audit it for object identity. */
   samplesHypothetical(): boolean {
     return ++this.#hypothetical <= HYPOTHETICAL_CALLS || this.#orders.auditsAll
   }
 
   /**
-   * Makes the trials of a call, and counts it in `skipped` if it has too many cases to try each.
+   * Audits one call. If there are too many cases to try them all, the call is counted in `skipped`.
    *
    * @param variesObjects - if false, only the signs of zeros are varied.
    */
@@ -241,7 +249,7 @@ export class IdentityAudit {
     if (hasRepeated) attempt("identity", unsharing())
     if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
     this.#allowance += ALLOWANCE_PER_CALL
-    // Two patterns are the extremes.
+    // With at most two aliasing patterns, the trials above have covered them all.
     if (patterns <= 2) return true
     if (patterns > (auditsAll ? MAX_PATTERNS : Math.min(this.#allowance, FEW_PATTERNS))) return false
     for (const vary of aliasingPatterns(constants)) {
@@ -251,12 +259,15 @@ export class IdentityAudit {
     return true
   }
 
-  /** Negates all zeros that may stand for `-0`, and then one at a time. Returns whether it has negated each. */
+  /**
+   * Repeats the call with `-0` for 0: first for all candidate zeros together, then for one at a time. Returns false if
+   * there were too many to try each alone.
+   */
   #trySigns(attempt: Attempt): boolean {
     const all = this.#negating(() => true)
     attempt("negativeZero", all.vary)
     const singles = this.#orders.auditsAll ? all.zeros() : Math.min(all.zeros(), SINGLE_ZEROS)
-    // A single zero has just been negated.
+    // If there is only one zero, the trial above has already negated it alone.
     if (singles === 1) return true
     for (let one = 0; one < singles; one++) attempt("negativeZero", this.#negating((zero) => zero === one).vary)
     return singles === all.zeros()
@@ -269,12 +280,13 @@ export class IdentityAudit {
    */
   #survey(inputs: ReadonlyMap<unknown, Input>, given: ModelCall["parameters"]) {
     const objects = new Set<object>()
-    /** For each encoding: its occurrences so far. */
+    /** How often each value has occurred so far, keyed by its encoding. */
     const counts = new Map<string, number>()
     let [count, hasConstant, patterns] = [0, false, 1]
     for (const [input, { at, value }] of inputs) {
       if (!isObject(value)) continue
-      // An argument's original is known, so no constant that is found later can be missing from its trials.
+      // Skip `constants.has` for an argument. Its original object is known, so a constant found later cannot invalidate
+      // its trials.
       const isArgument = typeof input === "string" && input in given
       for (const { key, object } of this.#occurrencesIn(value, at)) {
         const [earlier, isConstant] = [counts.get(key) ?? 0, isArgument || this.#orders.constants.has(key)]
@@ -308,8 +320,8 @@ export class IdentityAudit {
     isObject(value) ? this.#orders.constants.find(value, at) ?? mapParts(value, at, this.#restoring) : value
 
   /**
-   * Returns a variation that replaces some zeros by `-0`. It counts the zeros at locations to which `-0` has been
-   * written, and `isChosen` selects among them by index. `zeros` returns the count so far.
+   * Returns a variation that replaces some zeros by `-0`. The candidates are the zeros at locations where the model has
+   * written `-0`. `isChosen` selects candidates by index, and `zeros` returns how many have been visited.
    */
   #negating(isChosen: (zero: number) => boolean): { readonly vary: Variation; readonly zeros: () => number } {
     let zeros = 0

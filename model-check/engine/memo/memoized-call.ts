@@ -17,7 +17,7 @@ export interface ResultDecoder {
   readonly layout: Layout
   readonly kind: (result: number) => number
   readonly writes: (result: number) => ReadonlyArray<number>
-  /** Whether no verdict can tell a step that changes nothing from a disabled one. */
+  /** True if the verdicts are the same whether an action stutters or is disabled. */
   readonly ignoresStutters?: boolean
 }
 
@@ -51,7 +51,7 @@ export interface FunctionStats {
   purityChecks: number
   /** The number of results that were computed, not looked up. */
   computed: number
-  /** The number of these calls that have received or written an object whose identity may matter. */
+  /** How many computed calls received or wrote an object whose identity may matter. */
   objectCalls: number
   readonly skipped: SkippedCalls
   /** For each slot of the state, how often the function has read it, up to a small limit: see `call-auditor.ts`. */
@@ -69,7 +69,7 @@ export interface FunctionStats {
 export interface CallDefinition {
   /** The function and its arguments, as errors name them. */
   readonly callee: ModelCall
-  /** Whether it reads the states before and after a step. */
+  /** Whether the function reads two states, before and after a step. */
   readonly steps: boolean
   /** Runs the function on the recorder's proxies of the state, and encodes its result as a non-negative integer. */
   readonly compute: () => number
@@ -82,7 +82,7 @@ export interface CallDefinition {
   readonly part?: string | undefined
   /** For a property that looks for a witness state, such as `reachable`: the result that makes a state a witness. */
   readonly example?: number | undefined
-  /** Decodes the results, if they stand for writes to a state. */
+  /** Set if the call's results encode writes to a state, as an action's results do. */
   readonly decoder?: ResultDecoder | undefined
   /**
    * Tests whether a result means that the call was aborted before the function returned (see
@@ -95,7 +95,7 @@ export interface CallDefinition {
 
 /** A call, with the state of its memoisation. */
 export interface MemoizedCall extends CallDefinition {
-  /** The number of its decision tree. */
+  /** The ID of the call's decision tree. */
   readonly tree: number
   /** Shared by all memoised calls of the same function. */
   readonly stats: FunctionStats

@@ -57,8 +57,9 @@ const copier = (getters: Getters, path: Path): () => View => {
 /**
  * Makes views of a record, as {@link recordView} does.
  *
- * @param untrackedState - returns the number of the current state, or −1 while reads are being tracked.
- * @param received - counts the objects that the getters return. A view of a copy bypasses them, and counts as one.
+ * @param untrackedState - returns an ID of the current state, or −1 while reads are being tracked.
+ * @param received - counts the objects that a function receives. A view of copied values bypasses the getters, so it
+ * adds 1 itself if any value is an object.
  */
 export const numberedView = (
   getters: Getters,

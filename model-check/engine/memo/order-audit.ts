@@ -110,8 +110,8 @@ class Trials<K> implements Finder {
   run(seed: number, memo: TrialMemo): void {
     this.#call.inputs(this.#addInput)
     if (this.found.length === 0) return
-    // Try the locations whose order is known to vary first, without reordering any others. A dependence that a trial
-    // finds counts only once all the locations that the trial reordered are known to vary.
+    // First reorder only the locations whose order is known to vary. A dependence is reported only once every reordered
+    // location is known to vary, so including other locations could hide it.
     this.#tryVarying(seed, memo)
     if (this.found.every(({ location }) => location.varies)) return
     const fixed = locationsOf(this.found).filter(({ varies }) => !varies)
@@ -167,7 +167,7 @@ class Trials<K> implements Finder {
     for (const one of first) limit = Math.max(limit, this.#budget.limit(this.#account, one))
     if (limit === 0) {
       this.#tryAll(seed % SHUFFLE_EVERY === 0 ? [reversed(first), shuffled(first, seed)] : [reversed(first)])
-      // Two entries have no order besides the original and the reverse.
+      // The reversal was exhaustive if there are only two orders: the original and its reverse.
       return { isExhaustive: countOrders(membersOf(this.found, isMember)) <= 2 }
     }
     // Order matters only for the few containers that the function iterates. `#spy` finds them with proxies.
@@ -271,7 +271,7 @@ class Trials<K> implements Finder {
       for (const { key, reorder } of this.#inputs) this.#substitutes.set(key, reorder(reordering, iterated))
       return this.#call.repeat(this.#substitutes)
     })
-    // In another order, the function may have read further values.
+    // The reordered call may have read further values, so add them to the inputs.
     this.#call.inputs(this.#addInput)
     return result
   }

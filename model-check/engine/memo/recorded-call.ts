@@ -1,8 +1,8 @@
 /**
- * Repeats a memoised call on other copies of its values, for the order audit and the identity audit.
+ * Repeats a memoised call on equal copies of its inputs, for the order audit and the identity audit.
  *
- * In another order, a function may read other fields; for example, a search through a `Set` may stop later. The trial's
- * result then depends on those fields too, so they are added to the call's path in the decision tree.
+ * With another insertion order, a function may read other fields. For example, a loop over a `Set` may stop later. The
+ * trial's result depends on those fields too, so they are added to the call's path in the decision tree.
  *
  * @module
  */
@@ -19,7 +19,7 @@ import type { AuditedCall, Reads } from "./trial.ts"
  */
 export type Input = number | string
 
-/** The parts of a call cache that repeat a call. */
+/** The parts of a call cache that are needed to repeat a call. */
 export interface Caller {
   readonly layout: Layout
   readonly recorder: Recorder
@@ -32,13 +32,13 @@ export class RecordedCall implements AuditedCall<Input> {
   readonly result: number
   /** The result of a trial that was aborted before the function returned (see `MemoizedCall.isPartial`), if any. */
   partial: number | undefined
-  /** The log keys that occurred only in trials, up to the last {@link restoreLog}. */
+  /** The reads that trials made but the original call did not, as log keys. {@link restoreLog} adds to this list. */
   readonly further: Array<number> = []
   readonly #memoized: MemoizedCall
   readonly #caller: Caller
   /** A copy of the original call's log, saved before the first trial overwrites it. */
   #log: ReadonlyArray<number> | undefined
-  /** The reads of repeated calls that differ from the entry at the same position in the original log. */
+  /** The log keys at which a trial's log differed from the original log, compared position by position. */
   #deviating: Set<number> | undefined
   #trials = 0
   #agreeing = 0
@@ -105,7 +105,10 @@ export class RecordedCall implements AuditedCall<Input> {
     }
   }
 
-  /** Writes that leave a field unchanged are ignored: models often use `!==` only to skip such a write. */
+  /**
+   * Whether a trial's result has the same effect as the original result. Writes that leave a field unchanged are
+   * ignored, because models often use `!==` only to skip such a write.
+   */
   hasSameEffect(again: unknown): boolean {
     const { decoder } = this.#memoized
     if (typeof again !== "number" || decoder?.layout !== this.#caller.layout) return false

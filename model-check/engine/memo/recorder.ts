@@ -3,8 +3,8 @@
  *
  * The function is pure, so the sequence of its reads and their values determines its result; a decision tree learns
  * that sequence. A view has the shape of the state, and each getter reads one field. A membership test on a set or bag
- * reads the element's field. A search reads the fields of all known matching elements, and then logs a *mark*. The mark
- * tells the decision tree where to insert the reads of matching elements that are discovered later.
+ * reads the element's field. A query by pattern reads the fields of all known matching elements, and then logs a
+ * *mark*. The mark tells the decision tree where to insert the reads of matching elements that are discovered later.
  *
  * @module
  */
@@ -19,9 +19,9 @@ import { numberedView } from "./numbered-view.ts"
 import { type Search, SetSearches } from "./set-searches.ts"
 import { collectionView, listView, type Path, recordView, type View } from "./views.ts"
 
-/** The result of a search of a set or bag. */
+/** The result of a query of a set or bag. */
 interface Members {
-  /** Identifies the state that was searched: the value of `Recorder.#states` at that time. */
+  /** Identifies the queried state: the value of `Recorder.#states` at the time of the query. */
   readonly state: number
   /** The fields of the matching elements that are present, in order of discovery. */
   readonly fields: ReadonlyArray<number>
@@ -29,7 +29,7 @@ interface Members {
   values: ReadonlyArray<unknown> | undefined
 }
 
-/** A user's function searched a set or bag for a value that it can never contain. The caller adds the context. */
+/** A user's function looked up a value that a set or bag can never contain. The caller adds the context. */
 export class InvalidLookup extends Error {
   readonly reason: OutsideDomain | UnencodableValue
   constructor(reason: OutsideDomain | UnencodableValue) {
@@ -79,7 +79,7 @@ export type Side = 0 | 1
 /** Supplies field values in place of the loaded states. It must track the reads itself. */
 export interface StateOverride {
   readonly read: (side: Side, field: number) => number
-  /** Called before the candidate elements of a search are read. */
+  /** Called when a query of a set or bag starts, before any element is read. */
   readonly search: (side: Side, search: number) => void
 }
 
@@ -96,10 +96,10 @@ export interface Watcher {
 export class Recorder {
   watcher: Watcher | undefined
   /**
-   * The reads of the last run, in order, as pairs of a key and a value number.
+   * The reads of the last run, in order, as pairs of a key and a value ID.
    *
-   * For a field, the key is `2 · field + side` (see {@link Side}). For a *mark*, which ends a search of a set or bag,
-   * the key is `−1 − (2 · search + side)` and the value is 0.
+   * For a field, the key is `2 · field + side` (see {@link Side}). A *mark* ends a query of a set or bag. Its key is
+   * `−1 − (2 · query + side)`, and its value is 0.
    */
   readonly log: Array<number> = []
   /**
@@ -107,7 +107,7 @@ export class Recorder {
    * update sees what an earlier one wrote. The log does not contain these reads.
    */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
-  /** All distinct pattern searches of sets and bags so far. The log refers to a search by its index here. */
+  /** All distinct queries of sets and bags so far. A query's ID is its index here. */
   readonly searches: ReadonlyArray<Search>
   /**
    * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the step.
@@ -122,8 +122,9 @@ export class Recorder {
    */
   beforeRead: ((field: number) => void) | undefined
   /**
-   * Replacements for the values that a function reads, keyed by `Input` (`recorded-call.ts`). With them an audit repeats
-   * a call on reordered or shared objects, and a search on plain objects passes the very objects that a step wrote.
+   * Replacements for the values that a function reads, keyed by `Input` (`recorded-call.ts`). Audits use them to repeat
+   * a call on reordered or shared objects. A search on plain objects uses them to pass the very objects that a step
+   * wrote.
    */
   substitutes: ReadonlyMap<number | string, unknown> | undefined
   /**
@@ -134,30 +135,33 @@ export class Recorder {
   /** If set, tracks which state objects the function receives and reads. */
   given: ArgumentTracker | undefined
   /**
-   * Increases whenever a function receives an object whose identity may matter: a value, or an element of a slot in
-   * {@link hasEqualElements}. Unlike the log, it also covers runs that are not recorded.
+   * Counts how often functions have received an object whose identity may matter, even in unrecorded runs. Set and bag
+   * elements count only if {@link hasEqualElements} is set for their slot.
    */
   objects = 0
-  /** Per set or bag: true if a part of an element equals a constant or a part of an element. The identity audit sets it. */
+  /**
+   * Per set or bag: whether an object in one of its elements has an equal copy, in an element or in a model constant.
+   * Only then can the identity of its elements matter. The identity audit sets this.
+   */
   readonly hasEqualElements: Array<boolean> = []
   readonly #layout: Layout
-  /** Per slot: whether it is a position of a list, which holds its item in an array that no function receives. */
+  /** Per slot: whether it is a list position. Such a slot wraps its item in an array, which functions never see. */
   readonly #isItem: ReadonlyArray<boolean>
   readonly #views: readonly [before: () => object, after: () => object]
   /** Per side: a copy of the loaded state. */
   readonly #vectors: [Int32Array<ArrayBuffer>, Int32Array<ArrayBuffer>]
-  /** Indexed by side and field: the number of the last run that logged the field. A run logs a field only once. */
+  /** Indexed by side and field: the ID of the last run that logged the field. A run logs a field only once. */
   readonly #read: readonly [Array<number>, Array<number>] = [[], []]
-  /** Indexed by side and search: the number of the last run that logged the search's end. A run logs it only once. */
+  /** Indexed by side and query ID: the last run that logged the query's end. A run logs each end only once. */
   readonly #marked: readonly [Array<number>, Array<number>] = [[], []]
-  /** Indexed by side and search: the search's latest result. Only runs that record no reads use this cache. */
+  /** Caches the latest result of each query, by side and query ID. Only unrecorded runs use this cache. */
   readonly #known: readonly [Array<Members | undefined>, Array<Members | undefined>] = [[], []]
-  /** Per side: a sequence number that changes whenever a different state is loaded. It validates `#known`. */
+  /** Per side: a counter that increases when a different state is loaded. It detects stale entries of `#known`. */
   readonly #states: [number, number] = [0, 0]
-  /** The number of the current run. Incrementing it resets `#read` and `#marked` in constant time. */
+  /** The ID of the current run. Incrementing it resets `#read` and `#marked` in constant time. */
   #run = 0
   #isRecorded = true
-  /** While {@link observe} is active, collects the reads that go through {@link shown}, since they bypass the log. */
+  /** Collects reads for {@link observe} while {@link shown} overrides the state. Those reads are not logged. */
   #shownReads: Set<number> | undefined
   readonly #searches: SetSearches
 
@@ -190,7 +194,7 @@ export class Recorder {
       this.#vectors[side] = longer
     }
     const vector = this.#vectors[side]
-    // If the same state is loaded again, the cached search results stay valid. Comparing words detects this even after
+    // If the same state is loaded again, the cached query results stay valid. Comparing words detects this even after
     // fields have moved, because bits are never reassigned to another field, and unused bits are 0.
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
@@ -236,7 +240,7 @@ export class Recorder {
   /**
    * Observes the reads of the rest of this run, even if it is not recorded.
    *
-   * @returns a function that ends the observation, and gives the number of fields read and the slots read or searched.
+   * @returns a function that stops observing. It reports how many fields were read, and which slots were accessed.
    */
   observe(): () => { readonly fields: number; readonly slots: ReadonlySet<Slot> } {
     const [from, wasRecorded] = [this.log.length, this.#isRecorded]
@@ -263,7 +267,9 @@ export class Recorder {
     return this.written === NOTHING_WRITTEN ? this.#readBefore(side, field) : this.readAfter(field, this.written)
   }
 
-  /** The value of a field on side 0 after the given writes. It counts as a read unless the field is overwritten. */
+  /**
+   * Reads a field of the current state with `written` applied. The read is recorded unless the field is overwritten.
+   */
   readAfter(field: number, written: PendingWrites): number {
     const number = written.get(field)
     // A negative number adds copies to a bag. The new count depends on the old one, so the field must still be read.
@@ -295,14 +301,14 @@ export class Recorder {
     return this.#found(side, this.#searches.ofAll(slot)).fields
   }
 
-  /** The contents of a slot on side 0 after the given writes: a value, or a view of a set or bag. */
+  /** Reads a slot of the current state with `written` applied. Returns a value, or a view of a set or bag. */
   current(slot: number, written: PendingWrites): unknown {
     const field = this.#layout.valueField[slot]
     if (field >= 0) return this.#valueAfter(field, written)
     return this.#collectionView(0, slot, (element) => this.readAfter(element, written))()
   }
 
-  /** The contents of a list on side 0 after the given writes. */
+  /** Returns a view of a list in the current state with `written` applied. `list` holds the list's slots. */
   currentList(list: ReadonlyArray<number>, written: PendingWrites): ReadonlyArray<unknown> {
     return this.#listView(list, (field) => this.#valueAfter(field, written))()
   }
@@ -319,7 +325,7 @@ export class Recorder {
     return value
   }
 
-  /** Whether a function that reads this value from a field receives an object. */
+  /** Whether a function sees this field value as an object. The array that wraps a list item does not count. */
   isObject(field: number, value: unknown): boolean {
     return isObject(value) && (!this.#isItem[this.#layout.slotOf[field]] || isObject((value as Array<unknown>)[0]))
   }
@@ -353,10 +359,7 @@ export class Recorder {
     return this.#searches.like(search, slot, pattern)
   }
 
-  /**
-   * Runs a search: reads every known element that matches, and returns the fields of those that are present, in order
-   * of discovery.
-   */
+  /** Runs a query. Reads every known matching element, and returns those that are present, in order of discovery. */
   #found(side: Side, number: number, read?: (field: number) => number): Members {
     // The cache is bypassed in two cases. A recorded run must log its reads. A custom `read` function includes pending
     // writes, which the cached result lacks.
@@ -377,22 +380,22 @@ export class Recorder {
     return found
   }
 
-  /** Records that a search has examined all known matching elements. */
+  /** Logs the end of a query, after it has read all known matching elements. */
   endSearch(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
-    // While `shown` overrides the state, it tracks the searches itself, so nothing is logged here.
+    // While `shown` overrides the state, it tracks the queries itself, so nothing is logged here.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)
   }
 
-  /** The name of a variable whose value this run has read and that has since been mutated, if any. */
+  /** Checks whether any value that this run read has been mutated. If so, returns the name of its variable. */
   changed(): string | undefined {
     for (let at = 0; at < this.log.length; at += 2) {
       const read = this.log[at]
       if (read < 0) continue
       const [layout, field] = [this.#layout, read >> 1]
-      // An absent element counts too: the function may have received it as an argument.
+      // Check an element even if it is absent from the set, because the function may have received it as an argument.
       const value = layout.isValue(field) ? layout.value(field, this.log[at + 1]) : layout.elementOf(field)
       if (!isUnchanged(value)) return layout.slots[layout.slotOf[field]].name
     }
@@ -413,7 +416,7 @@ export class Recorder {
     const { kind, path: { length }, place } = this.#layout.slots[slots[0]]
     const name = path.join(".")
     const tracked = (view: View) => () => this.given?.give(view, name) ?? view()
-    // The slots of a list, for its length and its items, are one level below it.
+    // The part is a list if its slots, which hold the length and the items, are exactly one level below `path`.
     if (place !== undefined && length === path.length + 1) {
       return tracked(this.#listView(slots, (field) => this.#value(side, field)))
     }
@@ -476,7 +479,7 @@ export class Recorder {
       const field = checkedLookup(() => layout.knownElement(slot, element))
       if (field !== undefined) return readElement(field)
       if (this.substitutes === undefined) return readElement(checkedLookup(() => layout.element(slot, element)))
-      // The element has never been seen, and an audit's repeated call must not intern it. Search for it instead. The
+      // The element has never been seen, and an audit's repeated call must not intern it. Query for it instead. The
       // decision tree then inserts a read of the element here if the element is ever discovered.
       found(element)
       return 0
@@ -489,8 +492,8 @@ export class Recorder {
         const number = search(pattern)
         this.shown?.search(side, number)
         const { fields } = this.searches[number]
-        // If a match is present, elements that are discovered later cannot change the result. So only a failed search
-        // logs a mark, which is where the decision tree inserts reads of such elements.
+        // If a match is present, elements that are discovered later cannot change the result. So only a query without a
+        // match logs a mark, which is where the decision tree inserts reads of such elements.
         if (fields.some((field) => read(field) > 0)) return true
         this.endSearch(side, number)
         return false

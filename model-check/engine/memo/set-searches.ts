@@ -1,5 +1,5 @@
 /**
- * The distinct searches of a model's sets and bags, each with the known elements that match its pattern.
+ * The distinct queries of a model's sets and bags. Each query lists the known elements that match its pattern.
  *
  * @module
  */
@@ -7,7 +7,7 @@ import { assertInvariant } from "../assert-invariant.ts"
 import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { snapshot } from "../state/snapshot.ts"
 
-/** A pattern search of a set or bag. */
+/** A look-up of the elements of a set or bag that match a pattern. */
 export interface Search {
   readonly slot: number
   readonly pattern: unknown
@@ -16,9 +16,9 @@ export interface Search {
   readonly fields: Array<number>
 }
 
-/** The estimated size of a search without matches. */
+/** The estimated size in bytes of a query without matches. */
 const SEARCH_BYTES = 600
-/** The estimated size that each matching field adds to a search. */
+/** The estimated bytes that each matching element adds to a query. */
 const MATCH_BYTES = 12
 
 type Pattern = { readonly [field: string]: unknown }
@@ -43,15 +43,15 @@ export const matcher = (
   return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
 }
 
-/** The pattern that matches all elements. Iteration and `size` search for it. */
+/** The pattern that matches all elements. Iteration and `size` use it. */
 const everything = {}
 
-/** Numbers the searches of one model, and adds each newly discovered element to those that it matches. */
+/** Assigns IDs to the queries of one model. Adds each newly discovered element to the queries that it matches. */
 export class SetSearches {
   readonly all: Array<Search> = []
   readonly #layout: Layout
   readonly #numbers = new Map<string, number>()
-  /** Per slot: the number of the search for all its elements. */
+  /** Per slot: the ID of the query that matches all elements. */
   readonly #ofAll: Array<number | undefined> = []
 
   constructor(layout: Layout) {
@@ -65,18 +65,18 @@ export class SetSearches {
     })
   }
 
-  /** The number of the search of another slot, for a pattern that is derived from that of `search`. */
+  /** Applies `derive` to the pattern of a query, and returns the ID of the query for the new pattern in `slot`. */
   like(search: number, slot: number, derive: (pattern: unknown) => unknown): number {
     const { pattern } = this.all[search]
     return pattern === everything ? this.ofAll(slot) : this.of(slot, derive(pattern))
   }
 
-  /** The number of the search for all elements of a slot. */
+  /** Returns the ID of the query that matches all elements of a set or bag. */
   ofAll(slot: number): number {
     return this.#ofAll[slot] ??= this.of(slot, everything)
   }
 
-  /** The number of the search of a slot for a pattern. */
+  /** Returns the ID of the query for `pattern` in a set or bag. Creates the query if it is new. */
   of(slot: number, pattern: unknown): number {
     const layout = this.#layout
     const encode = (value: unknown) => layout.encode(slot, value)

@@ -1,5 +1,5 @@
 /**
- * The budget of the order audit: how many orders of a container a call is repeated on.
+ * The budget of the order audit. It limits how many insertion orders are tried for each `Set`, `Map` or object.
  *
  * These limits decide what is detected, so they are not in `thresholds.ts`.
  *
@@ -19,7 +19,10 @@ const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; rea
   table: { fixed: 24, varying: 120 },
   collection: { fixed: 720, varying: 720 },
 }
-/** A search's first trials at varying locations need no budget, so that a small model is audited completely. */
+/**
+ * This many trials of a search are free of any budget, so that a small model is audited completely. This applies only
+ * to locations whose insertion order is known to vary.
+ */
 const FREE_TRIALS = 2 ** 14
 /** Budgets are kept per container size. All sizes from this one upwards share one budget. */
 const MAX_SIZE = 32
@@ -89,7 +92,7 @@ export class TrialBudget {
     return accounts[Number(isDisabled)]
   }
 
-  /** The most orders that may be enumerated for a container in one call; 0 if its budget is spent. */
+  /** Returns how many orders of a container one call may try, or 0 if the container's budget is spent. */
   limit(account: Account, container: Container): number {
     const { kind = "struct", varies } = container.location
     if (varies && (this.#orders.auditsAll || this.#orders.trials < FREE_TRIALS)) return BUDGETS.collection.varying

@@ -18,7 +18,7 @@ const MAX_BRANCHES = 16
 interface Node {
   /** The next read, or undefined at the end of a path. */
   read: number | undefined
-  /** The children, keyed by the number of the value that was read. */
+  /** The children, keyed by the ID of the value that was read. */
   byNumber: Map<number, Node> | undefined
   /**
    * The children to use if the value read is a `Set` or `Map` that the call did not iterate. A child applies if the

@@ -15,11 +15,11 @@ const FAILED = Symbol("failed")
 /** The reads of a memoised call. */
 export interface Reads {
   /**
-   * The number of the call's decision tree, which identifies the call. The callee would be ambiguous, because a group
-   * of action instances has the same callee as its first instance.
+   * The ID of the call's decision tree, which identifies the call. The callee would be ambiguous, because a group of
+   * action instances has the same callee as its first instance.
    */
   readonly tree: number
-  /** As in `Recorder.log`. */
+  /** The reads in order, as pairs of a key and a value ID (see `Recorder.log`). */
   readonly log: ReadonlyArray<number>
 }
 
@@ -34,7 +34,7 @@ export interface AuditedCall<K> {
   readonly inputs: (add: (key: K, value: unknown, location: Location) => void) => void
   /** Runs the function again with some inputs replaced, and returns its result. */
   readonly repeat: (substitutes: ReadonlyMap<K, unknown>) => unknown
-  /** Whether another result has the same effect as the original one. By default, none has. */
+  /** Whether a different result has the same effect as the original one. If absent, every difference counts. */
   readonly hasSameEffect?: (result: unknown) => boolean
 }
 
