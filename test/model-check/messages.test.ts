@@ -26,7 +26,7 @@ const assigning = (value: unknown) => () =>
   any.model({ name: "m", initial: { x: 1 }, actions: { go: any.action(() => ({ x: value })) } })
 const setting = (update: unknown) => () =>
   sets.model({ name: "m", initial: { s: [] }, actions: { go: sets.action(() => ({ s: untyped(update) })) } })
-/** A model with a property that searches a set for this element. */
+/** A model with a property that queries a set for this element. */
 const searching = (element: unknown) => () =>
   sets.model({
     name: "m",

@@ -212,7 +212,7 @@ describe("strings with lone surrogates", () => {
   })
 })
 
-describe("a search of a set by a pattern", () => {
+describe("a query of a set by a pattern", () => {
   it("skips members that have no fields", async () => {
     const { action, always, each, model } = variables({ found: set(Schema.NullOr(Schema.Struct({ n: Schema.Int }))) })
     const searched = model({

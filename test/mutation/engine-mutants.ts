@@ -109,13 +109,13 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
     to: "const isTracked = false",
   },
   {
-    name: "recorder: new elements do not join searches",
-    file: "memo/set-searches.ts",
-    from: "        search.fields.push(field)\n",
+    name: "recorder: new elements do not join queries",
+    file: "memo/set-queries.ts",
+    from: "        query.fields.push(field)\n",
     to: "",
   },
   {
-    name: "recorder: searches leave no mark",
+    name: "recorder: queries leave no mark",
     file: "memo/recorder.ts",
     from: "    this.log.push(-1 - (2 * number + side), 0)\n",
     to: "",
@@ -123,7 +123,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "trees: no splice",
     file: "memo/decision-tree.ts",
-    from: "if (search.fields.at(-1) === field) this.#splice(number, field)",
+    from: "if (query.fields.at(-1) === field) this.#splice(number, field)",
     to: "",
   },
   {
@@ -153,7 +153,7 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "trees: marks of a forgotten tree stay",
     file: "memo/decision-tree.ts",
-    from: "      this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))\n",
+    from: "      this.#marks[query] = marks.filter((mark) => this.#isLive(mark.node))\n",
     to: "",
   },
   {

@@ -24,9 +24,9 @@ export const symmetryMutants = [
     to: "",
   },
   {
-    name: "symmetry: a run is resumed beyond a search",
+    name: "symmetry: a run is resumed beyond a query",
     file: "reduce/permuted-run.ts",
-    from: "permutation !== undefined && this.#searched.length === 0",
+    from: "permutation !== undefined && this.#queried.length === 0",
     to: "permutation !== undefined",
   },
   {

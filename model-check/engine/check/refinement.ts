@@ -487,7 +487,7 @@ export class Refinement implements OutcomeMarshaller {
     else {
       trees.retrace(call.tree, {
         read: (field) => recorder.read(0, field),
-        endSearch: (search) => recorder.endSearch(0, search),
+        endQuery: (query) => recorder.endQuery(0, query),
       })
     }
   }
@@ -513,14 +513,14 @@ export class Refinement implements OutcomeMarshaller {
         readPart(layout.slotOf[field])
         return layout.get(this.#before.abstract, 0, field)
       },
-      endSearch: (search) => readPart(recorder.searches[search]?.slot),
+      endQuery: (query) => readPart(recorder.queries[query]?.slot),
     }
     if (call.direct) {
       recorder.begin()
       call.compute()
       recorder.log.forEach((logged, at) => {
         if (at % 2 !== 0) return
-        if (logged < 0) reader.endSearch((-1 - logged) >> 1)
+        if (logged < 0) reader.endQuery((-1 - logged) >> 1)
         else reader.read(logged >> 1)
       })
     } else trees.retrace(call.tree, reader)

@@ -46,7 +46,7 @@ export interface Reader {
   /** Returns the value ID in a field. */
   readonly read: (field: number) => number
   /** Called at the end of each query of a set or bag, after all known matching elements have been read. */
-  readonly endSearch: (search: number) => void
+  readonly endQuery: (query: number) => void
 }
 
 /**
@@ -135,10 +135,10 @@ export class DecisionTrees {
     this.#overflow = new ChildTable(this.#memory)
     // The recorder subscribed to new elements earlier, so it has already added this element to the matching queries.
     layout.onElement((_slot, field) => {
-      recorder.searches.forEach((search, number) => {
-        // `search.fields` is in order of discovery. So if the new element matches, its field is at the end of that
+      recorder.queries.forEach((query, number) => {
+        // `query.fields` is in order of discovery. So if the new element matches, its field is at the end of that
         // list.
-        if (search.fields.at(-1) === field) this.#splice(number, field)
+        if (query.fields.at(-1) === field) this.#splice(number, field)
       })
     })
   }
@@ -262,7 +262,7 @@ export class DecisionTrees {
     while (child > 0) {
       const field = this.#pool[child + FIELD]
       if (field < 0) {
-        reader.endSearch((-1 - field) >> 1)
+        reader.endQuery((-1 - field) >> 1)
         child = this.#pool[child + CHILDREN]
       } else child = this.#child(tree, child, reader.read(field))
     }
@@ -377,8 +377,8 @@ export class DecisionTrees {
   /** Removes the entries of emptied trees from `#marks` and `#overflow`, and then frees the chunks of those trees. */
   #sweep(): void {
     this.#overflow.keep((node) => this.#isLive(node))
-    this.#marks.forEach((marks, search) => {
-      this.#marks[search] = marks.filter((mark) => this.#isLive(mark.node))
+    this.#marks.forEach((marks, query) => {
+      this.#marks[query] = marks.filter((mark) => this.#isLive(mark.node))
     })
     for (const chunk of this.#retired) this.#release(chunk)
     this.#retired.clear()
@@ -479,9 +479,9 @@ export class DecisionTrees {
   #addMark(tree: number, mark: number, steps: boolean): number {
     this.#chargeObject(tree, MARK_BYTES)
     const node = this.#allocate(tree, 2)
-    const search = -1 - mark
+    const query = -1 - mark
     this.#pool[node + FIELD] = mark
-    ;(this.#marks[search >> 1] ??= []).push({ tree, side: search & 1, steps, node })
+    ;(this.#marks[query >> 1] ??= []).push({ tree, side: query & 1, steps, node })
     this.#addEntry(tree)
     return node
   }
@@ -516,8 +516,8 @@ export class DecisionTrees {
    * Inserts a read of a newly discovered element at each mark (end node) of a query. The element was absent from all
    * earlier states, so the subtree learned so far becomes the child for the value 0, which means "absent".
    */
-  #splice(search: number, field: number): void {
-    for (const mark of this.#marks[search] ?? []) {
+  #splice(query: number, field: number): void {
+    for (const mark of this.#marks[query] ?? []) {
       // Skip the marks of emptied trees, which stay in `#marks` until the next sweep.
       if (!this.#isLive(mark.node)) continue
       assertInvariant(this.#pool[mark.node + FIELD] < 0, "a listed mark still refers to a mark node")

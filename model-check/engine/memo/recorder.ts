@@ -16,7 +16,7 @@ import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { isUnchanged } from "../state/snapshot.ts"
 import type { ArgumentTracker } from "./argument-tracking.ts"
 import { numberedView } from "./numbered-view.ts"
-import { type Search, SetSearches } from "./set-searches.ts"
+import { type Query, SetQueries } from "./set-queries.ts"
 import { collectionView, listView, type Path, recordView, type View } from "./views.ts"
 
 /** The result of a query of a set or bag. */
@@ -80,7 +80,7 @@ export type Side = 0 | 1
 export interface StateOverride {
   readonly read: (side: Side, field: number) => number
   /** Called when a query of a set or bag starts, before any element is read. */
-  readonly search: (side: Side, search: number) => void
+  readonly query: (side: Side, query: number) => void
 }
 
 /**
@@ -89,7 +89,7 @@ export interface StateOverride {
  */
 export interface Watcher {
   read(field: number): void
-  search(search: number): void
+  query(query: number): void
 }
 
 /** Records the reads of a user's function. One per model. */
@@ -108,7 +108,7 @@ export class Recorder {
    */
   readonly intermediates: Array<{ readonly key: string; readonly field: number; readonly value: object }> = []
   /** All distinct queries of sets and bags so far. A query's ID is its index here. */
-  readonly searches: ReadonlyArray<Search>
+  readonly queries: ReadonlyArray<Query>
   /**
    * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the step.
    * Reading an overwritten field is not recorded.
@@ -163,14 +163,14 @@ export class Recorder {
   #isRecorded = true
   /** Collects reads for {@link observe} while {@link shown} overrides the state. Those reads are not logged. */
   #shownReads: Set<number> | undefined
-  readonly #searches: SetSearches
+  readonly #queries: SetQueries
 
   constructor(layout: Layout) {
     this.#layout = layout
     this.#isItem = layout.slots.map(({ place }) => typeof place === "number")
     this.#vectors = [new Int32Array(layout.stride), new Int32Array(layout.stride)]
-    this.#searches = new SetSearches(layout)
-    this.searches = this.#searches.all
+    this.#queries = new SetQueries(layout)
+    this.queries = this.#queries.all
     const slots = [...layout.slots.keys()]
     this.#views = [this.#recordView(0, slots, []), this.#recordView(1, slots, [])]
   }
@@ -248,9 +248,7 @@ export class Recorder {
     this.#isRecorded = true
     return () => {
       const reads = [...this.log.filter((_, at) => at >= from && at % 2 === 0), ...shownReads]
-      const slots = reads.map((read) =>
-        read < 0 ? this.searches[(-1 - read) >> 1].slot : this.#layout.slotOf[read >> 1]
-      )
+      const slots = reads.map((read) => read < 0 ? this.queries[(-1 - read) >> 1].slot : this.#layout.slotOf[read >> 1])
       this.#isRecorded = wasRecorded
       this.#shownReads = undefined
       // The caller of an unrecorded run expects an empty log.
@@ -298,7 +296,7 @@ export class Recorder {
 
   /** Reads a whole set or bag, and returns its members, as fields. */
   readAll(side: Side, slot: number): ReadonlyArray<number> {
-    return this.#found(side, this.#searches.ofAll(slot)).fields
+    return this.#found(side, this.#queries.ofAll(slot)).fields
   }
 
   /** Reads a slot of the current state with `written` applied. Returns a value, or a view of a set or bag. */
@@ -354,9 +352,9 @@ export class Recorder {
     return this.#layout.value(field, this.readAfter(field, written)) as number
   }
 
-  /** See {@link SetSearches.like}. */
-  searchLike(search: number, slot: number, pattern: (of: unknown) => unknown): number {
-    return this.#searches.like(search, slot, pattern)
+  /** See {@link SetQueries.like}. */
+  queryLike(query: number, slot: number, pattern: (of: unknown) => unknown): number {
+    return this.#queries.like(query, slot, pattern)
   }
 
   /** Runs a query. Reads every known matching element, and returns those that are present, in order of discovery. */
@@ -367,21 +365,21 @@ export class Recorder {
     const state = this.#states[side]
     const known = isCached ? this.#known[side][number] : undefined
     if (known?.state === state) return known
-    this.shown?.search(side, number)
-    const candidates = this.searches[number].fields
+    this.shown?.query(side, number)
+    const candidates = this.queries[number].fields
     const fields: Array<number> = []
     for (let at = 0, { length } = candidates; at < length; at++) {
       const field = candidates[at]
       if ((read === undefined ? this.read(side, field) : read(field)) > 0) fields.push(field)
     }
     const found: Members = { state, fields, values: undefined }
-    this.endSearch(side, number)
+    this.endQuery(side, number)
     if (isCached) this.#known[side][number] = found
     return found
   }
 
   /** Logs the end of a query, after it has read all known matching elements. */
-  endSearch(side: Side, number: number): void {
+  endQuery(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
     // While `shown` overrides the state, it tracks the queries itself, so nothing is logged here.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
@@ -455,17 +453,17 @@ export class Recorder {
     const layout = this.#layout
     const { kind, path } = layout.slots[slot]
     const read = customRead ?? ((field: number) => this.read(side, field))
-    const watched = (search: number): number => {
-      this.watcher?.search(search)
-      return search
+    const watched = (query: number): number => {
+      this.watcher?.query(query)
+      return query
     }
     const readElement = (field: number): number => {
       this.watcher?.read(field)
       return read(field)
     }
-    const search = (pattern: unknown) => watched(checkedLookup(() => this.#searches.of(slot, pattern)))
-    const found = (pattern: unknown) => this.#found(side, search(pattern), customRead)
-    const all = () => this.#found(side, watched(this.#searches.ofAll(slot)), customRead)
+    const query = (pattern: unknown) => watched(checkedLookup(() => this.#queries.of(slot, pattern)))
+    const found = (pattern: unknown) => this.#found(side, query(pattern), customRead)
+    const all = () => this.#found(side, watched(this.#queries.ofAll(slot)), customRead)
     const copies = (fields: ReadonlyArray<number>) =>
       kind === "set" ? fields : fields.flatMap((field) => Array<number>(read(field)).fill(field))
     const shown = (field: number): unknown =>
@@ -489,13 +487,13 @@ export class Recorder {
       // Return a copy, since the caller may mutate it.
       where: (pattern: unknown) => [...values(found(pattern))],
       some: (pattern: unknown) => {
-        const number = search(pattern)
-        this.shown?.search(side, number)
-        const { fields } = this.searches[number]
+        const number = query(pattern)
+        this.shown?.query(side, number)
+        const { fields } = this.queries[number]
         // If a match is present, elements that are discovered later cannot change the result. So only a query without a
         // match logs a mark, which is where the decision tree inserts reads of such elements.
         if (fields.some((field) => read(field) > 0)) return true
-        this.endSearch(side, number)
+        this.endQuery(side, number)
         return false
       },
       get size() {

@@ -50,7 +50,7 @@ import { InstanceClosure } from "./instance-closure.ts"
 import { LazyPermutation } from "./lazy-permutation.ts"
 import { PermutedRun } from "./permuted-run.ts"
 import { PermutedWitness } from "./permuted-witness.ts"
-import { decodeSearch, ReadSet, sideOf } from "./read-set.ts"
+import { decodeQuery, ReadSet, sideOf } from "./read-set.ts"
 import { DEPENDENT, PROVED, RunMemo, UNRECORDED } from "./run-memo.ts"
 
 /** The size of a {@link Subject}, in bytes. */
@@ -367,11 +367,11 @@ class Equivariance implements Prover {
         if (!isFixed(side, read >> 1)) return false
         continue
       }
-      if (!reads.members(side, decodeSearch(read)).every((field) => isFixed(side, field))) return false
+      if (!reads.members(side, decodeQuery(read)).every((field) => isFixed(side, field))) return false
       // With the two names swapped, this set query may find other elements. So add the swapped query to the read set
       // too.
-      if (isMoved(this.#run.namesIn(decodeSearch(read)))) {
-        reads.members(side, this.#run.searchUnder(decodeSearch(read), swap))
+      if (isMoved(this.#run.namesIn(decodeQuery(read)))) {
+        reads.members(side, this.#run.queryUnder(decodeQuery(read), swap))
       }
     }
     return true

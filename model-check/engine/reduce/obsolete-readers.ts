@@ -28,7 +28,7 @@ export class ObsoleteReaders implements TableListener {
   /** Remembers which function first read each message. The key is the message's field. */
   readonly #fields = new Map<number, string>()
   /** Remembers which function first queried the messages with each pattern. The key is the query's ID. */
-  readonly #searches = new Map<number, string>()
+  readonly #queries = new Map<number, string>()
 
   /** @param nameOf - describes a function for the report. */
   constructor(
@@ -59,7 +59,7 @@ export class ObsoleteReaders implements TableListener {
   dropped(field: number): void {
     if (this.droppedFields.has(field)) return
     this.droppedFields.add(field)
-    const reader = this.#fields.get(field) ?? [...this.#searches].find(([search]) => this.#finds(search, field))?.[1]
+    const reader = this.#fields.get(field) ?? [...this.#queries].find(([query]) => this.#finds(query, field))?.[1]
     if (reader !== undefined) this.#observes(reader)
   }
 
@@ -84,7 +84,7 @@ export class ObsoleteReaders implements TableListener {
     for (let at = 0; at < log.length; at += 2) {
       const read = log[at]
       if (read >= 0) this.#read(read >> 1, reader)
-      else this.#searched((-1 - read) >> 1, reader)
+      else this.#queried((-1 - read) >> 1, reader)
     }
   }
 
@@ -94,15 +94,15 @@ export class ObsoleteReaders implements TableListener {
     if (this.droppedFields.has(field)) this.#observes(reader())
   }
 
-  #searched(search: number, reader: () => string): void {
-    if (this.#calls.recorder.searches[search].slot !== this.#slot || this.#searches.has(search)) return
-    this.#searches.set(search, reader())
-    if (this.droppedFields.values().some((field) => this.#finds(search, field))) this.#observes(reader())
+  #queried(query: number, reader: () => string): void {
+    if (this.#calls.recorder.queries[query].slot !== this.#slot || this.#queries.has(query)) return
+    this.#queries.set(query, reader())
+    if (this.droppedFields.values().some((field) => this.#finds(query, field))) this.#observes(reader())
   }
 
-  #finds(search: number, field: number): boolean {
+  #finds(query: number, field: number): boolean {
     const { layout, recorder } = this.#calls
-    return recorder.searches[search].matches(layout.elementOf(field))
+    return recorder.queries[query].matches(layout.elementOf(field))
   }
 
   #observes(reader: string): void {

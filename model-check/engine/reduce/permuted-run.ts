@@ -11,7 +11,7 @@ import type { Permutation } from "../state/symmetric-names.ts"
 import type { FactPermutation } from "./fact-permutation.ts"
 import { Images } from "./images.ts"
 import type { LazyPermutation } from "./lazy-permutation.ts"
-import { decodeSearch, encodeSearch, isCovered, type ReadSet, sideOf } from "./read-set.ts"
+import { decodeQuery, encodeQuery, isCovered, type ReadSet, sideOf } from "./read-set.ts"
 import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
 
 /**
@@ -53,7 +53,7 @@ export class PermutedRun implements StateOverride {
   readonly #facts: FactPermutation
   readonly #reads: ReadSet
   readonly #memo: RunMemo
-  readonly #searches: Array<Images<number> | undefined> = []
+  readonly #queries: Array<Images<number> | undefined> = []
   /** The permutation of the current run. Absent if the run is on the unpermuted states. */
   #permutation: LazyPermutation | undefined
   /**
@@ -62,8 +62,8 @@ export class PermutedRun implements StateOverride {
    */
   #shown: Int32Array<ArrayBuffer>
   #run = 0
-  /** The pattern queries that the current run has made, each encoded by `encodeSearch`. */
-  readonly #searched: Array<number> = []
+  /** The pattern queries that the current run has made, each encoded by `encodeQuery`. */
+  readonly #queried: Array<number> = []
   /**
    * Records the reads of this run, up to its first pattern query. The run for the next permutation usually starts with
    * the same reads, and copies their results from here.
@@ -103,7 +103,7 @@ export class PermutedRun implements StateOverride {
       this.#run = 1
     }
     this.#permutation = permutation
-    if (this.#searched.length > 0) this.#searched.length = 0
+    if (this.#queried.length > 0) this.#queried.length = 0
     this.items = 0
     this.node = root
     this.#resume(permutation)
@@ -111,7 +111,7 @@ export class PermutedRun implements StateOverride {
     while (memo.kind(this.node) === READS) {
       const read = memo.datum(this.node)
       if (read >= 0) this.#read(read)
-      else this.#search(read)
+      else this.#query(read)
     }
     if (memo.kind(this.node) !== UNKNOWN) return memo.datum(this.node)
     // The trie has no result, so call the function. The reads made above are answered from the cache `#shown`, and any
@@ -137,7 +137,7 @@ export class PermutedRun implements StateOverride {
     let number = 0
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
-    } else if (!isCovered(this.#recorder, this.#layout, this.#searched, read)) {
+    } else if (!isCovered(this.#recorder, this.#layout, this.#queried, read)) {
       // No pattern query has covered this field, so read it. A covered field needs no read: the query cached all
       // present elements in `#shown`, so any other element is absent.
       try {
@@ -154,11 +154,11 @@ export class PermutedRun implements StateOverride {
   }
 
   /** Queries a set or bag of the permuted state by pattern, and caches the count of each matching element. */
-  search(side: Side, search: number): void {
+  query(side: Side, query: number): void {
     try {
-      if (!this.#searched.includes(encodeSearch(side, search))) this.#search(encodeSearch(side, search))
+      if (!this.#queried.includes(encodeQuery(side, query))) this.#query(encodeQuery(side, query))
       // The query has cached the matches that are present in `#shown`. Cache all other matches as absent.
-      for (const field of this.#recorder.searches[search].fields) {
+      for (const field of this.#recorder.queries[query].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }
     } catch (cause) {
@@ -167,24 +167,24 @@ export class PermutedRun implements StateOverride {
   }
 
   /** Lists the symmetric names in a query of a set or bag: those in its pattern, and those in the variable's path. */
-  namesIn(search: number): ReadonlyArray<number> {
-    return this.#imagesOf(search).names
+  namesIn(query: number): ReadonlyArray<number> {
+    return this.#imagesOf(query).names
   }
 
   /** Permutes the names in a query of a set or bag, in its pattern and its slot. Returns the permuted query's ID. */
-  searchUnder(search: number, permutation: Permutation): number {
-    const images = this.#imagesOf(search)
-    const known = images.names.length === 0 ? search : images.get(permutation)
+  queryUnder(query: number, permutation: Permutation): number {
+    const images = this.#imagesOf(query)
+    const known = images.names.length === 0 ? query : images.get(permutation)
     if (known !== undefined) return known
     const facts = this.#facts
-    const slot = facts.slotOf(this.#recorder.searches[search].slot, permutation)
-    const image = this.#recorder.searchLike(search, slot, (pattern) => facts.names.permuted(pattern, permutation, ""))
+    const slot = facts.slotOf(this.#recorder.queries[query].slot, permutation)
+    const image = this.#recorder.queryLike(query, slot, (pattern) => facts.names.permuted(pattern, permutation, ""))
     return images.set(permutation, image, this.#layout.memory)
   }
 
-  #imagesOf(search: number): Images<number> {
-    const { pattern, slot } = this.#recorder.searches[search]
-    return this.#searches[search] ??= new Images(
+  #imagesOf(query: number): Images<number> {
+    const { pattern, slot } = this.#recorder.queries[query]
+    return this.#queries[query] ??= new Images(
       this.#facts.names.occurringIn([this.#layout.slots[slot]?.path, pattern]),
     )
   }
@@ -228,7 +228,7 @@ export class PermutedRun implements StateOverride {
     this.node = this.#memo.next(this.node, number)
     // Record the read in `#trail`, for the next run to copy. Pattern queries cannot be copied, so recording stops at
     // the run's first query.
-    if (permutation !== undefined && this.#searched.length === 0) {
+    if (permutation !== undefined && this.#queried.length === 0) {
       const trail = this.#trail
       const at = this.#trailLength
       trail[at + READ] = read
@@ -241,14 +241,14 @@ export class PermutedRun implements StateOverride {
     return number
   }
 
-  #search(encoded: number): void {
+  #query(encoded: number): void {
     const [facts, memo, permutation, side] = [this.#facts, this.#memo, this.#permutation, sideOf(encoded)]
-    let search = decodeSearch(encoded)
+    let query = decodeQuery(encoded)
     if (permutation !== undefined) {
-      permutation.choosePreimages(this.namesIn(search))
-      search = this.searchUnder(search, permutation.preimages)
+      permutation.choosePreimages(this.namesIn(query))
+      query = this.queryUnder(query, permutation.preimages)
     }
-    const found = this.#reads.members(side, search)
+    const found = this.#reads.members(side, query)
     // Choose images for the names of all matches at once, so that interchangeable names are tried in only one order.
     if (found.length > 0) permutation?.chooseImagesOfRead(this.#namesInAll(found))
     const members = found.map((field) => {
@@ -257,7 +257,7 @@ export class PermutedRun implements StateOverride {
       return image
     })
     if (this.items >= 0) this.items++
-    this.#searched.push(encoded)
+    this.#queried.push(encoded)
     memo.set(this.node, READS, encoded)
     let { node } = this
     // Sort the matches, so that the same set leads to the same memo node under every permutation.

@@ -1,7 +1,6 @@
 /**
  * Collects what the symmetry check of one call reads from the unpermuted states. It reads fields, and queries sets and
- * bags by pattern; the code calls such a query a `search`. The *side* of a read is 0 for the state before a step, and 1
- * for the state after it.
+ * bags by pattern. The *side* of a read is 0 for the state before a step, and 1 for the state after it.
  *
  * A query counts as one item, however many elements match it. Only at the end is it expanded into one read per element,
  * for the decision tree. So the check need not be repeated if it discovers a new element itself.
@@ -12,25 +11,25 @@ import type { Recorder, Side } from "../memo/recorder.ts"
 import type { Layout } from "../state/layout.ts"
 
 /** Encodes a pattern query for `Recorder.log`. The result is negative, to distinguish it from the read of a field. */
-export const encodeSearch = (side: Side, search: number): number => -1 - (2 * search + side)
-/** Returns the ID of the pattern query that {@link encodeSearch} has encoded. */
-export const decodeSearch = (encoded: number): number => (-1 - encoded) >> 1
+export const encodeQuery = (side: Side, query: number): number => -1 - (2 * query + side)
+/** Returns the ID of the pattern query that {@link encodeQuery} has encoded. */
+export const decodeQuery = (encoded: number): number => (-1 - encoded) >> 1
 /** Returns 0 if an encoded read or query refers to the state before a step, and 1 for the state after it. */
 export const sideOf = (read: number): Side => ((read < 0 ? -1 - read : read) & 1) as Side
 
 /**
- * Whether a pattern query has already examined the set or bag element that `read` refers to. `searched` lists the
- * queries, each encoded by {@link encodeSearch}.
+ * Whether a pattern query has already examined the set or bag element that `read` refers to. `queried` lists the
+ * queries, each encoded by {@link encodeQuery}.
  */
 export const isCovered = (
   recorder: Recorder,
   layout: Layout,
-  searched: ReadonlyArray<number>,
+  queried: ReadonlyArray<number>,
   read: number,
 ): boolean => {
   const field = read >> 1
-  for (const encoded of searched) {
-    const { fields, slot } = recorder.searches[decodeSearch(encoded)]
+  for (const encoded of queried) {
+    const { fields, slot } = recorder.queries[decodeQuery(encoded)]
     if (slot === layout.slotOf[field] && sideOf(encoded) === sideOf(read) && fields.includes(field)) return true
   }
   return false
@@ -49,7 +48,7 @@ export class ReadSet {
 
   readonly #recorder: Recorder
   readonly #layout: Layout
-  readonly #searched: Array<number> = []
+  readonly #queried: Array<number> = []
   /**
    * Keeps duplicates out of `items`. For each possible read, it holds the ID of the last symmetry check that made the
    * read. The ID is negated if the read was left out of `items`, because a pattern query already covered it.
@@ -59,7 +58,7 @@ export class ReadSet {
   #loggedIn: Int32Array<ArrayBuffer>
   /**
    * Caches the fields that each pattern query has found in this symmetry check. The keys come from
-   * {@link encodeSearch}.
+   * {@link encodeQuery}.
    */
   readonly #members = new Map<number, ReadonlyArray<number>>()
   #proof = 0
@@ -79,7 +78,7 @@ export class ReadSet {
       this.#loggedIn.fill(0)
       this.#proof = 1
     }
-    this.items.length = this.#searched.length = 0
+    this.items.length = this.#queried.length = 0
     if (this.#members.size > 0) this.#members.clear()
   }
 
@@ -88,7 +87,7 @@ export class ReadSet {
     const read = 2 * field + side
     if (read >= this.#listedIn.length) this.#listedIn = this.#layout.memory.grown(this.#listedIn, read + 1)
     if (Math.abs(this.#listedIn[read]) !== this.#proof) {
-      const isNew = !isCovered(this.#recorder, this.#layout, this.#searched, read)
+      const isNew = !isCovered(this.#recorder, this.#layout, this.#queried, read)
       this.#listedIn[read] = isNew ? this.#proof : -this.#proof
       if (isNew) this.items.push(read)
     }
@@ -101,14 +100,14 @@ export class ReadSet {
   }
 
   /** Queries a set or bag by pattern, and adds the query to the read set. Returns the fields of the matches. */
-  members(side: Side, search: number): ReadonlyArray<number> {
-    const encoded = encodeSearch(side, search)
+  members(side: Side, query: number): ReadonlyArray<number> {
+    const encoded = encodeQuery(side, query)
     const known = this.#members.get(encoded)
     if (known !== undefined) return known
     const recorder = this.#recorder
-    const members = recorder.searches[search].fields.filter((field) => recorder.loaded(side, field) !== 0)
+    const members = recorder.queries[query].fields.filter((field) => recorder.loaded(side, field) !== 0)
     this.#members.set(encoded, members)
-    this.#searched.push(encoded)
+    this.#queried.push(encoded)
     this.items.push(encoded)
     return members
   }
@@ -129,7 +128,7 @@ export class ReadSet {
       else {
         // Log every known element that matches the pattern, even one that the symmetry check itself has just
         // discovered. Such a new element is logged as absent, since the loaded states cannot contain it.
-        for (const field of recorder.searches[decodeSearch(read)].fields) add(sideOf(read), field)
+        for (const field of recorder.queries[decodeQuery(read)].fields) add(sideOf(read), field)
         log.push(read, 0)
       }
     }

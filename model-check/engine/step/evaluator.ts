@@ -28,7 +28,7 @@ export interface Read {
   readonly found: ReadonlyArray<unknown>
   readonly missed: ReadonlyArray<unknown>
   /** Whether the function queried the set or bag by pattern. If so, `missed` does not list every absent match. */
-  readonly isSearched: boolean
+  readonly isQueried: boolean
 }
 
 /**
@@ -59,12 +59,12 @@ export const evaluator = (model: AnyModel): Evaluate => {
 }
 
 /** The reads of a recorder's last run, grouped by state (before or after the step) and by slot. */
-const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
+const readsOf = ({ log, queries }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
   const reads = new Map<string, Read & { readonly found: Array<unknown>; readonly missed: Array<unknown> }>()
   const of = (slot: number, side: number) => {
     const key = `${side} ${slot}`
     const known = reads.get(key) ??
-      { isBefore: side !== last, slot: layout.slots[slot], found: [], missed: [], isSearched: false }
+      { isBefore: side !== last, slot: layout.slots[slot], found: [], missed: [], isQueried: false }
     reads.set(key, known)
     return known
   }
@@ -72,8 +72,8 @@ const readsOf = ({ log, searches }: Recorder, layout: Layout, last: Side): Reado
     const [read, number] = [log[at], log[at + 1]]
     const [index, side] = read < 0 ? [(-1 - read) >> 1, (-1 - read) & 1] : [read >> 1, read & 1]
     if (read < 0) {
-      const { slot } = searches[index]
-      reads.set(`${side} ${slot}`, { ...of(slot, side), isSearched: true })
+      const { slot } = queries[index]
+      reads.set(`${side} ${slot}`, { ...of(slot, side), isQueried: true })
       continue
     }
     const { found, missed, slot } = of(layout.slotOf[index], side)

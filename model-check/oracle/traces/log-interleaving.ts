@@ -301,9 +301,9 @@ export class LogInterleaving {
         if (!elementFields.includes(field)) reads.add(field)
         return layout.get(words, 0, field)
       }
-      const endSearch = (): void => void reads.add(ALL)
+      const endQuery = (): void => void reads.add(ALL)
       // The read set of an unmemoised call is unknown.
-      if (transitions.calls.trees.retrace(tree, { read, endSearch }) !== outcome) reads.add(ALL)
+      if (transitions.calls.trees.retrace(tree, { read, endQuery }) !== outcome) reads.add(ALL)
       const written = transitions.outcomes[outcome]
       for (let at = 0; at < written.length; at += 2) {
         const field = written[at]

@@ -163,9 +163,9 @@ export class ParikhBounds {
         return value
       }
       // A scan of a set may depend on members that are not discovered yet.
-      const endSearch = (): void => void (isOpen = true)
+      const endQuery = (): void => void (isOpen = true)
       // The read set of an unmemoised call is unknown.
-      if (transitions.calls.trees.retrace(instance.call.tree, { read, endSearch }) !== outcome) {
+      if (transitions.calls.trees.retrace(instance.call.tree, { read, endQuery }) !== outcome) {
         return [{ action: ALL, isOpen: true, writes }]
       }
       for (let at = 0; at < writes.length; at += 2) {

@@ -17,7 +17,7 @@ import { FieldReads } from "./field-reads.ts"
 const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
 
 /** Formats the reads of one variable: `rmState.rm1 = aborted`, `messages has Commit`. */
-const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, fields?: FieldReads): string => {
+const readText = (state: PlainState, { found, isQueried, missed, slot }: Read, fields?: FieldReads): string => {
   const { kind, name, path, place } = slot
   if (kind === "value") {
     const [value] = found
@@ -32,7 +32,7 @@ const readText = (state: PlainState, { found, isSearched, missed, slot }: Read, 
     return `${name} = ${listed(place === undefined ? found : found.flat())}`
   }
   if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return `${name} is empty`
-  if (isSearched) return `${name} has ${found.length === 0 ? "no matching element" : listed(found)}`
+  if (isQueried) return `${name} has ${found.length === 0 ? "no matching element" : listed(found)}`
   return [
     ...(found.length === 0 ? [] : [`${name} has ${listed(found)}`]),
     ...(missed.length === 0 ? [] : [`${name} has no ${listed(missed)}`]),

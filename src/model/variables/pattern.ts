@@ -1,5 +1,5 @@
 /**
- * Validates the patterns used to search a set or a bag. A pattern with an unknown field, tag or string would silently
+ * Validates the patterns used to query a set or a bag. A pattern with an unknown field, tag or string would silently
  * match nothing, and a property could hold by accident.
  *
  * @module

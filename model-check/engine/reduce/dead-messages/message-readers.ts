@@ -33,7 +33,7 @@ export class MessageReaders implements Watcher {
   readonly #messaging: Messaging<AnyModel>
   readonly #index: MessageIndex
   readonly #tainted: ReadonlySet<number>
-  readonly #searches = new Set<number>()
+  readonly #queries = new Set<number>()
   readonly #propertyOf: (reader: Reader) => string | undefined
 
   /** @param propertyOf - the property that a function belongs to, if any. */
@@ -52,7 +52,7 @@ export class MessageReaders implements Watcher {
     // Mark a new message as read if it matches an earlier query. That query's result depended on the message's absence.
     layout.onElement((slot, field, element) => {
       if (slot !== index.slot) return
-      if (this.#searches.values().some((search) => recorder.searches[search].matches(element))) this.fields.add(field)
+      if (this.#queries.values().some((query) => recorder.queries[query].matches(element))) this.fields.add(field)
     })
     const { actions, properties } = messaging.model
     for (const [name, { parameters }] of Object.entries(actions)) {
@@ -68,15 +68,15 @@ export class MessageReaders implements Watcher {
     if (!this.#messaging.isTrusted(reader.kind === "action")) this.#read(field, reader)
   }
 
-  search(search: number): void {
+  query(query: number): void {
     const reader = this.#calls.running!
-    const { fields, pattern, slot } = this.#calls.recorder.searches[search]
+    const { fields, pattern, slot } = this.#calls.recorder.queries[query]
     if (slot !== this.#index.slot && !this.#tainted.has(slot)) return
     if (this.#messaging.isTrusted(reader.kind === "action")) return
     if (this.#tainted.has(slot) || matchesAll(pattern)) return this.#depend(reader, slot)
     this.names.add(this.#nameOf(reader))
-    if (this.#searches.has(search)) return
-    this.#searches.add(search)
+    if (this.#queries.has(query)) return
+    this.#queries.add(query)
     for (const field of fields) this.fields.add(field)
   }
 

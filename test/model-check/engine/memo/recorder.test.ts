@@ -30,16 +30,16 @@ it("logs each field read once, with its value number", () => {
   expect(recorder.log).toEqual([2 * field, layout.number(field, 5), 2 * one, 1, 2 * three, 0])
 })
 
-it("logs every element that a search examined, followed by a mark", () => {
+it("logs every element that a query examined, followed by a mark", () => {
   const { fields: { one, three, two }, recorder, s } = recording()
   expect(s.sent.size).toBe(2)
   expect(recorder.log.filter((_, at) => at % 2 === 0).slice(0, 3)).toEqual([2 * one, 2 * two, 2 * three])
   expect(recorder.log[6]).toBeLessThan(0)
-  // The search is reused, so that it also covers elements discovered later.
-  const before = recorder.searches.length
+  // The query is reused, so that it also covers elements discovered later.
+  const before = recorder.queries.length
   recorder.begin()
   expect(s.sent.size).toBe(2)
-  expect(recorder.searches.length).toBe(before)
+  expect(recorder.queries.length).toBe(before)
 })
 
 it("logs nothing in an unrecorded run", () => {

@@ -16,7 +16,7 @@ it("evaluates a function on a view of a plain state", () => {
 it("reports the reads of a function, including absent elements", () => {
   const [n, sent] = reads(counting, "both", [state], (s) => [s?.["n"], s?.["sent"].has(4), s?.["sent"].has(5)])
   expect(n).toMatchObject({ slot: { name: "n" }, found: [3], isBefore: false })
-  expect(sent).toMatchObject({ slot: { name: "sent" }, found: [4], missed: [5], isSearched: false })
+  expect(sent).toMatchObject({ slot: { name: "sent" }, found: [4], missed: [5], isQueried: false })
   const [before, after] = reads(
     counting,
     "a step",

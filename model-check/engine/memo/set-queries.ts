@@ -8,7 +8,7 @@ import { type Layout, OutsideDomain } from "../state/layout.ts"
 import { snapshot } from "../state/snapshot.ts"
 
 /** A look-up of the elements of a set or bag that match a pattern. */
-export interface Search {
+export interface Query {
   readonly slot: number
   readonly pattern: unknown
   readonly matches: (element: unknown) => boolean
@@ -17,7 +17,7 @@ export interface Search {
 }
 
 /** The estimated size in bytes of a query without matches. */
-const SEARCH_BYTES = 600
+const QUERY_BYTES = 600
 /** The estimated bytes that each matching element adds to a query. */
 const MATCH_BYTES = 12
 
@@ -47,8 +47,8 @@ export const matcher = (
 const everything = {}
 
 /** Assigns IDs to the queries of one model. Adds each newly discovered element to the queries that it matches. */
-export class SetSearches {
-  readonly all: Array<Search> = []
+export class SetQueries {
+  readonly all: Array<Query> = []
   readonly #layout: Layout
   readonly #numbers = new Map<string, number>()
   /** Per slot: the ID of the query that matches all elements. */
@@ -57,17 +57,17 @@ export class SetSearches {
   constructor(layout: Layout) {
     this.#layout = layout
     layout.onElement((slot, field, element) => {
-      for (const search of this.all) {
-        if (search.slot !== slot || !search.matches(element)) continue
+      for (const query of this.all) {
+        if (query.slot !== slot || !query.matches(element)) continue
         layout.memory.take(MATCH_BYTES)
-        search.fields.push(field)
+        query.fields.push(field)
       }
     })
   }
 
   /** Applies `derive` to the pattern of a query, and returns the ID of the query for the new pattern in `slot`. */
-  like(search: number, slot: number, derive: (pattern: unknown) => unknown): number {
-    const { pattern } = this.all[search]
+  like(query: number, slot: number, derive: (pattern: unknown) => unknown): number {
+    const { pattern } = this.all[query]
     return pattern === everything ? this.ofAll(slot) : this.of(slot, derive(pattern))
   }
 
@@ -83,14 +83,14 @@ export class SetSearches {
     const key = `${slot} ${pattern === everything ? "all" : encode([pattern])}`
     const known = this.#numbers.get(key)
     if (known !== undefined) return known
-    assertInvariant(layout.valueField[slot] < 0, "only sets and bags are searched")
+    assertInvariant(layout.valueField[slot] < 0, "only sets and bags are queried")
     const { instances, name, patternObjection } = layout.slots[slot]
     const problem = patternObjection?.(pattern)
     // A pattern that can never match is probably a typo, which would make a property hold vacuously.
     if (problem !== undefined) throw new OutsideDomain({ name, expected: () => problem }, pattern)
     const matches = pattern === everything ? () => true : matcher(pattern, encode)
     const fields = layout.elementFields[slot].filter((field) => matches(layout.elementOf(field)))
-    layout.memory.entry(this.#numbers, SEARCH_BYTES + key.length + MATCH_BYTES * fields.length)
+    layout.memory.entry(this.#numbers, QUERY_BYTES + key.length + MATCH_BYTES * fields.length)
     // Copy the pattern: the caller may mutate it, and symmetry reduction later permutes it.
     const copy = pattern === everything ? everything : snapshot(pattern, instances)
     this.#numbers.set(key, this.all.length)
