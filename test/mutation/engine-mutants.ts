@@ -279,8 +279,8 @@ export const engineMutants: ReadonlyArray<EngineMutant> = [
   {
     name: "search: a better path does not reopen",
     file: "explore/discovery.ts",
-    from: "    this.#push(index, number)\n  }\n\n  /** Puts",
-    to: "  }\n\n  /** Puts",
+    from: "    this.#push(index, number)\n  }\n\n  /** Appends",
+    to: "  }\n\n  /** Appends",
   },
   {
     name: "search: a paused state is discovered twice",
