@@ -1,17 +1,17 @@
 /**
- * Outcome tables: caches that hold the results of many action instances side by side, so that one look-up replaces many
- * walks of decision trees. An *outcome* is the ID of a step's list of writes, or "disabled".
+ * Outcome tables cache the results of many action instances, so that one look-up replaces many walks of decision trees.
+ * A result is an *outcome*: the ID of a step's list of writes, or "disabled".
  *
- * For example, all instances that deliver a message to one process read that process's state, and read nothing more if
- * the process does not expect the message. Instances that read the same fields share a table, with a row per
- * combination of those fields' values and a column per instance.
+ * Instances that read the same fields share a table. For example, all instances that deliver a message to one process
+ * read that process's state, and nothing more if the process does not expect the message. A table has a row per
+ * combination of its fields' values, and a column per instance.
  *
- * A cell holds a result only if that result depends on no field outside the table. A table always covers the reads that
- * lead to "disabled". It holds an instance's other outcomes only if it covers all reads of that instance.
+ * A table caches a result only if the result depends on no other field. A table always has the fields that an instance
+ * reads when it is disabled. The instance's enabled steps are cached only if the table has all fields that it reads.
  *
- * An instance that takes a set element, such as a message, has that element's field as its *gate* (`gates.ts`). Once a
- * row shows that all instances with some gate are disabled, the gate is *closed* in that row: the scan for enabled
- * instances skips the element.
+ * A row can also rule out a set element, such as a message, by showing that all instances for that element are
+ * disabled. The scan for enabled instances then skips the element. The code calls the element's field a *gate*
+ * (`gates.ts`), and says that the gate is *closed* in that row.
  *
  * @module
  */
@@ -27,14 +27,14 @@ import type { Transitions } from "./transitions.ts"
 interface Table {
   readonly instances: ReadonlyArray<number>
   /**
-   * Bit masks, one per word of the state vector. They select each set element that is an argument of an action instance
-   * in this table. Each new row starts with a copy of the masks, so that it skips no element at first.
+   * Marks the set elements that this table's action instances take as arguments, with one bit mask per word of the
+   * state vector. Each new row starts with a copy of the masks, so that it skips no element at first.
    */
   readonly open: Int32Array
   readonly fields: ReadonlySet<number>
 }
 
-/** Table 0 is a dummy for the action instances that have no table. Its key is made of no bits of the state. */
+/** The key of table 0, a dummy table for the action instances that have none. It selects no bits of the state. */
 const NO_TABLE = new Int32Array(0)
 
 /** The length of a table's rows, in words. */
@@ -68,7 +68,8 @@ export class OutcomeTables {
   /** For each action instance: the offset of its cell within a row of its table. */
   #columnOf = new Int32Array(0)
   /**
-   * For each action instance: the columns, in its table, of all instances with the same set element as their argument.
+   * For each action instance, lists the instances in its table that take the same set element as an argument. Each is
+   * given by its column.
    */
   #gateColumns: Array<ReadonlyArray<number> | undefined> = []
   /**
@@ -76,9 +77,15 @@ export class OutcomeTables {
    * it is the argument of an action instance that has no table.
    */
   #alwaysOpen: Int32Array<ArrayBuffer>
-  /** For each action instance: 1 if its table's key includes all its reads, so that enabled steps can be cached too. */
+  /**
+   * For each action instance: 1 if its table is indexed by every field that the instance reads. Only then can the table
+   * cache the instance's enabled steps.
+   */
   #isWhole = new Uint8Array(0)
-  /** The value of `Transitions.epoch` at the last check. If the epoch has changed, a table may lack a new read. */
+  /**
+   * The value of `Transitions.epoch` when the tables were last revalidated. If the epoch has changed since, an action
+   * instance may now read a field that its table lacks.
+   */
   #epoch = -1
   /** The value of `layout.moves` when the tables were built. */
   #moves = -1
@@ -86,7 +93,7 @@ export class OutcomeTables {
   readonly #byTree = new Map<number, number>()
   /** The action instances that have a table, and whose read sets have changed since the last check. */
   readonly #changed = new Set<number>()
-  /** How many action instances `#check` has seen. `#alwaysOpen` does not yet include the elements of newer ones. */
+  /** How many action instances `#check` has processed. The set elements of newer ones are not in `#alwaysOpen` yet. */
   #checked = 0
 
   constructor(transitions: Transitions) {
@@ -117,7 +124,8 @@ export class OutcomeTables {
     this.#cells = memory.words(2 * this.#used).fill(-1, 0, layout.stride)
     this.#entered = new Int32Array(this.#tables.length + 1)
     this.#tableOf = new Int32Array(instances.length)
-    // Instances without a table read the first column of the fallback row, which is always 0.
+    // Point each instance at a cell that is always 0 ("unknown"): the first cell of the fallback row. The loop below
+    // overrides this for the instances that have a table.
     this.#columnOf = new Int32Array(instances.length).fill(layout.stride)
     this.#isWhole = new Uint8Array(instances.length)
     this.#gateColumns = []
@@ -145,7 +153,10 @@ export class OutcomeTables {
     this.#check()
   }
 
-  /** Rebuilds the tables if fields have moved. Otherwise evicts each action instance that has outgrown its table. */
+  /**
+   * Brings the tables up to date. If any field has moved, they are rebuilt. Otherwise an action instance is only
+   * removed from its table if that table can no longer tell when the instance is disabled.
+   */
   revalidate(): void {
     // The tables' keys and masks refer to bit positions in the state vector, so they are invalid once a field moves.
     if (this.#tables.length > 0 && this.#moves !== this.#transitions.layout.moves) this.build(this.#candidates)
@@ -166,7 +177,7 @@ export class OutcomeTables {
   /** Returns a bit mask for one word of the current state. It selects the set elements that may enable an action. */
   open(word: number): number {
     let open = this.#alwaysOpen[word]
-    // If the state vector has grown since the tables were built, the rows have no masks for the new words.
+    // Ignore the tables if this word was added to the state vector after they were built. They have no masks for it.
     if (word >= this.#stride) return open
     for (let table = this.#tables.length; table > 0; table--) {
       open |= this.#cells[this.#entered[table] + word]
@@ -181,8 +192,8 @@ export class OutcomeTables {
    * copy are cached.
    */
   outcome(instance: number, copies: number): number {
-    // The cached outcomes assume exactly one copy of the element, because its count is not part of a row's key. Also,
-    // an instance has no column if it was added after the tables were built.
+    // Only outcomes for a single copy of the element are cached, because the tables are not indexed by its count.
+    // Nothing is cached for an instance that is newer than the tables.
     if (copies !== 1 || instance >= this.#tableOf.length) return -1
     const row = this.#entered[this.#tableOf[instance]]
     return this.#cells[row + this.#columnOf[instance]] - 1
@@ -228,9 +239,9 @@ export class OutcomeTables {
     const byReadSet = new Map<string, { readonly fields: ReadonlySet<number>; readonly instances: Array<number> }>()
     for (const number of candidates) {
       const guardFields = this.#guardFields(number)
-      // A table's key must include the guard fields, which the instance reads when it is disabled. If the bit limit
-      // allows, add the instance's other reads too, except set and bag elements. The table can then often cache enabled
-      // steps as well.
+      // A table must be indexed by the fields that the instance reads when it is disabled (`guardFields`). If the bit
+      // limit allows, add the instance's other reads too, except set and bag elements. The table can then often cache
+      // enabled steps as well.
       if (instances[number].call.direct || bitsOf(layout, guardFields) > OUTCOME_BITS) continue
       const all = guardFields.union(this.#values(number))
       const fields = bitsOf(layout, all) > OUTCOME_BITS ? guardFields : all
@@ -260,8 +271,8 @@ export class OutcomeTables {
   }
 
   /**
-   * Makes a row skip the set element that is this action instance's argument, by clearing it from the row's mask. Does
-   * nothing unless the row shows that all the table's instances for that element are disabled.
+   * Makes the scan for enabled instances skip this instance's set element, in all states that map to `row`. It does so
+   * only if the row shows that all the table's instances for that element are disabled.
    */
   #close(instance: number, row: number): void {
     for (const column of this.#gateColumns[instance] as ReadonlyArray<number>) {
@@ -270,8 +281,8 @@ export class OutcomeTables {
     const { instances, layout: { shift, word } } = this.#transitions
     const gate = instances[instance].elementFields[0]
     const at = row + word[gate]
-    // Clear only the mask bit for the lowest bit of the element's count, because the row applies only to a single copy.
-    // A count of two or more has a higher bit set, so the scan still finds the element in such a bag.
+    // Skip the element only in states with a single copy, because the cached outcomes apply only there. So mask out
+    // just the lowest bit of its count. A count of two or more has a higher bit set, which the scan still finds.
     this.#cells[at] = this.#cells[at] & ~(1 << shift[gate])
   }
 
@@ -291,7 +302,7 @@ export class OutcomeTables {
         return true
       }
       // Remove the instance from its table if its decision tree was abandoned, or if its guard reads a field that the
-      // table lacks. Some rows may already skip the instance's set element, so mark that element as never skipped.
+      // table lacks. The table may already tell the scan to skip the instance's set element, so override that.
       if (direct || !covers(trees.readsOfZero(tree))) {
         this.#tableOf[number] = 0
         this.#columnOf[number] = this.#stride

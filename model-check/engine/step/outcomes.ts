@@ -120,7 +120,7 @@ export class Outcomes {
   /** Interns an outcome, and returns its ID. */
   number({ length, list }: Writes, isFault: boolean): number {
     const bytes = OUTCOME_BYTES + NUMBER_BYTES * length
-    // Charge the memory before assigning an ID. Hitting the limit afterwards would leave the ID out of `lists`.
+    // Charge the memory first, because that can throw. Throwing later would leave an ID without an entry in `lists`.
     this.#memory.take(bytes)
     // The fault flag is appended to the writes, so that it is part of the key.
     list[length] = Number(isFault)

@@ -20,8 +20,8 @@ export class Recent {
 
   /**
    * @param classOf - given if liveness is checked. It maps a state to an ID for the values of its liveness predicates.
-   * A repeated successor is then dropped only if its parent has the same ID and depth as the earlier parent. The
-   * liveness check must see every other step, even one that leads to a known state.
+   * A duplicate successor is then dropped only if the parents of both copies have the same such ID and the same depth.
+   * The liveness check must see every other step, even one that leads to a known state.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")

@@ -1,8 +1,8 @@
 /**
  * Maps a state to its representative under a view: the equivalent state whose counters are lowest.
  *
- * It works on vectors. The counters in each value are extracted once, and each renumbering of a value is memoised, so a
- * state costs a few look-ups per field that can hold a counter.
+ * The mapping works on packed states, and costs a few look-ups per field that can hold a counter. It is this cheap
+ * because the counters in each value are extracted only once, and each rewritten value is cached.
  *
  * @module
  */
@@ -22,16 +22,16 @@ interface Counters {
   /**
    * The distinct counters, as flat pairs of a scale and a value.
    *
-   * Counters with the same *scale* are renumbered together. The scale is `2 · owner + 1` if only the counter's order
-   * matters, and `2 · owner` if only differences matter. `owner` is the number of the counter's process, counted from
-   * 1, or 0 for a shared counter.
+   * A *scale* identifies a group of counters that are lowered together. Its lowest bit is 1 if only their order
+   * matters, and 0 if only their differences matter. The higher bits say which process owns the counters, counting from
+   * 1. They are 0 for shared counters.
    */
   readonly numbers: ReadonlyArray<number>
   /** Whether the value contains a non-zero number that the view ignores, and so replaces with 0. */
   readonly erases: boolean
   /**
-   * Caches the renumbered versions of this value. The key encodes how much is subtracted from each counter. The cached
-   * result is the new value's ID. For a set or bag element, it is the new element's field.
+   * Caches the results of lowering the counters in this value. The key encodes how much is subtracted from each
+   * counter. A result is the new value's ID. For a set or bag element, it is the new element's field.
    */
   readonly renumberings: Map<number | string, number>
 }
@@ -44,8 +44,10 @@ const scaleOf = (scope: Scope): number => 2 * scope.requireOwner() + (scope.kind
  * Lists the counter values that change when a state is replaced by its representative under a view. Each entry is a
  * pair of an owner and a value. The owner is a process, counted from 1, or 0 for shared counters.
  *
- * A changed `order` counter has two entries: its old value and its new value. An owner's `difference` counters all
- * shift together, so they have a single entry, with the value `"difference"`.
+ * If only a counter's order matters, a change gives two entries: the old value and the new value.
+ *
+ * If only differences matter, all such counters of one owner shift together. They share a single entry, with the value
+ * `"difference"`.
  */
 export type Renumbered = ReadonlyArray<readonly [owner: number, number: number | "difference"]>
 
@@ -70,13 +72,13 @@ export class Representation {
   readonly #heldCounters: Array<Counters> = []
   #count = 0
   /**
-   * How much to subtract from the `difference` counters of the most recently loaded state. There is one entry per
-   * process, and entry 0 is for shared counters.
+   * How much to subtract from the counters of which only the differences matter, in the most recently loaded state.
+   * There is one entry per process, and entry 0 is for shared counters.
    */
   readonly #surplus: Float64Array
   /**
-   * The sorted, distinct values of the `order` counters in the most recently loaded state. There is one list per
-   * process, and list 0 is for shared counters.
+   * Ranks the counters of which only the order matters: lists their distinct values in the most recently loaded state,
+   * sorted. There is one list per process, and list 0 is for shared counters.
    */
   readonly #ordered: ReadonlyArray<Array<number>>
 
@@ -187,10 +189,10 @@ export class Representation {
     for (let at = 0; at < numbers.length; at += 2) {
       const less = numbers[at + 1] - this.#lowered(numbers[at], numbers[at + 1])
       const isDigit = Number.isInteger(less) && less >= 0 && less < VIEW_RADIX
-      // Build the cache key from the amounts subtracted. Use a number while they fit, as that is faster than a string.
+      // Append the subtracted amount to the cache key. The key stays numeric as long as possible: strings are slower.
       key = typeof key === "number" && isDigit && key < 2 ** 40 ? key * VIEW_RADIX + less : `${key} ${at}:${less}`
     }
-    // Key 0 means that nothing is subtracted.
+    // The value is unchanged if nothing is subtracted (key 0) and nothing is erased.
     if (key === 0 && !erases) return undefined
     const known = renumberings.get(key)
     if (known !== undefined) return known

@@ -93,8 +93,8 @@ export class SharedArguments {
   readonly #agreements = new Map<Part, Agreement>()
 
   /**
-   * @param isDeep - whether objects within the arguments may be replaced by proxies. If not, the action instances agree
-   * on an object only if they all have the very same object.
+   * @param isDeep - whether objects within the arguments may be replaced by proxies. If not, an object can be passed to
+   * the shared call only if every action instance has that very same object.
    */
   constructor(all: ReadonlyArray<Bound>, root: Part, isDeep: boolean) {
     this.#all = all
@@ -111,9 +111,11 @@ export class SharedArguments {
   }
 
   /**
-   * Partitions the group's action instances by one argument, or part of one. Each resulting list holds positions in the
-   * group. Arrays and objects are compared by shape (length or keys) if proxies are allowed and the shapes differ.
-   * Everything else is compared by value.
+   * Splits the group into subgroups of action instances that agree on one argument, or on part of one. Each subgroup is
+   * a list of positions in the group.
+   *
+   * Arguments are normally compared by value. But if proxies are allowed, arrays and objects are first split by their
+   * length or keys, provided that these differ.
    */
   partition(part: Part): ReadonlyArray<ReadonlyArray<number>> {
     // Split by shape (array length or object keys) only if the shapes differ. Otherwise split by value.

@@ -103,8 +103,8 @@ export class Successors implements Batch {
   /** The index in `table.gates.instances` of the next action instance to list. A paused listing resumes there. */
   #gated = 0
   /**
-   * How many candidate action instances the joint tree has found for the current state, in `table.joint.instances`. It
-   * is -1 until the tree has been walked.
+   * How many action instances may be enabled in the current state, according to their merged decision tree. They are
+   * listed in `table.joint.instances`. It is -1 until that tree has been walked.
    */
   #walked = -1
   /** How many candidate action instances `table.gates.scan` has found for the current state; -1 before the scan. */
@@ -178,8 +178,8 @@ export class Successors implements Batch {
   #begin(words: Int32Array, at: number, weight: 0 | 1): void {
     if (this.table.stale) this.#revalidate()
     if (this.#calls.states >= this.#rebuildAt) {
-      // The tables count their visits, and a rebuild collects and resets the counts. So schedule the next rebuild
-      // before a count can overflow. If a decision tree changes, `#revalidate` schedules an earlier one.
+      // Schedule the next rebuild before the tables' usage counters can overflow. A rebuild collects and resets those
+      // counters. If a decision tree changes, `#revalidate` schedules an earlier rebuild.
       this.#rebuildAt = this.#calls.states + MAX_VISITS
       this.table.rebuild()
     }
@@ -256,8 +256,8 @@ export class Successors implements Batch {
       if (outcome === DISABLED) continue
       const listed = this.#next
       this.#listUnclustered(instance, outcome, record, words, at, weight)
-      // Consecutive instances often have the same writes, because they were evaluated as a group. Reuse the successor's
-      // fingerprint for them.
+      // If the next instance has the same writes, copy this successor instead of computing its fingerprint again. That
+      // is common among instances that were evaluated as a group.
       if (this.#next > listed && joint.outcomes[this.#ungated + 1] === outcome) this.#listRepeats(weight)
     }
   }
@@ -429,7 +429,7 @@ export class Successors implements Batch {
   #revalidate(): void {
     const { states } = this.#calls
     this.table.revalidate()
-    // Read sets grow in bursts, so the rebuild is postponed until they have been stable for a while.
+    // Postpone the rebuild until no read set has grown for a while, because read sets grow in bursts.
     const stable = Math.min(STABLE_MAX, Math.max(STABLE_MIN, states >> 2))
     this.#rebuildAt = states + Math.max(stable, this.table.ungated - FEW_UNGATED)
     this.#ensureCapacity()

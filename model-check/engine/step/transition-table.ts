@@ -5,9 +5,10 @@
  * entry lists all the cluster's successors, with their instances, outcomes and fingerprint changes. Entries are filled
  * lazily from the trees.
  *
- * Instances outside all clusters use their trees. These are the instances that depend on too many bits, and those that
- * are evaluated in groups (`instance-groups.ts`). An unclustered instance that ranges over the members of a set is
- * *gated*: it is evaluated only if its element is present.
+ * An instance joins no cluster if it depends on too many bits, or is evaluated in a group (`instance-groups.ts`). Such
+ * an instance uses its decision tree instead.
+ *
+ * An unclustered instance is *gated* if its argument is a set element. It is evaluated only if that element is present.
  *
  * @module
  */
@@ -27,8 +28,8 @@ import { kindOf } from "./step-kind.ts"
 import { type Instance, type Transitions } from "./transitions.ts"
 
 /**
- * The words that a stuttering step takes in a successor list: one for its action instance, one for its outcome. Each
- * list has its stuttering steps after the steps that change the state.
+ * The length of a stuttering step in a successor list, in words: one for its action instance, one for its outcome. In
+ * each list, the stuttering steps follow the steps that change the state.
  */
 export const STUTTER_WORDS = 2
 
@@ -91,7 +92,10 @@ export class TransitionTable {
   #isGrouped = new Uint8Array(0)
   /** Maps the decision tree of each clustered action instance to that instance and its cluster. */
   readonly #clustered = new Map<number, { readonly cluster: Cluster; readonly instance: number }>()
-  /** The decision trees whose action instances may have outgrown their cluster's table since the last revalidation. */
+  /**
+   * The decision trees of the clustered action instances that have used a new field since the last revalidation. The
+   * cluster's table may lack that field.
+   */
   readonly #changed = new Set<number>()
   /** The kernel's scratch space for the steps of one state. */
   #steps = new Int32Array(0)

@@ -74,13 +74,13 @@ export interface CompileOptions extends CallContext {
   /** Creates the interner, which gives each value in the state an ID. By default, the layout creates its own. */
   readonly interner?: (slots: ReadonlyArray<Slot>, memory: Memory) => Interner
   /**
-   * Creates a verifier that checks each result before it is memoised, for example for symmetry. By default, there is
-   * none.
+   * Creates an extra check that runs on each result of a model function before the result is memoised. Symmetry
+   * reduction uses it to check that the model is symmetric. By default, there is none.
    */
   readonly prover?: ProverFactory | undefined
   /**
-   * Records where in the state the same keys have been seen in different insertion orders. The search adds the
-   * locations that it finds.
+   * The places in the state whose values have been seen with equal keys but in different insertion orders. The search
+   * adds each such place that it finds.
    *
    * @internal
    */
@@ -105,13 +105,16 @@ export const compile = (
   return new Transitions(calls, model)
 }
 
-/** Whether a property is sure to ignore stuttering steps. Liveness is not: such a step may satisfy fairness. */
+/**
+ * Whether stuttering steps can never affect a property's verdict. This is false for liveness properties, because a
+ * stuttering step may satisfy a fairness assumption.
+ */
 const ignoresStutters = (property: Property): boolean =>
   property.about === "ends" ? property.stutters === "stuck" : property.about === "states" || property.about === "steps"
 
 /** The action instances and outcomes of one model. */
 export class Transitions implements OutcomeMarshaller {
-  /** Tells the WebAssembly kernel when to copy the outcomes again. Outcomes never change, so it stays 0. */
+  /** Always 0, because outcomes never change. A new version would make the WebAssembly kernel copy them again. */
   readonly version = 0
   readonly calls: CallCache
   readonly layout: Layout
@@ -143,8 +146,8 @@ export class Transitions implements OutcomeMarshaller {
   /** Translates the return values of the model's functions into writes. */
   readonly updates: Updates
   /**
-   * A `sampled(…)` parameter lists only example values. These functions add more values to such parameters. They are
-   * keyed by action name, and then by parameter name.
+   * Holds a function for each `sampled(…)` parameter, which adds a value to that parameter's example values. The keys
+   * are the action's name, and then the parameter's name.
    */
   readonly #samples = new Map<string, Map<string, Admit>>()
   readonly #outcomes: Outcomes
@@ -289,8 +292,8 @@ export class Transitions implements OutcomeMarshaller {
       // An impure function may now write a new value that does not fit the vector, so the replay cannot continue.
       if (!this.#fits(outcome, words)) return
       const reduced = this.reduced?.(outcome, words) ?? outcome
-      // Apply the writes that the state-space reduction chose. If one is too wide for its field, apply the original
-      // writes instead. That happens only in a path's last step, which the search may not have taken yet.
+      // Apply the writes that the state-space reduction chose, or the original writes if a chosen value is too wide for
+      // its field. Only a path's last step can have such a value, because the search may not have taken that step yet.
       this.apply(this.#fits(reduced, words) ? reduced : outcome, words, 0)
       const represented = this.represented(words)
       if (!this.#fits(represented, words)) return
@@ -358,12 +361,12 @@ export class Transitions implements OutcomeMarshaller {
   /** Runs an action instance while its reads are recorded, and returns the ID of its outcome. */
   #evaluate(instance: BoundInstance): number {
     const { action, elementFields, call: { callee } } = instance
-    // The instance is disabled if one of its set elements is absent. Read them through the recorder, so that the
-    // decision tree learns this too.
+    // The instance is disabled if one of its set elements is absent. Read the elements through the recorder, so that
+    // this test becomes part of the decision tree.
     for (const field of elementFields) {
       if (this.calls.recorder.read(0, field) === 0) return DISABLED
     }
-    // Convert the returned update inside `run` too, because that can read the state and call user functions.
+    // Convert the returned update to writes inside `run`. The conversion can read the state and call user functions.
     const outcome = this.calls.run(
       callee,
       () => this.outcomeOfUpdate(action, callee, this.call(action, this.calls.recorder.argumentsOf(callee.parameters))),

@@ -146,7 +146,7 @@ export class Updates {
     return this.#layout.valueField[slot] < 0 && !isIterable(update)
   }
 
-  /** Writes a list value, `items`. Only the slots in `list` are written; each holds the length or one item. */
+  /** Stores the array `items`, but writes only the slots in `list`. Each slot holds the length or one item. */
   #writeList(list: ReadonlyArray<number>, items: unknown, writes: Writes): void {
     for (const slot of list) writes.set(this.#layout.valueField[slot], this.#layout.numberOfPart(slot, items))
   }
@@ -211,8 +211,8 @@ export class Updates {
   }
 
   /**
-   * Computes the write that removes `less` copies of a bag element and adds `more`. It reads the old count only if
-   * copies are removed.
+   * Computes the write that changes a bag element's count: `less` is the number of copies to remove, and `more` the
+   * number to add. It reads the old count only if copies are removed.
    */
   #countAfter(element: number, less: number, more: number, writes: Writes): number {
     const written = writes.get(element)

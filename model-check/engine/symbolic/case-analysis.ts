@@ -25,7 +25,7 @@ import { type State, type StateSets, successor } from "./state-sets.ts"
 export interface Check {
   /** The fields that the check is known to read. The analysis adds any others that it turns out to read. */
   readonly fields: Set<number>
-  /** Adds to `fields` any new reads in the check's decision trees. It is called before each projection. */
+  /** Updates `fields` with the fields that the check's decision trees now read. It is called before each projection. */
   readonly refresh: () => void
   /**
    * Checks the current case. It must be safe to repeat: reading a field outside the projection throws, and the check is
@@ -265,8 +265,8 @@ export class CaseAnalysis {
   *#divide(all: ReadonlyArray<Planned>, set: number, again: Array<Check>): Task {
     const { diagrams } = this.#sets
     /**
-     * The groups of checks that are still to run. `from` is the set, already projected onto `width` levels. Those
-     * levels include all fields that the group reads.
+     * The groups of checks that are still to run. Each group starts from `from`, a projection of `set` that keeps all
+     * fields that the group reads. `width` is the number of levels in that projection.
      */
     const groups = [{ planned: all, from: set, width: Infinity }]
     let projection = EMPTY

@@ -34,7 +34,7 @@ export const rounded = (count: bigint | number): number => Math.min(Number(count
  * Counts the transitions from `set`, separately for each relation. A state has one transition for each cube (guard)
  * that it satisfies. Counts above 2⁵³ are rounded.
  *
- * The set must be protected from garbage collection. Each literal of a cube must test its field for one value.
+ * The set must be protected from garbage collection. The cubes may contain only tests of the form `field = value`.
  */
 export function* matches(
   diagrams: Diagrams,
@@ -47,7 +47,8 @@ export function* matches(
   for (const whole of relations) {
     let total = 0
     /**
-     * Counts the paths that lead to each pair of a relation node and a set node, as `reached[level][relation][node]`.
+     * The diagrams of the relation and the set are traversed together. `reached[level][relation][node]` counts the
+     * paths that arrive at both `relation` in the first diagram and `node` in the second.
      */
     const reached: Array<Map<Relation, Map<number, number>> | undefined> = []
     const reach = (relation: Relation, node: number, paths: number): void => {

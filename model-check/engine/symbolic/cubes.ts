@@ -147,8 +147,9 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // If the path has already read this field, follow only the branch for the same value. A path can read a field
-      // twice if a function queries a set twice: the tree later inserts the read of a new element into both queries.
+      // If the path has already read this field, follow only the branch for the same value. A second read is possible
+      // if a function queries one set twice. When a new element is discovered, the tree adds a read of it for each
+      // query.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {

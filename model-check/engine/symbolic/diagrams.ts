@@ -136,7 +136,7 @@ export class Diagrams {
     if (length === 2 && pending[base] === 0) return pending[base + 1]
     if (this.#has(likely, level, base, length)) return likely
     if (this.#has(alsoLikely, level, base, length)) return alsoLikely
-    // The stored hash omits the level, so that levels can be renumbered in place.
+    // Leave the level out of the stored hash, so that the hash stays valid when `relevel` changes the node's level.
     let hash = length
     for (let at = base; at < base + length; at++) hash = mix(hash, pending[at])
     const nodes = this.#nodes
@@ -254,7 +254,7 @@ export class Diagrams {
     this.images.retain((set, _, result) => isLive(set) && isLive(result))
   }
 
-  /** Renumbers the levels of all nodes, to make room for new levels. The mapping must preserve their order. */
+  /** Moves all nodes to new levels, to make room for inserted levels. The mapping must keep the levels in order. */
   relevel(renumbered: (level: number) => number): void {
     const nodes = this.#nodes
     for (let record = NODE * (ZEROS + 1); record < NODE * this.#nodeEnd; record += NODE) {

@@ -132,8 +132,8 @@ export class Examiner {
   }
 
   /**
-   * Resumes the evaluation of the postponed properties, and allows them more cases. Returns false if no property is
-   * postponed. Otherwise the caller must examine all states again.
+   * Resumes the evaluation of the postponed properties, and allows them more cases. Returns whether there were any. If
+   * so, the caller must examine all states again.
    */
   retry(growth = ALLOWANCE_GROWTH): boolean {
     if (this.postponed.size === 0) return false
@@ -153,7 +153,7 @@ export class Examiner {
     this.#initial = undefined
   }
 
-  /** Completes the constraint's tree, so that it has a result for every state of a set. */
+  /** Extends the constraint's decision tree until it has a result for every state of a set. */
   *constraint(set: number, constraint: MemoizedCall): Task {
     yield* this.#run(set, [this.#complete(constraint)])
   }
@@ -202,7 +202,7 @@ export class Examiner {
       instances.filter(([, { writes }]) => writes.values().some(reads)).map(([instance]) => instance)
 
     // Evaluate each predicate on a real step, before the hypothetical stuttering steps below. A property counts as
-    // non-vacuous once its function has run, and a hypothetical step must not be the cause.
+    // non-vacuous once its function has run, so that first run must be on a real step.
     const { steps, tested } = this.predicates
     for (const predicate of [...steps]) {
       const isOver = (): boolean => tested.has(predicate.property) || !this.isOpen(predicate.property)

@@ -81,7 +81,7 @@ export class OperationCache {
   #grow(): void {
     const old = this.#entries
     this.#inserted = 0
-    // Grow only if most of the remaining memory is left for diagram nodes. They are essential, and the cache is not.
+    // Grow only if plenty of memory would remain for diagram nodes. The nodes are essential, and the cache is not.
     if (this.#mask + 1 >= LARGEST_CACHE || !this.#memory.fits(8 * old.byteLength)) return
     this.#entries = this.#memory.words(2 * old.length)
     this.#mask = 2 * this.#mask + 1

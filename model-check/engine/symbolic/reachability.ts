@@ -1,15 +1,18 @@
 /**
  * Symbolic reachability with a transition relation that is learned on the fly.
  *
- * A *round* saturates the states found so far under the known steps, and then completes the decision trees for the
- * result. When a round learns no new step, the set is exactly the reachable states. The states of earlier rounds are
- * already closed under the earlier steps, so a round starts from the states that the new steps add.
+ * The search works in *rounds*. A round first finds all states that the known steps can reach, by saturation. It then
+ * evaluates the actions on those states, which may reveal new steps. If it reveals none, the search has found exactly
+ * the reachable states.
  *
- * Saturation does not know the depth of a state. A breadth-first search over *layers* therefore provides the traces. It also
- * replaces saturation under a constraint or a depth limit.
+ * A round starts only from the states that the new steps add. The states of earlier rounds are already closed under the
+ * earlier steps.
  *
- * Expensive properties are postponed until the others are decided. In case the exploration never ends, they are also
- * retried at growing intervals.
+ * Traces come from a breadth-first search over *layers*, because saturation does not know the depth of a state. That
+ * search also replaces saturation under a constraint or a depth limit.
+ *
+ * Expensive properties are postponed until the others are decided. They are also retried at growing intervals, in case
+ * the exploration never ends.
  *
  * @module
  */
@@ -103,8 +106,8 @@ export class Reachability {
       varying: options.varying,
       trace: () => this.#errorTrace(),
     })
-    // Never abandon a decision tree for too many cache misses: here the trees are the transition relation. The misses
-    // that are allowed grow with the state count, so an infinite count removes the limit.
+    // Never abandon a decision tree for too many cache misses: here the trees are the transition relation. The limit on
+    // misses grows with the state count, so an infinite count removes the limit.
     transitions.calls.states = Infinity
     const sets = this.#sets = new StateSets(transitions.layout)
     this.diagrams = sets.diagrams
@@ -116,8 +119,8 @@ export class Reachability {
   }
 
   /**
-   * Whether an error that is thrown now would get a shortest trace. The search must be examining a layer. Also, no
-   * property may be postponed, since a postponed property could have a violation at a smaller depth.
+   * Whether an error that is thrown now would get a shortest trace. That is so while a breadth-first layer is being
+   * examined and no property is postponed. A postponed property could have a violation at a smaller depth.
    */
   get hasTraces(): boolean {
     return this.#isInLayer && this.examiner.postponed.size === 0
@@ -163,8 +166,8 @@ export class Reachability {
   }
 
   /**
-   * Stops evaluating the fully examined properties that have no counterexample or witness. If such a result holds for
-   * the whole state space, the property is added to `cleared`, which makes its verdict final.
+   * Stops evaluating the fully examined properties that have no counterexample or witness. If the whole state space is
+   * known to have none, the property is added to `cleared`, which makes its verdict final.
    */
   #clear(isExamined: (property: Property) => boolean): void {
     const { examiner, totals: { outside, stopped } } = this
@@ -297,9 +300,10 @@ export class Reachability {
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
     /**
-     * The labels of the cubes that the last round fired to a fixed point. Those cubes cannot add a state, so the next
-     * round starts from the states that other cubes add. It is undefined before the first round, and after a round in
-     * which a bag count exceeded its bound.
+     * The cubes that the last round fired to a fixed point, as keys from `labelOfCube`. Those cubes cannot add a state,
+     * so the next round starts from the states that other cubes add.
+     *
+     * It is undefined before the first round, and after a round in which a bag count exceeded its bound.
      */
     let fired: ReadonlySet<string> | undefined
     let added = EMPTY
@@ -418,8 +422,8 @@ export class Reachability {
     if (constraint === undefined) return set
     yield* this.examiner.constraint(set, constraint)
     const paths = this.#cubes.paths(constraint)
-    // Use the path count as the cache version. The paths can change while their count stays the same, but only when a
-    // new field appears. A new field discards all cached relations anyway.
+    // The path count is enough as a cache version. Only a new field can change the paths without changing their count,
+    // and a new field discards all cached relations anyway.
     const relation = yield* this.#relation("constraint", () => paths.map(({ guard }) => guard), paths.length)
     return yield* image(this.diagrams, set, relation)
   }
@@ -432,8 +436,8 @@ export class Reachability {
   }
 
   /**
-   * Counts the steps from a set, and the states that have only stuttering steps. The caller must protect the set from
-   * garbage collection.
+   * Computes two totals for the expanded states: the number of steps per action, and the number of states whose steps
+   * all stutter. The caller must protect the set from garbage collection.
    */
   *#count(expanded: number): Task {
     const { diagrams, totals } = this

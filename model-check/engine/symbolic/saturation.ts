@@ -42,8 +42,8 @@ class Frame {
   /** Whether a step was dropped because it exceeded `bound`. */
   overflowed = false
   /**
-   * The highest level, at or below this one, that has a `local` cube that can fire on the value 0. A diagram skips the
-   * levels whose value is 0, but the traversal must still visit this one to fire that cube.
+   * The next level, at or below this one, that saturation must visit even if the diagram skips it. A skipped level has
+   * the value 0. It needs a visit if one of its `local` cubes can fire on 0.
    */
   unskippable = 0
 
@@ -113,7 +113,7 @@ class Firing {
     }
   }
 
-  /** Takes at most `steps` steps, and returns whether the computation is finished. */
+  /** Does at most `steps` units of work, and returns whether the computation is finished. */
   #advance(steps: number): boolean {
     for (let frame = this.#current; frame !== undefined; frame = this.#current) {
       if (steps-- === 0) return false
@@ -190,7 +190,7 @@ class Firing {
    * Pushes a pending call, which will fire `relation` on `set`.
    *
    * @param target - the index in the frame's `children` to which the result is added. It is -1 if the step would exceed
-   * the level's bound. Such a step is still fired, because it counts as an overflow only if it is enabled.
+   * the level's bound. The call must still run, to find out whether the step is enabled: only then is it an overflow.
    */
   #defer(set: number, relation: Relation, target: number): void {
     const call = this.#calls++

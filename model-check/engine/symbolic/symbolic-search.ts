@@ -165,8 +165,9 @@ export class SymbolicSearch implements Search {
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The second search did not hit the error. That is legitimate if it stopped early, or if it decided a property
-      // before reaching the state in which that property throws. In any other case, throw the original error.
+      // The second search did not hit the error, so throw the original one, except in two legitimate cases. The search
+      // may have stopped early. Or it may have found a property's counterexample or witness, and so stopped evaluating
+      // that property before the state in which it throws.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -23,9 +23,9 @@ interface Edge {
 }
 
 /**
- * The minimum gain, as a fraction, for reversing the variable order that groups fields by process. Reversal can move
- * the steps to lower levels, which speeds up saturation. A small gain is not worth it, because the original order puts
- * each process's local state above the fields that are derived from that state.
+ * Reverse the order that groups fields by process only if that lowers the steps' top levels by more than this fraction.
+ * Lower levels speed up saturation. But a small gain is not worth it, because the original order has its own advantage:
+ * each process's local state lies above the fields that are derived from that state.
  */
 const WORTH_REVERSING = 0.15
 
@@ -71,9 +71,11 @@ const degreesOf = (edges: ReadonlyArray<Edge>, fields: number): ReadonlyArray<nu
 /**
  * One iteration of FORCE. Returns the position towards which each field is pulled, or NaN if it is in no hyperedge.
  *
- * Each edge has a centre: the weighted mean position of its fields, ignoring those without a position. Each field is
- * pulled to the weighted mean of its edges' centres. A field that is in many edges, such as a fault budget, says little
- * about where an edge belongs. So it has little weight in the centres.
+ * A field is pulled to the weighted mean of its edges' centres. An edge's centre is the weighted mean position of its
+ * fields, ignoring those without a position.
+ *
+ * A field that is in many edges, such as a fault budget, has little weight in the centres. It says little about where
+ * an edge belongs.
  */
 const pulls = (
   edges: ReadonlyArray<Edge>,

@@ -1,17 +1,20 @@
 /**
  * Canonical counterexamples: shortest paths that do not depend on which thread found which state first.
  *
- * The states of each level are the same in every run; only the search tree that connects them varies. So the path is
- * chosen without that tree. It ends in the violating state with the least fingerprint, and is built backwards. The
- * canonical predecessor of a state is the one in the previous level that differs from it in the fewest fields; ties go
- * to the least fingerprint.
+ * The path is chosen from the states of each level, which are the same in every run. The search tree that connects them
+ * varies between runs, so it must not influence the choice.
  *
- * Finding the path costs a fraction of a search. The states of each level are rebuilt from the search tree, with one
- * step per state and no look-up in the visited set. The canonical predecessor of a state differs from it in no more
- * fields than its parent in that tree does, so only the few states of the level that are this close need to be
- * expanded.
+ * The path is built backwards, from the violating state with the least fingerprint. Each step goes to the predecessor
+ * in the previous level that differs in the fewest fields. Ties go to the least fingerprint.
  *
- * This does not apply under symmetry reduction or a view, where a run may store any member of an equivalence class.
+ * Rebuilding the states of each level costs a fraction of a search. It follows the search tree, with one step per state
+ * and no look-up in the visited set.
+ *
+ * Only a few of the rebuilt states must be expanded. A state's parent in the search tree is one predecessor, so any
+ * candidate that differs in more fields than that parent can be skipped.
+ *
+ * Canonical paths are unavailable under symmetry reduction or a view, where a run may store any of several equivalent
+ * states.
  *
  * @module
  */
@@ -177,7 +180,7 @@ export class CanonicalPaths {
    * state to recompute.
    *
    * @param known - how many states each thread has in earlier levels. The batch stops at the first state whose parent
-   * is not one of those, because that state belongs to the next level.
+   * is not in an earlier level, because that state belongs to the next level.
    */
   #rebuildRun(thread: number, from: number, known: ReadonlyArray<number>): number {
     const end = Math.min(from + REBUILD_WORK, this.#trees[thread].steps.length / 2)

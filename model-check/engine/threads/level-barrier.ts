@@ -173,8 +173,8 @@ export class LevelBarrier {
     const words = this.#words
     const distinct = Atomics.load(words, Word.distinct)
     const width = distinct - Atomics.load(words, Word.distinctBefore)
-    // Check for a suspension first. A suspended search has not finished its level, so a width of 0 does not mean that
-    // the search is complete.
+    // Check for a suspension first. A suspended search has not finished its level, so it may be incomplete even if it
+    // has found no new states (`width` is 0).
     if (this.suspension !== undefined) this.end("suspended")
     else if (width === 0) this.end("explored")
     else if (Atomics.load(words, Word.violated) !== 0) this.end("violation")

@@ -1,9 +1,12 @@
 /**
  * Parallel search. It starts on one thread, and others join at the end of a level once there are many states.
  *
- * Each thread stores the states that it finds, under its own state IDs; only the visited set is shared. Each level ends
- * in a barrier, so counts, depths, verdicts and trace lengths do not depend on the number of threads. The threads may
- * find any of several shortest counterexamples, so one is chosen at the end: see `first-counterexamples.ts`.
+ * Only the visited set is shared. Each thread stores the states that it finds, under its own state IDs.
+ *
+ * Counts, depths, verdicts and trace lengths do not depend on the number of threads, because each level ends in a
+ * barrier.
+ *
+ * The threads may find any of several shortest counterexamples, so `first-counterexamples.ts` chooses one at the end.
  *
  * @module
  */
@@ -157,8 +160,8 @@ export class ParallelSearch implements Search {
   #isFinal(error: unknown): boolean {
     // Report an impure function immediately, because a second search might not detect it again.
     if (error instanceof ImpureFunction) return true
-    // Repeat the search if it kept evaluating a violated property in order to choose a canonical counterexample. An
-    // ordinary search stops evaluating a property at its first violation, and might never hit this error.
+    // Repeat the search if the error may be spurious. To choose a canonical counterexample, this search keeps
+    // evaluating a property after its first violation. An ordinary search does not, and might never hit the error.
     const hasViolators = (this.#main.search.exploration.checks.violators?.size ?? 0) > 0
     return this.#workers.length === 0 && !hasViolators
   }
@@ -207,7 +210,7 @@ export class ParallelSearch implements Search {
     const { expectedStates } = this.#options
     if (this.#isForecast) {
       // Early levels are a poor guide to the speed of later ones, so make no forecast until `sizes.alone` states have
-      // been found. Once the forecast says that one worker pays off, recruit all of them.
+      // been found. Once any worker has been recruited, recruit the rest without another forecast.
       return this.#recruited > 0 ||
         (queue >= transferSize * page && this.#levels.at(-1)!.found >= alone &&
           repaysLearning(this.#levels, expectedStates))

@@ -49,11 +49,11 @@ export class SearchThread {
   /** The checkpoint folder. It is reset to `undefined` once its checkpoint has been loaded. */
   #folder: OpenFolder | undefined
   #frontier: SharedFrontier | undefined
-  /** How many properties were decided before any worker joined. Their traces are already deterministic. */
+  /** How many properties got a counterexample or witness before any worker joined. Those traces are deterministic. */
   decidedAlone = 0
 
   /**
-   * @param thread - the thread's number; the main thread is 0.
+   * @param thread - the thread's ID; the main thread is 0.
    * @param options - the per-thread options. Global limits are in the shared memory.
    * @param folder - for the main thread of a search with checkpoints.
    * @throws a ModelError.
@@ -171,8 +171,8 @@ export class SearchThread {
     const { words } = this.#shared
     const limit = checkpoints.poll(Atomics.load(words, Word.distinct))
     if (limit !== undefined || this.#set.isNearlyFull) this.barrier.suspend(limit ?? "memory")
-    // The checkpoint number changes only at the end of a level, so all threads read the same one before they expand the
-    // next level.
+    // Read the ID of the latest requested checkpoint. It changes only at the end of a level, so all threads read the
+    // same ID before they expand the next level.
     const number = Atomics.load(words, Word.checkpoint)
     // Do not write the checkpoint while this thread is idle. The checkpoint records which workers take part, and the
     // thread that ends the level may still be adding new workers.
