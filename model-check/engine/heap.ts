@@ -2,8 +2,10 @@
  * The heap: WebAssembly memory that holds the tables shared by JavaScript and the kernel.
  *
  * An array moves to the heap when the kernel first needs it, and its owner keeps using it as before. Other structures
- * are marshalled: copied to the heap as numbers and addresses, in the layout that `kernel/assembly` expects. Space is
- * never reused, so a stale address never points into another table. When a heap is full, live data moves to a new one.
+ * are marshalled: copied to the heap as numbers and addresses, in the layout that `kernel/assembly` expects.
+ *
+ * Space is never reused, so a stale address never points into another table. When a heap is full, live data moves to a
+ * new one.
  *
  * @module
  */
@@ -25,7 +27,7 @@ const RESERVED = 64
 /** The array types that a heap can hold. */
 export type HeapArray = Int32Array<ArrayBuffer> | Uint16Array<ArrayBuffer> | Uint8Array<ArrayBuffer>
 
-/** A bump allocator over WebAssembly memory. It never grows, because that would detach the arrays in it. */
+/** A bump allocator over WebAssembly memory. The memory never grows, because growing would detach its typed arrays. */
 export class Heap {
   /** The whole heap. */
   readonly words: Int32Array<ArrayBuffer>

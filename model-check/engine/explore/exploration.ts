@@ -1,10 +1,12 @@
 /**
- * The exploration of the reachable states of a model, in which its properties are checked.
+ * Explores the reachable states of a model, and checks its properties on the way.
  *
  * All search orders share one loop: take states from the frontier, list their successors in a batch, and hand the batch
  * to `discovery.ts`. Breadth-first and depth-first search differ only in the end of the frontier from which they take
- * states. A violation ends the loop when the states of its level have been expanded, so the report does not depend on
- * the order within a level.
+ * states.
+ *
+ * After a violation, breadth-first search still finishes the current level. So the report does not depend on the order
+ * of the states within a level.
  *
  * @module
  */
@@ -207,8 +209,8 @@ export class Exploration {
       const record = this.#record
       const at = record * frontier.stride
       const depth = current.words[at + DEPTH]
-      // After a violation, stop at the first state that is as deep as `stopDepth`. But if a pause came after this
-      // state's steps were listed, finish the state first.
+      // After a violation, stop at depth `stopDepth`, where no shorter counterexample can be found. But first finish a
+      // state that was paused after its steps were listed.
       if (depth >= checks.stopDepth && this.#enabled < 0) {
         counts.stopped = "violation"
         continue

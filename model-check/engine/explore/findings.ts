@@ -29,8 +29,8 @@ const withWarnings = (model: AnyModel, milestones: ReadonlySet<string>): Readonl
   milestones.union(new Set(systemPartsOf(model).warnings?.().map((text) => WARNING + text)))
 
 /**
- * Collects the remarks and assumptions for a report. The remarks are the search's `own`, the model's warnings, and
- * those remarks of the model that some step has triggered.
+ * Collects the remarks and assumptions for a report. The remarks include the model's warnings, and each remark of the
+ * model that some step has triggered. `own` holds further remarks, made by the search itself.
  */
 export const remarksOn = (
   model: AnyModel,
@@ -43,8 +43,8 @@ export const remarksOn = (
   const { obligations = [] } = systemPartsOf(model)
   const remarks = [
     ...[...triggered, ...warnings].map((text): Remark => ({ kind: "model", text })),
-    // The verdict may rely on separate checks of other models. Add a remark of kind `obligation` for each check; the
-    // name is unrelated to fairness. That remark replaces the plain remark that the model has for the same check.
+    // The verdict may rely on separate checks of other models. Add a remark of kind `obligation` for each check, in
+    // place of the model's plain remark about that check. (These obligations are unrelated to fairness.)
     ...obligations.map(({ assumed }, index): Remark => ({ kind: "obligation", text: assumed, index })),
   ]
   const assumptions = assumptionsOf(model)
@@ -165,8 +165,8 @@ export class Findings {
   /**
    * Returns the verdict on each property, and on the model.
    *
-   * @param outside - the number of states outside the constraint. An example may lie beyond them, so they make a search
-   * for an example `incomplete` rather than `violated`.
+   * @param outside - the number of states outside the constraint. If there are any, a missing example is `incomplete`
+   * rather than `violated`, because the example may lie beyond the constraint.
    */
   verdicts(extent: Extent, outside: number): Pick<Report, "properties" | "verdict"> {
     const properties = Object.entries(this.#model.properties).map(([name, property]): PropertyResult => {

@@ -1,5 +1,5 @@
 /**
- * Fault minimisation: among the shortest counterexamples, the one with the fewest faults is the easiest to read.
+ * Finds a shortest counterexample with as few faults as possible, because that is the easiest to read.
  *
  * The search keeps the first path to each state. If that path contains faults, the property is checked again in
  * restricted models: first with fewer faults, and then without faults in the middle of a step. This adds no cost to the
@@ -71,9 +71,10 @@ const ignoringCounter = (property: Property, variables: Variables): Property => 
 }
 
 /**
- * Restricts a model to one property and a fault budget. A fault that exceeds the budget is normally disabled. But
- * disabling it could create a deadlock. So if the property is about deadlocks, the fault leads outside the constraint
- * instead.
+ * Restricts a model to one property and a fault budget. A fault that exceeds the budget is normally disabled.
+ *
+ * A property about deadlocks is an exception, because disabling a fault could create a deadlock. The fault then stays
+ * enabled, and its successor violates the restricted model's constraint.
  */
 export const withFaults = (model: AnyModel, property: string, { count, inSteps }: Faults): AnyModel => {
   const counter = counterName(model.variables)

@@ -1,5 +1,6 @@
 /**
- * The reduction of obsolete messages within one exploration. It sees every step before duplicates are dropped.
+ * Merges the states that differ only in obsolete messages, which their receivers will always ignore. The reduction sees
+ * every step before duplicates are dropped.
  *
  * The *key* of a state is the state without its obsolete messages. The visited set stores keys
  * (`obsolete-messages.ts`), and the search explores the first real state with each key. Removing the messages from the
@@ -22,7 +23,7 @@
  *   search takes too. So `obsolete-table.ts` records every change of a local state as an edge of a graph. It checks
  *   each dropped message in all local states that are reachable from the one in which it was dropped. Edges and drops
  *   may be found in either order.
- * - **(3) not read:** `obsolete-readers.ts` compares the dropped messages with the reads, search patterns and `each`
+ * - **(3) not read:** `obsolete-readers.ts` compares the dropped messages with the reads, query patterns and `each`
  *   parameters of all functions. Only the system's own deliveries, losses and crash-stops are exempt
  *   (`src/system/compile/obsolete.ts`, which also lists the networks in which an ignored message has an effect).
  * - **Step properties:** The search takes no step that only removes an obsolete message. So each step property must
@@ -34,8 +35,9 @@
  * It also does so for a real deadlock, since the shortest trace to it depends on how many obsolete messages must be
  * delivered first.
  *
- * Steps that only remove an obsolete message are not counted as generated. So `distinct`, `generated` and the depth do
- * not depend on which state with a key is found first, although action coverage and `stuttering` may.
+ * The counts `distinct` and `generated`, and the depth, do not depend on which state with a key is found first. To
+ * ensure this, a step that only removes an obsolete message is not counted as generated. Action coverage and
+ * `stuttering` may still depend on that order.
  *
  * The reduction cannot be combined with:
  * - threads, clusters or checkpoints, since each part would know only some of the edges and drops;
@@ -84,8 +86,9 @@ export class ObsoleteReduction implements Reduction {
   }
 
   visited(set: VisitedSet): VisitedSet {
-    // Looking up a successor may call a model function. Name the step to that successor first, so that an error gets
-    // the right trace. Skip this for initial states: they arrive in another batch, with their traces already set.
+    // Looking up a successor may call a model function. So first record which step leads to the successor, to give any
+    // error the right trace. Initial states need no such record: they arrive in another batch, with their traces
+    // already set.
     return this.#messages.byKey(set, (batch, index) => batch === this.#search.successors && this.#locate(index))
   }
 
@@ -110,8 +113,8 @@ export class ObsoleteReduction implements Reduction {
         hi[remaining] = hi[index]!
         parents[remaining++] = record
       }
-      // Check the state as a terminal state if its steps only consume obsolete messages. It is equivalent to the state
-      // without those messages, which may be a deadlock.
+      // If a state can only consume obsolete messages, check it as a terminal state. Consuming them all leads to an
+      // equivalent state, which may be a deadlock.
       if (seeksEnds && (kinds & CHANGE) === 0) checks.endUninterrupted(record, kinds)
     }
     // Do not count the discarded steps. Their number depends on which of several equivalent states is found first.

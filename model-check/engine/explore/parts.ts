@@ -64,7 +64,7 @@ export interface Reduction {
 
 /** When to search the partly explored graph for fair cycles. See `cycle-checks.ts`. */
 export interface CycleSchedule {
-  /** The first cycle check runs after the breadth-first level that contains the state with this ID (at least 1). */
+  /** A state ID, at least 1. The first cycle check runs after the breadth-first level that contains this state. */
   readonly first?: number | undefined
   /** True if the depth bound limits only one round of iterative deepening, and not the whole search. */
   readonly isDeepened?: boolean

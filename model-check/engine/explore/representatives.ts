@@ -1,6 +1,6 @@
 /**
- * Under a model's view, each equivalence class of states has one *representative*. It replaces any member of the class
- * that a step reaches.
+ * Applies a model's view to the successors in a batch. The view groups equivalent states, and each group has one
+ * *representative*. Every successor is replaced with the representative of its group.
  *
  * @module
  */

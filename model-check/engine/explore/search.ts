@@ -30,8 +30,8 @@ export interface Search {
   /** States sampled at several depths, from which the report infers which variables grow without bound. */
   samples(): ReadonlyArray<Sample>
   /**
-   * Returns the faults in a property's trace. `check` then looks for an equally long trace with fewer faults. Only a
-   * breadth-first search reports faults, so the traces of other searches stay as they are.
+   * Returns the faults in a property's trace. `check` then looks for an equally long trace with fewer faults. Some
+   * searches, such as depth-first search, always return `NO_FAULTS`, so their traces stay as they are.
    */
   faults(property: string): Faults
 }
@@ -45,8 +45,9 @@ export type SafetyResults = Pick<Report, "distinct" | "outside" | "properties" |
 /** A search with liveness properties, which can be interleaved with a safety phase. */
 export interface LivenessSearch extends Search {
   /**
-   * @param states - return early once this many states are found and the current frontier page is finished. The method
-   * also returns after each cycle check.
+   * Like {@link Search.run}, but also returns after each cycle check.
+   *
+   * @param states - once this many states are found, finish the current frontier page and return.
    */
   run(milliseconds: number, states?: number): boolean
   /** Why the search ended early, if it did. */

@@ -41,7 +41,7 @@ export class Accelerator implements StepScanner {
     const instance = this.#bytes <= LARGEST_HEAP && memory.fits(this.#bytes / HEAP_SHARE)
       ? instantiate(this.#bytes)
       : undefined
-    // If the kernel could not start, never try again. The cause is a memory limit, or that WebAssembly is unavailable.
+    // Starting fails if memory is short or WebAssembly is unavailable. In that case, never try again.
     this.#from = instance === undefined ? Infinity : states
     if (instance === undefined) return
     memory.take(this.#bytes)

@@ -81,9 +81,11 @@ export interface RemovalTask {
    */
   readonly sample: number
   /**
-   * A bit mask of step kinds to assume for every state. It is normally `CHANGE`, which skips a second check for
-   * deadlock. It is 0 if the network is a set and a property checks terminal states. A state must then count as a
-   * deadlock if its steps only send dead messages.
+   * The kinds of steps that every state is assumed to have, as a bit mask. It is normally `CHANGE`, so that no state is
+   * checked for deadlock a second time.
+   *
+   * It is 0 if the network is a set and a property checks terminal states. A step that only sends dead messages may
+   * then be a stutter, so assuming a change could mask a deadlock.
    */
   readonly assumed: number
 }
@@ -205,7 +207,10 @@ export class Kernel implements StepScanner {
     }
   }
 
-  /** Lists the successors of expanded states again, and counts nothing. Call `Layout.settle` first. */
+  /**
+   * Lists the successors of expanded states again, without adding to the search's statistics. Call `Layout.settle`
+   * first.
+   */
   relist(from: number, batchSize: number, recordsStutters: boolean): Relisted {
     const { frontier, successors, transitions } = this.#context
     this.#assertCanList(batchSize)
@@ -298,7 +303,7 @@ export class Kernel implements StepScanner {
         end,
         successors.count,
       )
-      // The kernel does not say whether the missing outcome is absent from `outcomes` or `affected`, so add it to both.
+      // Add a missing outcome to both `outcomes` and `affected`, because the kernel does not say which lacks it.
     } while (this.#addMissingOutcome(outcomes) && this.#addMissingOutcome(affected))
     return { end, count: results[RESULTS.count], records, steps, labelResults }
   }

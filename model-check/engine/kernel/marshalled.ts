@@ -23,8 +23,8 @@ export class Marshalled {
    */
   at(version: number): Address {
     if (version === this.#version) return this.#address
-    // A version is a sum of several counters. If a counter could decrease, two versions of the data could have the same
-    // sum.
+    // A version is a sum of several counters, so no counter may decrease. Otherwise changed data could get an old
+    // version, and a stale copy would be used.
     assertInvariant(version > this.#version, "the version of a table never decreases")
     this.#address = this.#make()
     this.#version = version

@@ -1,8 +1,8 @@
 /**
  * The expander: recomputes the steps of states that a search has expanded.
  *
- * Computing a successor is faster than fetching it from memory, so the search stores no edges. Most results are already
- * memoised, except after the search has resumed from a checkpoint.
+ * The search stores no edges, because computing a successor is faster than fetching it from memory. Recomputing a step
+ * usually finds its result memoised, unless the search has resumed from a checkpoint.
  *
  * @module
  */
@@ -40,7 +40,7 @@ export interface ExpanderContext {
     notesStutters: boolean,
   ) => { readonly end: number; readonly stutters: ArrayLike<number> } | undefined
   readonly successors: Successors
-  /** The number of known states. A successor is reported as unknown if its ID is this high or higher. */
+  /** The number of known states. Any successor with an ID of `states` or more is reported as unknown. */
   readonly states: number
   /** Returns the vector of the state with this ID. */
   readonly vector: (state: number) => Int32Array
@@ -145,8 +145,8 @@ export class Expander {
     const { frontier, successors, transitions: { instances, layout, calls: { slice } } } = this.#context
     const obligations = this.#obligations
     for (let record = from, index = first, at = 0; record < end; record++) {
-      // Give new fields their positions in the vector. The fairness rules may have discovered new set elements in the
-      // previous state.
+      // Evaluating the fairness rules on the previous state may have discovered new set elements. Allocate their bits
+      // in the vector.
       if (record > from) layout.settle()
       const { current: { words }, stride } = frontier
       const [state, base, before] = [words[record * stride + NUMBER], record * stride + HEADER, index]
@@ -184,7 +184,7 @@ export class Expander {
   /** Looks up the batch in the visited set, and reports its steps. */
   #flush(follow: Follow): void {
     const { frontier, lookUp, queue, states, successors, transitions } = this.#context
-    // The fairness rules may have discovered new set elements, whose fields need positions in the vector.
+    // Allocate bits in the vector for any set elements that the fairness rules have discovered.
     transitions.layout.settle()
     lookUp(successors)
     const { current, stride } = frontier

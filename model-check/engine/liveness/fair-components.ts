@@ -10,10 +10,11 @@
  * - a strong obligation is satisfied if a step within the component takes the action, or if the action is disabled in
  *   all states.
  *
- * If a strong obligation is unmet, a behaviour can still avoid the states in which the action is enabled, so the rest
- * of the component is decomposed again (Emerson and Lei, *Modalities for model checking*, Science of Computer
- * Programming 8(3), 1987). If a weak obligation is unmet, no subset of the component can meet it. A step that `needs`
- * an unmet obligation is removed, and the rest is decomposed again too.
+ * An unfair component may still contain a fair one. If a strong obligation is unmet, the states that enable its action
+ * are removed. So is any step that `needs` an unmet obligation. The rest is then decomposed again (Emerson and Lei,
+ * *Modalities for model checking*, Science of Computer Programming 8(3), 1987).
+ *
+ * If a weak obligation is unmet, the whole component is discarded, because no subset can meet that obligation.
  *
  * Components are computed by an iterative version of Tarjan's algorithm (*Depth-first search and linear graph
  * algorithms*, SIAM J. Computing 1(2), 1972).
@@ -57,8 +58,8 @@ export class FairComponents {
   /** Tarjan's stack: the visited states whose component is not known yet. */
   readonly #open: Int32Array<ArrayBuffer>
   /**
-   * One bit per step, set if the step was removed. A step is removed if it needs an obligation that its component never
-   * fulfils.
+   * One bit per step, set if the step was removed. Some steps can recur only while another obligation keeps being
+   * fulfilled (see `FairnessEffect.needs`). Such a step is removed if its component never fulfils that obligation.
    */
   readonly #removed: Int32Array<ArrayBuffer>
   readonly #memory: Memory

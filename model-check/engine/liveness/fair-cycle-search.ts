@@ -224,9 +224,9 @@ export class FairCycleSearch {
     let end = lasso === undefined ? stems.states.find((state) => this.#isOpen(graph.number(state))) : undefined
     if (lasso === undefined && end === undefined && stems.states.some(isSpent)) {
       // Look for fair components among the *spent* states, where a process has exhausted its budget or the clock has
-      // reached its horizon. These states leave the property undecided only if a behaviour violates it by staying in
-      // them. Ignore the obligations of disabled actions here. Once time has stopped they cannot be fulfilled, so every
-      // behaviour would count as unfair.
+      // reached its horizon. The property is undecided only if staying in spent states would violate it. Ignore the
+      // obligations of disabled actions here. They cannot be fulfilled once time has stopped, so they would make every
+      // behaviour unfair.
       const spent = open.filter(isSpent)
       yield* components.find(spent, isVisited, () => false, false)
       end = spent.find((state) => components.of(state) !== undefined)

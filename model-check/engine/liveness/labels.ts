@@ -1,11 +1,11 @@
 /**
- * Labels: a few bits per state, for liveness. A *label* belongs to one predicate, and has two bits. The first bit is
- * the predicate's value in the state. The second bit is set if a *back edge* enters the state, and the predicate is
- * false at both ends of that edge.
+ * Labels: a few bits per state, which often make a search for cycles unnecessary.
  *
- * A step is a back edge if it does not lead further from the initial states, so every cycle contains one. If no back
- * edge connects two states in which a predicate is false, there is no cycle among such states. In that case the labels
- * alone rule out a cycle, and no separate cycle search is needed.
+ * A *back edge* is a step that does not lead further from the initial states. Every cycle contains one. So the states
+ * in which a predicate is false can form a cycle only if a back edge connects two of them.
+ *
+ * A state has one *label* of two bits for each predicate. The first bit is the predicate's value in the state. The
+ * second bit is set if a back edge enters the state, and the predicate is false at both ends of that edge.
  *
  * @module
  */

@@ -2,9 +2,11 @@
  * Lassos: a path to a fair cycle, followed by the cycle.
  *
  * A fair cycle could visit its whole component, but a counterexample should be short. The shortest cycle is found by
- * breadth-first search over pairs of a state and the obligations met so far. The number of such pairs grows with the
- * number of obligations, so the search can pause and has a budget. Until the search ends, a *greedy* cycle is reported
- * instead. That cycle is built by repeatedly moving to the nearest state that meets another obligation.
+ * breadth-first search. Each node pairs a state with the obligations met so far. Many obligations mean many nodes, so
+ * the search can pause and has a budget.
+ *
+ * Until that search ends, a *greedy* cycle is reported instead. It is built by repeatedly moving to the nearest state
+ * that meets another obligation.
  *
  * @module
  */

@@ -1,12 +1,12 @@
 /**
  * Liveness checking: decides whether some fair behaviour never reaches its goal.
  *
- * Such a behaviour eventually stays in states where the goal has not been reached, and there it either stutters or
- * cycles. The search records a few bits per state, its *labels* (`labels.ts`), which usually rule out both cases.
- * Otherwise, these states are expanded again and searched for fair components.
+ * Such a behaviour ends by stuttering or cycling in states where the goal is unmet. The search records a few bits per
+ * state, its *labels* (`labels.ts`), which usually rule out both endings. If they do not, the states with an unmet goal
+ * are expanded again and searched for fair components.
  *
- * The same method works on a partial graph, where a state that is not expanded yet belongs to no cycle. There, only a
- * lasso is conclusive.
+ * The check also runs before the graph is complete, and then treats an unexpanded state as part of no cycle. Such an
+ * early check is conclusive only if it finds a lasso.
  *
  * @module
  */
@@ -61,7 +61,7 @@ export interface Scope {
   readonly expander: (obligations: Obligations) => Expander
 }
 
-/** The position of a label that is false in every state. */
+/** The position of a label that is false in every state. A *position* is an index among the labels of a state. */
 const NEVER = 0
 /** The position of the label "this state has been expanded". */
 const EXPANDED = 1
@@ -136,7 +136,8 @@ export class LivenessChecker implements Observer, Labeller {
     const { boundOf, goesOn } = model
     this.#isTruncated = this.#addBoundLabel(model, goesOn)
     this.#isBounded = this.#addBoundLabel(model, boundOf && ((state) => boundOf(state) !== undefined))
-    // Drop the fairness rules if the model has no liveness property. They are not needed, and could reject the model.
+    // Drop the fairness rules if the model has no liveness property. They are not needed then, and might throw an error
+    // for a model that they do not support.
     const obligations = this.#obligations = new Obligations(this.isEmpty ? withoutRules(model) : model, transitions)
     const hiddenBy = obligations.rules?.hiddenBy
     this.#isPartial = this.#addBoundLabel(model, hiddenBy && ((state) => hiddenBy(state) !== undefined))
@@ -201,8 +202,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Stores the labels and abstract states that the kernel has computed for a new state. Row `row` of `results` has one
-   * result for each of {@link memoizedCalls}.
+   * Stores the labels and abstract states that the kernel has computed for a new state. `results` is a matrix with one
+   * column for each of {@link memoizedCalls}, and `row` selects this state's results.
    */
   labelled(results: Int32Array, row: number): void {
     const [labels, refinements] = [this.#labelCalls.length, this.#abstractStates.length]
@@ -440,8 +441,8 @@ export class LivenessChecker implements Observer, Labeller {
   }
 
   /**
-   * Adds a label that marks the states at a bound of the model, and returns its position. Returns `NEVER` if `is` is
-   * absent, or if the model has no liveness properties.
+   * Adds a label that marks the states at a bound of the model, and returns its position. Adds nothing and returns
+   * `NEVER` if no predicate is given, or if the model has no liveness properties.
    */
   #addBoundLabel(model: AnyModel, is: ((state: AnyState) => boolean) | undefined): number {
     if (this.isEmpty || is === undefined) return NEVER
@@ -503,8 +504,8 @@ export class LivenessChecker implements Observer, Labeller {
     const labels = this.#labels
     for (let state = 0; state < states; state++) {
       if (labels.hasBackEdge(state, position)) return true
-      // While the graph is incomplete, only a lasso counts as a finding. So skip a state at a bound of the model, where
-      // no lasso can end.
+      // While the graph is incomplete, only a lasso counts as a finding. A lasso cannot stop in a state with unexplored
+      // successors, so skip such a state.
       if (!isWhole && this.#isCutOff(state)) continue
       if (isVisited(state) && (!labels.is(state, MUST_LEAVE) || this.#isCutOff(state))) return true
       if (isWhole && labels.is(state, this.#isPartial)) return true
@@ -512,7 +513,10 @@ export class LivenessChecker implements Observer, Labeller {
     return false
   }
 
-  /** Whether a state has unexplored successors: it is outside the model's constraint, or at a clock's bound. */
+  /**
+   * Whether a state has unexplored successors: it is still queued, outside the model's constraint, or at a clock's
+   * bound.
+   */
   #isCutOff(state: number): boolean {
     return !this.#labels.is(state, EXPANDED) || this.#labels.is(state, this.#isTruncated)
   }

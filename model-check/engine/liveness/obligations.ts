@@ -5,14 +5,13 @@
  * This is the only place that interprets `fair`, fair groups, a model's fairness rules, `faultsEnd` and views. The
  * search for fair cycles, the refinement of liveness and the replay of lassos all work with the IDs assigned here.
  *
- * **Under a view**, an obligation is identified by its action and that action's arguments, as the view has renumbered
- * them. A step that renumbers these arguments moves the obligation to another identity, and so counts as fulfilling it
- * under the old identity. Renumbering only lowers numbers, so every real obligation eventually keeps one identity,
- * under which it is enforced.
+ * An obligation is identified by its action and arguments. A view may renumber counters in those arguments, such as
+ * ballots. A step that renumbers those arguments counts as fulfilling the obligation under its old identity. Fairness
+ * is still enforced: renumbering only lowers counters, so every real obligation eventually keeps one identity.
  *
- * A strong obligation whose arguments can be renumbered also has a *family* obligation. Renumbering does not fulfil the
- * family obligation: the same action must be taken, with the same or lower numbers. This ensures that a request which
- * is resent with ever higher ballots eventually crosses a lossy network.
+ * A request that is resent with ever higher ballots must still cross a lossy network eventually. So a strong obligation
+ * also has a *family* obligation if its arguments can be renumbered. Renumbering does not fulfil the family obligation.
+ * Only taking the same action does, with the same or lower counter values.
  *
  * @module
  */
@@ -40,7 +39,7 @@ export interface FairnessEffect {
    * pending although their actions are disabled.
    */
   readonly instance: number
-  /** The fairness obligations that this step makes enabled in its source state. */
+  /** The obligations that count as enabled in the source state, because this step is possible there. */
   readonly enables: ReadonlyArray<number>
   readonly takes: ReadonlyArray<number>
   readonly resets: ReadonlyArray<number>
@@ -155,8 +154,8 @@ export class Obligations {
   }
 
   /**
-   * Returns an effect like `effect` that also lists the counters that the view renumbers after the step. `successor` is
-   * the step's target, before the view is applied.
+   * Adds to a step's fairness effect the counters that the view renumbers, and returns the ID of the extended effect.
+   * `successor` is the step's target, before the view is applied.
    */
   afterRenumbering(effect: number, successor: Int32Array): number {
     if (this.#view?.renumbers !== true) return effect

@@ -95,7 +95,8 @@ export class RefinedLiveness {
       const fulfilling = states.map(({ steps }) =>
         steps.filter(({ effect }) => obligations.fulfilledBy(effect).has(obligation)).map(({ to }) => to)
       )
-      // If an abstract stutter fulfils the obligation, merely being in the state counts as fulfilling it.
+      // Find the abstract states in which a stuttering step fulfils the obligation. Merely being in such a state counts
+      // as fulfilling it.
       const isFulfilledIn = fulfilling.map((successors, state) => successors.includes(fingerprints[state]))
       return {
         description: `${strength} fairness of ${formatCall(action, parameters)}`,

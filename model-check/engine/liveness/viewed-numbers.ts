@@ -10,7 +10,7 @@ import { type CounterAbstraction, NO_OWNER, Scope } from "../../../src/model/red
 import { someNumber } from "../../../src/model/reduction/renumbering.ts"
 import type { Renumbered } from "../step/representation.ts"
 
-/** Determines which values a view renumbers. */
+/** Tells whether a value, such as an action's arguments, contains a counter that the model's view lowers or erases. */
 export class ViewedNumbers {
   /** Whether the view renumbers some counters, which replaces their values with lower ones. */
   readonly renumbers: boolean
@@ -34,7 +34,7 @@ export class ViewedNumbers {
     return path.some((name) => this.#root.below(String(name)).kind === "nothing")
   }
 
-  /** Whether a value contains a number that the view may lower. */
+  /** Whether a value contains a counter, such as a ballot, that the view may replace with a lower one. */
   hasRenumberable(value: unknown): boolean {
     return someNumber(value, (_, { kind }) => kind !== "nothing", this.#root)
   }

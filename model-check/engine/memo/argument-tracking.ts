@@ -1,10 +1,9 @@
 /**
- * Tracks the objects of the state that a function receives: which ones it reads, and whether it compares them with
- * `===`.
+ * Detects a function that compares objects of the state with `===`. Each access to the state returns a new object, so
+ * such a comparison is always false, whatever the contents.
  *
- * Each access returns a new object, so `===` is false for any two of them, whatever their contents. To detect such a
- * comparison, the function is called again with one shared placeholder for all the objects that it did not read. If it
- * is pure and compares none of them, its result stays the same.
+ * The tracker records which objects the function receives without reading them. The function is then called again, with
+ * one shared placeholder for all those objects. A pure function returns the same result, unless it compares them.
  *
  * @module
  */
@@ -20,8 +19,8 @@ const [LIST, OTHER] = [viewOf([], {})(throwUnread), viewOf({}, {})(throwUnread)]
 /** Tracks the state objects that a function receives in successive calls. */
 export class ArgumentTracker {
   /**
-   * The names of the objects to replace by a placeholder, keyed by access index. The access index is the number of
-   * state objects that the same call has received before.
+   * The names of the objects to replace by a placeholder, keyed by access index. The first state object that a call
+   * receives has access index 0, the second has 1, and so on.
    */
   replaced: ReadonlyMap<number, string> = new Map()
   #count = 0

@@ -7,21 +7,18 @@
 import type { AuditCost, Progress } from "../report.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 
-/**
- * An audit that has repeated fewer calls than this is not reported, because it took less than about a quarter of a
- * second.
- */
+/** The audit's cost is reported only after this many repeated calls, which take about a quarter of a second. */
 const MANY_TRIALS = 2 ** 15
 /**
- * The cost of one trial (a call that the audit repeats), as a number of steps whose results are memoised. A trial costs
- * about as much as any other call of a model function.
+ * A *trial* is a call that the audit repeats. Like any call of a model function, it takes about as long as this many
+ * memoised steps.
  */
 const STEPS_PER_TRIAL = 32
-/** The audit is reported if it takes at least this share of the search. */
+/** The audit's cost is reported only if it is at least this share of the search's estimated time. */
 const LARGE_SHARE = 1 / 3
 /**
- * Selects the variables that the report blames for the audit's cost. A variable is named if it has caused at least this
- * fraction of the trials (repeated calls) of the most costly variable.
+ * The report names the variable that has caused the most repeated calls. It also names any variable that has caused at
+ * least this fraction of that maximum.
  */
 const NAMED_SHARE = 1 / 10
 

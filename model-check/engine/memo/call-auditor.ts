@@ -1,9 +1,10 @@
 /**
- * Chooses which calls to audit for purity, insertion order and object identity, and counts the others.
+ * Chooses which calls to audit for purity, insertion order and object identity, and counts the unaudited calls.
  *
  * An audit repeats a call, so auditing all calls would multiply the cost of a search. Only a *sample* is audited: each
- * function's first calls, its first calls that use an object, and a few of the rest. The sample's size decides what is
- * detected, so its constants are not in `thresholds.ts`.
+ * function's first calls, its first calls that use an object, and a few of the rest.
+ *
+ * The sample sizes are not in `thresholds.ts`, because they affect which errors are detected.
  *
  * @module
  */
@@ -18,7 +19,10 @@ import type { MemoizedCall } from "./memoized-call.ts"
 import { OrderAudit } from "./order-audit.ts"
 import { type Caller, RecordedCall } from "./recorded-call.ts"
 
-/** Audit each function's first this many calls, and also its first this many calls that use an object. */
+/**
+ * How many of each function's first calls are audited. Its first calls that use an object get a separate allowance of
+ * the same size.
+ */
 const FIRST_CALLS = 2_000
 /**
  * Beyond `FIRST_CALLS`, audit this many more calls that use an object. All functions share this allowance. A small
@@ -28,8 +32,8 @@ const SPARE_CALLS = 2 ** 13
 /** After `FIRST_CALLS`, audit one call in this many. A prime avoids picking the same action instance each time. */
 const INTERVAL = 61
 /**
- * A function that starts to read another slot has probably taken a new branch. So its first this many reads of each
- * slot trigger the identity audit, even in calls that are not sampled.
+ * A function that starts to read another slot has probably taken a new branch. So the identity audit runs for the first
+ * `FIRST_READS` reads of each slot, even in calls that are not sampled.
  */
 const FIRST_READS = 8
 
@@ -95,7 +99,8 @@ export class CallAuditor {
     if (!this.isSampled) return
     const { constants } = this.#orders
     this.identity.compareElementsWithConstants(this.#objects)
-    // This call has revealed a model constant that earlier trials should have used. Count that as a skipped audit.
+    // Count a skipped audit if this call has revealed a model constant too late. Earlier calls read an equal value, and
+    // were audited without that constant.
     if (constants.isLate) stats.skipped.identity++
     this.isSampled = false
     constants.watch(this.#outer)
@@ -113,8 +118,11 @@ export class CallAuditor {
   }
 
   /**
-   * Chooses a finished call for auditing if it is among its function's first calls that use an object. Returns true if
-   * the call is newly chosen. The function must then run again, because its reads and writes were not watched.
+   * Decides whether to audit a call that has turned out to use an object. A function's first such calls are audited,
+   * and so are later ones that reach a new milestone or fit within `SPARE_CALLS`.
+   *
+   * Returns true if the call is newly chosen. The function must then run again, because its reads and writes were not
+   * watched.
    */
   samplesLate(memoized: MemoizedCall, result: number): boolean {
     const { isOn, isReview } = this.#orders
@@ -134,7 +142,8 @@ export class CallAuditor {
   #usesObjects({ callee, decoder, hasObjectArguments }: MemoizedCall, result: number): boolean {
     const { layout, recorder } = this.#caller
     if (recorder.objects > this.#objects) return true
-    // An object argument may have an equal twin in two cases: it is a set element, or a copy of the model's own object.
+    // An object argument may equal another object without being identical to it. That happens if the argument is a set
+    // element, or a copy of one of the model's own objects.
     if (hasObjectArguments && (recorder.hasEqualElements.length > 0 || givenArguments.has(callee.parameters))) {
       return true
     }
@@ -162,8 +171,8 @@ export class CallAuditor {
   }
 
   /**
-   * Tests that the call that was just logged depends on neither insertion order nor object identity. The reads of the
-   * trials are added to the log.
+   * Tests that the last call depends on neither insertion order nor object identity. It runs *trials*: repetitions of
+   * the call on altered values. Their reads are added to the call's read log.
    *
    * @returns the call's result, or the result of a trial that was aborted (see `MemoizedCall.isPartial`).
    * @throws OrderDependent
@@ -177,8 +186,8 @@ export class CallAuditor {
     const further = tried?.further ?? []
     if (further.length > 0) this.#extended.add(tree)
     if (this.#extended.has(tree)) {
-      // Different calls get different trials, which may add different reads. A tree needs a consistent order of reads.
-      // So rebuild the log, starting with the reads that the tree already makes in this state.
+      // Rebuild the read log, starting with the reads that the tree already makes in this state. The tree needs the
+      // same order of reads from every call, but each call's trials may add different reads.
       const { recorder, trees } = this.#caller
       recorder.replay([...trees.path(tree, steps), ...recorder.log.filter((_, at) => at % 2 === 0), ...further])
     }

@@ -97,7 +97,7 @@ export class CallCache {
     return this.layout.orders.reordered !== undefined
   }
 
-  /** Creates the call context for an abstract model, which this model refines. */
+  /** Creates the call context for the abstract model of a refinement. */
   onBehalf(): CallContext {
     return {
       ...this.#context,
@@ -304,14 +304,14 @@ export class CallCache {
       // No repeat is needed if the purity check has just run, and an aborted call has no final result to compare.
       if (memoized.stats.purityChecks > purityChecks || memoized.isPartial?.(result) === true) return result
       if (!auditor.isRepetitionDue(memoized)) {
-        // The call was chosen for auditing only after its first run. Finding the model constants that it writes takes
-        // two watched runs, so run it once more.
+        // Run the function once more if the call was chosen for auditing only after its first run. The audit must watch
+        // two runs to find the model constants that the function writes.
         if (auditor.isSampled && !auditor.isReproduced) this.#repeatUncounted(memoized, result)
         return result
       }
-      // Skip the repetition if trials have reproduced the result, or if this is a review (`check/order-review.ts`) of a
-      // search that has already made it. Count it as a call anyway, because a review tracks its progress through the
-      // original search by the number of calls.
+      // Skip the repetition if the audit's trials have already reproduced the result. Also skip it in a review
+      // (`check/order-review.ts`), because the original search has repeated this call. Count a call anyway: a review
+      // measures its progress through the original search in calls.
       if (auditor.isReproduced || this.layout.orders.isReview) return this.run(memoized.callee, () => result)
       this.#assertRepeats(memoized, result)
       return result
@@ -349,8 +349,8 @@ export class CallCache {
     if (shouldAbandon(memoized, this.trees, { states: this.states, pathLength, memoryLimit: memory.limit })) {
       memoized.direct = true
       this.trees.forget(memoized.tree)
-      // The abandoned tree no longer holds this result. Cache it, because a pause would restart the current unit of
-      // work, which would then need the result again.
+      // Cache the result, which the abandoned tree no longer holds. A pause would restart the current unit of work, and
+      // the restarted unit would need the result again.
       this.#cacheResult(memoized, result)
     }
     return result

@@ -1,15 +1,17 @@
 /**
  * Decision trees, which memoise a user's function by the sequence of fields that it reads.
  *
- * Inner nodes are fields to read, and leaves are results (numbered from 0). Each call of the function adds one path;
- * from then on, the tree gives that result by integer look-ups. All trees of a model allocate chunks from one pool, and
- * the chunks of an abandoned tree are reused.
+ * An inner node reads a field, and a leaf holds the ID of a result. Each call of the function adds one path. From then
+ * on, the tree gives that result by integer look-ups.
+ *
+ * All trees of a model allocate chunks from one pool. The chunks of an abandoned tree are reused.
  *
  * A node is `[field, n, child₀, … childₙ₋₁]`. A child is 0 (not learned yet), the index of a node, or `−1 − result`.
  * The children for values from `n` on are stored in a hash table.
  *
- * A query of a set reads only the elements that have been discovered so far, and ends with a *mark*: a node with a
- * negative field and a single child. When another matching element is discovered, a read of it is inserted there.
+ * A query of a set can read only the elements that have been discovered so far. So the tree ends each query with a
+ * *mark*: a node with a negative field and a single child. When another matching element is discovered, a read of that
+ * element is inserted at the mark.
  *
  * @module
  */
@@ -63,15 +65,15 @@ interface Mark {
 /** The decision trees of one model, each identified by an integer ID. */
 export class DecisionTrees {
   /**
-   * A version number for structures derived from the trees. It increases when a tree gets its first path, when it is
-   * emptied, and when its {@link reads} or {@link readsOfZero} grow.
+   * A version number for structures derived from the trees. It increases when a tree gets its first path or is emptied.
+   * It also increases when a tree's {@link reads} or {@link readsOfZero} grow.
    */
   readSetVersion = 0
 
   /**
    * A version number for structures that copy nodes or results from the trees (see `step/joint-trees.ts`). It increases
    * when the read of a newly discovered set element is inserted into a tree. It also increases when a tree is emptied,
-   * since such reads are no longer inserted into that tree.
+   * because copies of its old nodes would miss any later insertion.
    */
   changes = 0
 
@@ -111,7 +113,10 @@ export class DecisionTrees {
    * these are the reads of its guard.
    */
   readonly #readsOfZero: Array<Set<number>> = []
-  /** Per query of a set or bag: the nodes at which it ends. Reads of newly discovered elements are inserted there. */
+  /**
+   * For each query of a set or bag, the tree nodes at which the query ends. Reads of newly discovered elements are
+   * inserted at these nodes.
+   */
   readonly #marks: Array<Array<Mark>> = []
   /** Per tree: the number of its *entries*. An entry is an item of `#marks` or of `#overflow`. */
   readonly #entriesOf: Array<number> = []
@@ -133,7 +138,8 @@ export class DecisionTrees {
     this.#pool = this.#memory.words(SMALLEST_POOL)
     this.#chunkLinks = this.#memory.words(SMALLEST_POOL / CHUNK)
     this.#overflow = new ChildTable(this.#memory)
-    // The recorder subscribed to new elements earlier, so it has already added this element to the matching queries.
+    // Insert a read of each new element into the trees whose queries match it. The recorder's listener runs before this
+    // one, so `query.fields` is already up to date.
     layout.onElement((_slot, field) => {
       recorder.queries.forEach((query, number) => {
         // `query.fields` is in order of discovery. So if the new element matches, its field is at the end of that
@@ -295,8 +301,8 @@ export class DecisionTrees {
   learn(tree: number, result: number, steps: boolean): void {
     assertInvariant(result >= 0, "a result is not negative, so that its leaf differs from a node")
     const { log } = this.#recorder
-    // The current position in the tree is an edge: the child of the node `from` for the value `by`. Node 0 stands for
-    // the parent of the root.
+    // The current position in the tree is an edge. `from` is its parent node, and `by` is the field value that selects
+    // the child. Node 0 stands for the parent of the root.
     let from = 0
     let by = 0
     /** Maps each read before the current log entry to its value. It is built lazily, since it is rarely needed. */
@@ -313,8 +319,9 @@ export class DecisionTrees {
       return logged < 0 || steps ? logged : logged >> 1
     }
     /**
-     * Follows the current edge, and skips nodes that repeat an earlier read. The log has each read only once, but a
-     * path may have it twice: the read of a new set element is inserted after every query that the element matches.
+     * Follows the current edge, and skips nodes that repeat an earlier read. A path may repeat a read, although the log
+     * never does. That happens if a new set element matches several queries, because its read is inserted after each of
+     * them.
      */
     const skip = (at: number, wanted?: number): number => {
       for (;;) {
@@ -333,7 +340,7 @@ export class DecisionTrees {
       const value = log[at + 1]
       const read = readAt(at)
       let node = skip(at, read)
-      // An earlier call returned after these reads, but this one has made more.
+      // An earlier call returned after the same reads, but this call went on reading.
       if (node < 0) throw new Inconsistent()
       if (node === 0) {
         node = logged < 0 ? this.#addMark(tree, logged, steps) : this.#addNode(tree, logged, steps)
@@ -440,7 +447,7 @@ export class DecisionTrees {
     else {
       const bytes = this.#overflow.set(node, value, child)
       this.#charge(tree, bytes)
-      // Overwriting an existing child takes no bytes, and adds no entry.
+      // Count an entry only if the child is new. Overwriting an existing child takes no bytes.
       if (bytes > 0) this.#addEntry(tree)
     }
   }

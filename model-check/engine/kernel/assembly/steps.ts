@@ -9,8 +9,8 @@ import { gathered, recordOf, results, walk } from "./look-ups"
 
 /**
  * Skips the steps that are known to satisfy the step predicates, and returns the index of the first other step.
- * `tables` has one look-up table per outcome and group of predicates. Each table is indexed by bits of the source
- * state.
+ * `tables` caches the known results, in one table per outcome and group of predicates. A table's index is made of bits
+ * of the source state.
  */
 export function firstUnknownStep(
   search: Search,
@@ -64,8 +64,8 @@ export function firstUnknownRefined(
     const step = steps.get(outcome)
     if (changetype<usize>(step) == usize(INVISIBLE_STEP)) continue
     const vector = recordOf(search, search.parents[index]).from(HEADER)
-    // Skip the step if the cache already knows that it is allowed. Up to 16 abstract steps share one cache table, and
-    // each step owns one bit of every entry.
+    // Skip a step that is cached as allowed. Up to 16 abstract steps share one cache table. Each step owns one bit of
+    // every entry, and a set bit means "allowed".
     if (step.bit != 0) {
       if (step.cells != cells || search.parents[index] != record) {
         cells = step.cells
@@ -106,7 +106,8 @@ export function dropRecent(search: Search, halves: Words, buckets: i32, count: i
     const differs = (bucket[0] ^ saltedLo) | (bucket[1] ^ saltedHi)
     bucket[0] = saltedLo
     bucket[1] = saltedHi
-    // Copy unconditionally, and advance only past a new successor. A branch here would be unpredictable.
+    // Copy every successor, but advance `remaining` only if it is new. This avoids a branch that the CPU could not
+    // predict.
     lo[remaining] = nextLo
     hi[remaining] = nextHi
     instances[remaining] = instances[index]

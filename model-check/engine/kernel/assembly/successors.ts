@@ -102,7 +102,7 @@ function gatedOutcome(search: Search, table: TransitionTable, instance: i32, cop
   const cell = row == 0 ? 0 : tables.cells[row + tables.columnOf[instance]]
   if (cell > 0) return cell - 1
   const outcome = walk(search.trees, table.roots[instance], search.layout, vector)
-  // The outcome was not cached. If the cache could hold it, leave the state to JavaScript, which will store it.
+  // Only JavaScript fills the cache. So if this outcome is cacheable, leave the state to JavaScript.
   return row != 0 && (outcome == DISABLED || tables.isWhole[instance] != 0) ? UNKNOWN : outcome
 }
 
@@ -123,8 +123,8 @@ function noteGated(search: Search, table: TransitionTable, count: i32, vector: W
     const present = vector[word] & gates.masks[word]
     if (present == 0) continue
     let open = tables.alwaysOpen[word]
-    // Find the elements that may enable an instance. Each outcome table has a cached bit mask of those elements, per
-    // vector word. Words that were added after the tables were built have no mask.
+    // Select the set elements in this vector word that may enable an instance. Each table of outcomes caches them as a
+    // bit mask. A word has no mask if it was added after the tables were built.
     if (word < tables.stride) {
       for (let number = 1; number <= last; number++) open |= tables.cells[entered[number] + word]
     }
@@ -206,7 +206,7 @@ function listClusters(search: Search, clusters: List<Cluster>, number: i32): boo
 
 /**
  * Adds the successor of each step to the batch. `steps` holds pairs of an action instance and its outcome. Returns
- * false if an outcome is not in the heap yet, or if a bag element reaches a count that it has never had.
+ * false if an outcome is not in the heap yet, or if a bag element reaches a count that the search has not seen for it.
  */
 function listNoted(search: Search, steps: Words, count: i32, outcomes: ByOutcome<Outcome>, number: i32): bool {
   const record = recordOf(search, number)
@@ -329,7 +329,10 @@ export function list(
   return number
 }
 
-/** Lists the steps of an expanded state again, and counts nothing. Returns false if JavaScript must do it. */
+/**
+ * Lists the steps of an expanded state again, without adding to the search's statistics. Returns false if JavaScript
+ * must do it.
+ */
 function relistRecord(
   search: Search,
   table: TransitionTable,
