@@ -23,8 +23,8 @@ export const COUNT_BITS = 2
  */
 export const MAX_INLINE_CHILDREN = 16
 /**
- * A decision tree has a *high miss rate* if it has more than this many paths per state. The engine may then *abandon*
- * the tree: it drops the tree, and calls the function directly.
+ * A decision tree has a *high miss rate* if its misses per explored state exceed this ratio. The engine may then
+ * *abandon* the tree: it drops the tree, and calls the function directly.
  */
 export const MAX_MISS_RATE = 3 / 4
 /**
@@ -33,16 +33,18 @@ export const MAX_MISS_RATE = 3 / 4
  */
 export const FEW_BYTES = 2 ** 20
 /**
- * A decision tree path that reads the whole state is never reused. A tree is abandoned if it has more than this many
- * such paths, and most states have added such a path. Refinement checking also slows its learning after this many long
- * paths (see `LEARN_EVERY`).
+ * A decision tree path is *full* if it reads the whole state, and so is never reused. A tree is abandoned if it has
+ * more than this many full paths, and most states have added one.
+ *
+ * Refinement checking uses the same limit for its long paths. Beyond it, new paths are added less often
+ * (`LEARN_EVERY`).
  */
 export const FEW_FULL_PATHS = 1_024
 /** A path of a decision tree is *long* if it has more reads than this. */
 export const LONG_PATH = 64
 /**
- * Stops decision trees that keep growing long paths. A tree with a high miss rate and more than this many paths is
- * abandoned as soon as it gets a path with more than `LONG_PATH` reads.
+ * A decision tree with a high miss rate is abandoned when it gets a long path (see `LONG_PATH`). A tree with at most
+ * this many paths is exempt, because every new tree starts with misses.
  */
 export const LONG_PATHS = 16
 /** A tree of more bytes than this is always abandoned. */
@@ -107,9 +109,9 @@ export const STABLE_MAX = 4_096
  */
 export const MAX_VISITS = 2 ** 30
 /**
- * Delays the rebuild of the transition tables in models with very many action instances. An instance is *ungated* if it
- * takes no element of a set or bag as an argument. Each one adds about one state expansion to the cost of a rebuild. So
- * the rebuild waits at least one state for each ungated instance beyond this many.
+ * Delays the rebuild of the transition tables in models with very many *ungated* action instances. Those are instances
+ * that take no element of a set or bag as an argument. Each adds about one state expansion to the cost of a rebuild. So
+ * with `n` of them, the rebuild waits for at least `n - FEW_UNGATED` states.
  */
 export const FEW_UNGATED = 1_024
 /**
@@ -129,14 +131,15 @@ export const GROUPED_INSTANCES = 256
  */
 export const SMALLEST_GROUP = 4
 /**
- * Action instances are evaluated in groups, and each state may split a group differently. To bound memory, an instance
- * takes part in at most this many splits on average. Beyond that, instances are evaluated individually.
+ * Bounds the memory for evaluating action instances in groups. A group splits when the action reads an argument, and
+ * each state may cause different splits. An instance takes part in at most this many splits on average. Beyond that,
+ * instances are evaluated individually.
  */
 export const MAX_SPLITS = 32
 
 /**
- * An *outcome table* caches the results of action instances that read the same fields. The values of these fields
- * select a row, and have at most this many bits in total.
+ * The maximum width of an outcome table's key, in bits. An *outcome table* caches the results of action instances that
+ * read the same fields. Its key consists of the values of those fields.
  */
 export const OUTCOME_BITS = 31
 /** A look-up table of step predicates is indexed by fields of at most this many bits in total. */
@@ -146,8 +149,8 @@ export const GROUP_BITS = 12
 /** A look-up table of a refinement's allowed steps is indexed by fields of at most this many bits in total. */
 export const TABULATED_BITS = 20
 /**
- * An outcome table caches the results of several action instances, indexed by the fields that they read. A further
- * field may join the index if enough instances read it. For example, 4 requires a quarter of them.
+ * An outcome table caches the results of several action instances, keyed by the fields that they read. A field that
+ * only some of the instances read may join the key, if at least one instance in this many reads it.
  */
 export const INSTANCES_PER_READER = 4
 /** The maximum number of outcome tables. It is small, because every table is consulted in every state. */
@@ -174,8 +177,8 @@ export const MAX_FIELD_SETS = 1_024
 export const LOOK_BACK = 8
 
 /**
- * A *joint tree* merges the decision trees of many action instances. Stale joint trees are not rebuilt immediately,
- * because the decision trees may change again. The rebuild waits this many look-ups per discarded branch.
+ * Delays the rebuild of stale joint trees, because their decision trees may change again. A *joint tree* merges the
+ * decision trees of many action instances. The delay is this many look-ups for each branch that must be rebuilt.
  */
 export const REST = 1
 /** Caps the total size of the joint trees, in 32-bit words. A joint tree merges many decision trees. */
@@ -220,7 +223,10 @@ export const EXACT_PAGE = 1 << 14
  * little.
  */
 export const TRACE_CHUNK_LOG2 = 12
-/** A chunk of `threads/vector-store.ts` holds `2 ** VECTOR_CHUNK_LOG2` vectors. It must fit two scratch vectors. */
+/**
+ * The binary logarithm of the number of vectors in a chunk of `threads/vector-store.ts`. It must be at least 1, so that
+ * two scratch vectors fit in one chunk.
+ */
 export const VECTOR_CHUNK_LOG2 = 12
 /** The choice of a deterministic counterexample (`canonical-paths.ts`) can pause after rebuilding this many states. */
 export const REBUILD_WORK = 1_024
@@ -248,7 +254,10 @@ export const SIGNATURE_CACHE = 1 << 16
 export const DELTA_CACHE = 1 << 17
 /** The symmetry check (`equivariance.ts`) memoises function calls in a trie of their reads. This is its node limit. */
 export const MEMOISED_RUNS = 1 << 20
-/** The symmetry check's cache of calls may take this share of the memory limit. So may the cache of handler results. */
+/**
+ * The share of the memory limit that each of two caches may use: the call cache of the symmetry check, and the cache of
+ * handler results.
+ */
 export const MEMOISED_SHARE = 1 / 16
 /**
  * In the symmetry check's trie of function evaluations, this many children of a node are kept in a linked list, which
@@ -261,13 +270,13 @@ export const LISTED_CHILDREN = 8
  */
 export const FEW_NAMES = 3
 /**
- * Symmetry reduction caches how the fingerprint changes when the symmetric names in one field's value are replaced. If
- * there are at most this many ways to replace those names, the cache is an array. Otherwise it is a map.
+ * Chooses between an array and a map for a cache of symmetry reduction. The cache records how renaming the symmetric
+ * names in a value changes the fingerprint. A value with at most this many possible renamings gets an array.
  */
 export const DENSE_IMAGES = 1_024
 /**
- * Symmetry reduction encodes permutations as integers, to use them as cache keys. That cache is off unless the number
- * of possible codes is below this.
+ * Symmetry reduction caches how each permutation changes a fingerprint, keyed by an integer code of the permutation.
+ * The cache is off if the model has this many possible codes or more.
  */
 export const MAX_PERMUTATION_CODE = 2 ** 31
 /** The maximum number of strings for which symmetry reduction caches the positions of the symmetric names. */
@@ -275,8 +284,9 @@ export const SPLIT_TEXTS = 2 ** 14
 /** The positions of symmetric names are cached only for strings of at most this length. */
 export const SPLIT_LENGTH = 200
 /**
- * A view normalises a value by subtracting an amount from each counter in it. The result is cached, with the amounts as
- * the key. Amounts below this radix become the digits of a numeric key. A larger amount needs a string key.
+ * The radix of the keys in a view's cache. A view subtracts an offset from each counter in a value, and caches the
+ * result by those offsets. Each offset is one digit of a numeric key. An offset too large for a digit needs a string
+ * key.
  */
 export const VIEW_RADIX = 64
 
@@ -319,12 +329,13 @@ export const FIRST_PREFIX = 256
  */
 export const PREFIX_GROWTH = 4
 /**
- * When a safety search and a liveness search take turns, the safety search gets about this many times as many states.
+ * A safety search and a liveness search may take turns. The safety search then explores about this many states for each
+ * state of the liveness search.
  */
 export const LIVENESS_LAG = 8
 /**
- * A check for fair cycles explores from the states where a violation could start, this many at a time. It reaches most
- * of the other such states on the way.
+ * A check for fair cycles explores from *entry states*, where a violation could start. It starts from this many at a
+ * time. Most other entry states are reached on the way, and need no start of their own.
  */
 export const ENTRY_BATCH = 64
 /**
@@ -416,7 +427,7 @@ export const FIRST_RETRY_DEPTH = 16
 
 // The following sizes are passed to searches as arguments, so that a test can override them in other threads too.
 
-/** Other threads join a search at this many states. */
+/** Other threads join a search once it has found this many states. */
 const WORTH_THREADS = 500_000
 /**
  * The sizes of a parallel search; `Sizes` in `threads/shared-memory.ts` describes each. `maxLog2` gives the shared
@@ -439,9 +450,12 @@ export const THREAD_SIZES = {
  */
 export const CLUSTER_SIZES = { page: 2 ** 15, batch: 2 ** 19, transferSize: [2 ** 10, 2 ** 16] as const, rest: 10 }
 /**
- * Decides when a liveness check starts its *safety phase*: a second search with features that liveness rules out. A
- * phase with a reduction starts once the liveness search has `headStart` states. A phase that only adds threads starts
- * after a cycle check, once at least `alone` states are known and at least `width` are queued.
+ * Decides when a liveness check starts its *safety phase*. That is a second search, which checks only safety, and so
+ * can use features that liveness rules out.
+ *
+ * If the safety phase uses a reduction, it starts once the liveness search has `headStart` states. If it only adds
+ * threads, it starts after a cycle check, provided that at least `alone` states are known and at least `width` are
+ * queued.
  */
 export const PHASE_SIZES = { headStart: 2 ** 12, alone: WORTH_THREADS, width: 2 ** 14, firstCheck: FIRST_CHECK }
 
@@ -459,8 +473,8 @@ export const AUDITED_STEPS = 2 ** 18
 /** The *probe* is a short search that compares two copies of a model. It visits at most this many states. */
 export const PROBE_STATES = 2_048
 /**
- * The probe (see `PROBE_STATES`) becomes a beam search once it has found an eighth of its states. It then keeps at most
- * this many new states from each batch.
+ * The beam width of the probe (see `PROBE_STATES`): the most new states that it keeps from each batch. The width
+ * applies only after the probe has found an eighth of its maximum number of states.
  */
 export const PROBE_BEAM = 8
 /** The probe (see `PROBE_STATES`) keeps no new states after this many calls of the model's functions. */
@@ -471,8 +485,8 @@ export const PROBE_CALLS = 20_000
  */
 export const VIEW_AUDIT_SHARE = 0.1
 /**
- * The audit of a view gets at least this budget to test that the view is sound. A transition costs a fixed number of
- * units, plus one for each slot of the state.
+ * The minimum budget of the search that tests whether a view is sound. The budget counts units of work. Each transition
+ * costs a fixed number of units, plus one per slot of the state.
  */
 export const VIEW_AUDIT_MIN = 60_000
 /** The maximum budget of the search that tests whether a view is sound, in the units of `VIEW_AUDIT_MIN`. */
@@ -480,14 +494,11 @@ export const VIEW_AUDIT_MAX = 1_000_000
 /** The maximum length of a random walk in a view's audit. */
 export const VIEW_AUDIT_DEPTH = 1_000
 /**
- * Once an insertion order is found to vary, the search is repeated, to test whether earlier calls depended on that
- * order (`order-review.ts`). The repetition visits at most this many states.
+ * Limits the *order review* to this many states (`order-review.ts`). The review repeats a search that has seen the same
+ * keys in two insertion orders. It tests whether the calls before that discovery depended on the order.
  */
 export const REVIEWED_STATES = 2 ** 20
-/**
- * Once an insertion order is found to vary, random walks are repeated, to test whether earlier calls depended on that
- * order. The repetition makes at most this many calls of the model's functions.
- */
+/** Limits the order review of random walks (see `REVIEWED_STATES`) to this many calls of the model's functions. */
 export const REVIEWED_WALK_CALLS = 2 ** 12
 /**
  * If a function is suspected of depending on object identity (`identity-audit.ts`), a second search on plain objects
@@ -495,26 +506,28 @@ export const REVIEWED_WALK_CALLS = 2 ** 12
  */
 export const PLAIN_BUDGET = 2 ** 18
 /**
- * A second search on plain objects tests whether a model depends on object identity. If no function is under suspicion,
- * that search may make only this many calls of the model's functions.
+ * Replaces `PLAIN_BUDGET` if no function is suspected, but the identity audit has a gap. A gap arises when the audit
+ * discovers a constant object of the model late, after it has audited calls that read an equal value.
  */
 export const UNSUSPECTED_PLAIN_BUDGET = 2 ** 11
 /** To infer which names are symmetric, the engine tests pairs of names. It tests at most this many pairs. */
 export const PAIR_BUDGET = 64
 /**
- * The search removes messages that it believes to be dead, and must start a new round if one turns out to be live.
- * Before that, it continues as a beam search, the *scout*, to learn more about which messages are dead. The scout keeps
- * every state that extends its tables of dead messages, and one in this many of the others.
+ * The *scout* is a beam search that learns which messages are dead. It keeps each state that adds to that knowledge,
+ * and one in this many of the other states.
+ *
+ * The scout runs when a message was removed as dead, but turns out to be live. The search must then start a new round,
+ * and the scout lets it learn more first.
  */
 export const SCOUT_SAMPLE = 4
-/** The scout (see `SCOUT_SAMPLE`) stops at `SCOUT_GROWTH * n + SCOUT_STATES` states if it started at `n` states. */
+/** The scout (see `SCOUT_SAMPLE`) stops once the number of states has grown by this factor, plus `SCOUT_STATES`. */
 export const SCOUT_GROWTH = 16
 /** The scout (see `SCOUT_SAMPLE`) may find this many states on top of those that `SCOUT_GROWTH` allows. */
 export const SCOUT_STATES = 2 ** 15
 /**
- * The scout (see `SCOUT_SAMPLE`) drops states only while its queue is long: more than this fraction of all states in
- * earlier rounds. If it always dropped states, it could die out within a few levels. Each round would then get only a
- * little further than the last.
+ * The scout (see `SCOUT_SAMPLE`) drops states only while its queue exceeds this fraction of the states of all earlier
+ * rounds. With a shorter queue, dropping states could end the scout within a few levels. Each round would then get only
+ * a little further than the last.
  */
 export const SCOUT_BEAM = 1 / 128
 /**

@@ -21,7 +21,7 @@ export const Word = {
   ending: 5,
   /** The number of distinct states. */
   distinct: 6,
-  /** The number of occupied or reserved cells in the fingerprint table. */
+  /** The number of occupied or reserved entries in the hash table of fingerprints. */
   taken: 7,
   /** The base-2 logarithm of the capacity of the fingerprint table. */
   log2: 8,
@@ -65,8 +65,8 @@ const FIGURES = 5
 export const MAX_THREADS = 32
 
 /**
- * The capacity of the table in `shared-decisions.ts`. That table needs one entry for each key under which a state
- * stores lists of symmetric names.
+ * The maximum number of decisions that threads can share (`shared-decisions.ts`). A decision says whether symmetry
+ * reduction treats the lists of names under one key of the state as sets.
  */
 const MAX_DECISIONS = 2 ** 12
 
@@ -78,8 +78,8 @@ export interface SharedMemory {
   readonly words: Int32Array<SharedArrayBuffer>
   readonly figures: Float64Array<SharedArrayBuffer>
   /**
-   * Holds one number: how many more bytes the fingerprint table may take. It allows for the memory that other searches
-   * in this process use.
+   * Holds one number: the bytes by which the fingerprint table may still grow. The memory of other searches in this
+   * process is already deducted.
    */
   readonly room: Float64Array<SharedArrayBuffer>
   /** For symmetry reduction: which lists of symmetric names are treated as sets. See `shared-decisions.ts`. */
@@ -143,7 +143,10 @@ export interface Sizes {
   readonly maxLog2: number
   /** The size of each thread's transfer buffer, in bytes. It uses no physical memory until it is written. */
   readonly transfer: number
-  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
+  /**
+   * Sets the pause between checkpoints, in seconds. Slow writes lengthen the pause: after a checkpoint that took `t`
+   * seconds to write, it is `rest · (1 + t)`.
+   */
   readonly rest: number
   /**
    * The number of states that a thread expands before it starts its kernel. Default: as in a single-threaded search.
@@ -153,7 +156,7 @@ export interface Sizes {
    * How many states each thread explores to verify that it has the same model (`probe.ts`). Default: `PROBE_STATES`.
    */
   readonly probe?: number
-  /** Sizes the sample of states that a resumed search audits. See `AUDITED`, which is the default. */
+  /** A resumed search audits this many of the checkpoint's first states, and some later ones. Default: `AUDITED`. */
   readonly audit?: number
 }
 

@@ -130,7 +130,7 @@ export class SharedSet implements VisitedSet {
     }
   }
 
-  /** Ends the access that `#enter` started: gives back the unused cells, and allows resizing again. */
+  /** Undoes `#enter`: releases the reserved entries that were not filled, and lets the hash table be resized again. */
   #leave(unused: number): void {
     const { words } = this.#shared
     Atomics.sub(words, Word.taken, unused)

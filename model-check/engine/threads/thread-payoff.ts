@@ -23,8 +23,8 @@ export interface LevelSample {
 const STARTUP_SECONDS = 1.5
 
 /**
- * A second thread saves about a third of the remaining time. So it pays off if the remaining time is at least this many
- * times its start-up time. Start-up includes filling the call cache.
+ * A second thread pays off if the remaining time is at least this multiple of the thread's start-up time. The reason is
+ * that the thread saves about a third of the remaining time. Start-up includes filling the call cache.
  */
 const BREAK_EVEN = 3
 
@@ -76,8 +76,8 @@ export const repaysLearning = (samples: ReadonlyArray<LevelSample>, expected?: n
   )
   // Use the fastest recent rate, because garbage collection and table resizing distort the slower ones.
   const perState = Math.min(...rates.slice(-1 - WINDOW))
-  // Assume that a new thread needs as long to fill its call cache as this thread did. To estimate that, subtract from
-  // the elapsed time what the same states would take at the current rate.
+  // Assume that a new thread needs as long to fill its call cache as this thread did. That time is the elapsed time,
+  // minus the time that the expanded states would have needed at the current speed.
   const learning = STARTUP_SECONDS + Math.max(0, last.seconds - perState * (last.expanded - first.expanded))
   if (last.seconds >= PATIENCE * learning) return true
   const total = expected ?? Math.min(projectedStates(samples), MAX_GROWTH * last.found)

@@ -45,8 +45,8 @@ const nameOf = (value: unknown): string | undefined =>
   typeof value === "object" && Object.prototype.toString.call(value) === "[object String]" ? String(value) : undefined
 
 /**
- * Copies plain data, applying `part` to each child. Returns a primitive or a date as it is, and `undefined` for a class
- * instance.
+ * Copies plain data, and converts each child with the function `part`. A primitive or a date is returned unchanged.
+ * Returns `undefined` for a class instance.
  */
 const mapChildren = (value: unknown, part: (value: unknown) => unknown): unknown => {
   if (typeof value !== "object" || value === null || value instanceof Date) return value

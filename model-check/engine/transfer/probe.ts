@@ -4,8 +4,10 @@
  * over.
  *
  * The probe is a deterministic beam search. At first it keeps every state that it finds. Later it keeps only a few
- * states per batch, so that it also reaches deep states. It hashes every successor, every read of every function, and
- * the properties that are decided. The digest depends on the engine's version, so it is never stored.
+ * states per batch, so that it also reaches deep states.
+ *
+ * The hash covers every successor, every read by a function of the model, and the properties that are decided. It
+ * depends on the engine's version, so it is never stored.
  *
  * @module
  */

@@ -64,7 +64,7 @@ export const pack = (layout: Layout, pages: ReadonlyArray<Page>, from: number): 
     records.set(words.subarray(0, count * stride), end)
     end += count * stride
   }
-  /** The bitwise OR of all records. It gives an upper bound for each field. */
+  /** The bitwise OR of all state vectors in the batch. It gives an upper bound on the value of each field. */
   const bits = new Int32Array(stride)
   for (let at = 0; at < end; at += stride) {
     for (let word = HEADER; word < stride; word++) bits[word] |= records[at + word]
@@ -131,7 +131,8 @@ const translation = (layout: Layout, { fields, hasInstances }: StateTransfer): T
     const { element, slot, values } = sent
     const received = (value: unknown) => hasInstances ? revived(value, layout.slots[slot]) : value
     const field = element === undefined ? layout.valueField[slot] : layout.element(slot, received(element.it))
-    // A bag's counts need no translation. But the local field may be too narrow for the largest one, so widen it.
+    // Widen the local field of a bag element, so that it can hold the largest count received. The counts themselves
+    // need no translation.
     if (element !== undefined && layout.slots[slot]?.kind === "bag") layout.count(field, element.most)
     return {
       sent,

@@ -1,12 +1,13 @@
 /**
  * The default fuzzer, which mixes two kinds of walks. *Guided* walks use coverage and memoise the model's calls
- * (`fuzzer.ts`). *Direct* walks run on plain values (`direct-walker.ts`), and are added while memoisation does not pay.
+ * (`fuzzer.ts`). *Direct* walks run on plain values (`direct-walker.ts`). The fuzzer adds direct walks while cache
+ * misses are frequent.
  *
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * The fuzzer reads no clock to choose the kind of walk, so a seed always gives the same walks. It counts new action
- * results rather than calls, because audits add calls. So `check/order-review.ts` can repeat the same walks with
+ * A seed always gives the same walks, because the fuzzer counts cache misses instead of reading a clock. A miss is a
+ * new action result, not a call, because audits add calls. So `check/order-review.ts` can repeat the same walks with
  * different audits.
  *
  * @module
@@ -25,8 +26,8 @@ import type { WalkerOptions } from "./walker.ts"
  */
 const TOLERATED_MISS_RATE = 0.35
 /**
- * Every cache starts empty, so the fuzzer forgives this many extra misses before it makes any direct walk. A short run
- * therefore makes only guided walks.
+ * The fuzzer makes no direct walk until it has seen this many cache misses beyond the tolerated rate. Early misses are
+ * normal, because every cache starts empty. So a short run makes only guided walks.
  */
 const WARM_UP_MISSES = 300
 /**
@@ -76,13 +77,15 @@ export class AdaptiveFuzzer {
       const walk = this.profiles.walk(draw(seed, index, 2 ** 32), depth, isOpen)
       this.#credit -= depth
       if (walk.length === depth || (walk.violation !== undefined && isOpen(walk.violation.property))) return walk
-      // The direct walk ended early, so the model is probably bounded, and memoisation will pay off. Replace the walk
-      // with a guided one. If all behaviours are shorter than `depth`, the run thus loses none of its guided walks.
+      // Discard the direct walk, and make a guided one instead. The direct walk ended early, so the model is probably
+      // bounded, and memoisation will pay off. If all behaviours are shorter than `depth`, the run thus makes as many
+      // guided walks as it would without direct walks.
       this.#credit = 0
     }
     const { outcomes } = this.#walkers.next().transitions
     const known = outcomes.length
-    // Seed a guided walk by its own counter, not by `index`. It then gets the same seed as with the scheduler `swarm`.
+    // Derive the seed from the count of guided walks, not from `index`. The nth guided walk then has the same seed as
+    // under the `swarm` scheduler.
     const walk = this.#guided.guided(draw(seed, this.#guidedWalks++, 2 ** 32), depth)
     // Raise the budget for direct walks only once every `reachable` property has a witness. A test may require these
     // witnesses, and guided walks find rare ones sooner.

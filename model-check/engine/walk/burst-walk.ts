@@ -1,12 +1,14 @@
 /**
  * Coverage-guided walks in {@link Bursts}, for systems of many replicas.
  *
- * A walk continues from the end of an earlier burst, and adds a few more bursts. The end of a burst is saved if it is
- * the shortest known way to some *feature*, counted in bursts.
+ * A walk continues from the end of an earlier burst, and adds a few more bursts. Coverage is measured in *features*.
+ * For each feature, the walk that reaches it in the fewest bursts is saved.
  *
  * There are two kinds of features (`counting-abstraction.ts`). A *pair* is two abstract facts that hold in one state. A
- * *change* is the effect of a fault and its recovery on a process's state. Pairs alone would miss some recoveries. For
- * example, a replica that restarts in the protocol's first view looks as if it had never left that view.
+ * *change* describes how a process's state differs after a fault and its recovery.
+ *
+ * Changes are needed because pairs miss some recoveries. For example, a replica that restarts in the protocol's first
+ * view looks as if it had never left that view.
  *
  * @module
  */
@@ -59,8 +61,8 @@ export class BurstWalker {
   readonly #burstsOf = perWalker(({ transitions }) => new Bursts(transitions))
   readonly #abstractionOf = perWalker(({ transitions }) => new CountingAbstraction(transitions.layout))
   /**
-   * Coverage has two archives, each of which gets half of the walks. In a single archive, the thousands of pairs of
-   * facts would crowd out the few dozen changes that faults cause.
+   * The two kinds of coverage features have separate archives, and each archive starts half of the walks. Otherwise the
+   * thousands of pairs of facts would crowd out the few dozen state changes that faults cause.
    */
   readonly #pairs = new NoveltyArchive<End>()
   readonly #changes = new NoveltyArchive<End>()

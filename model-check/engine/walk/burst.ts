@@ -92,7 +92,7 @@ export interface Burst {
   readonly kind: Kind
   /** Whether the burst is a fault with all its consequences: a crash, the restart, and the recovery. */
   readonly isWholeFault: boolean
-  /** Uses a random number to choose the next step; -1 if the burst is over. */
+  /** Returns the burst's next action instance, selected by the random `choice`. Returns -1 if the burst is over. */
   readonly next: (point: ChoicePoint, choice: number) => number
 }
 
@@ -112,8 +112,8 @@ export class Bursts {
   }
 
   /**
-   * Uses a random number to start a burst, unless no step is enabled. All actions are equally likely to start it,
-   * however many instances they have.
+   * Starts a random burst, which `choice` determines. Returns `undefined` if no step is enabled. All actions are
+   * equally likely to start the burst, however many instances they have.
    *
    * @param last - the previous step, or -1.
    * @param former - the previous burst, if known. If only one process ran in that burst, the new burst is more likely

@@ -54,7 +54,10 @@ export const changes = (before: AbstractState, now: AbstractState): ReadonlyArra
     return is === was ? [] : [draw(was, is, HASHES)]
   })
 
-/** The hash of a value without its details. `isSingle` is false if the value comes from a set, bag, list or channel. */
+/**
+ * A hash of a value that ignores digits and deeply nested parts. `isSingle` is false if the value comes from a set,
+ * bag, list or channel.
+ */
 interface AbstractValue {
   readonly hash: number
   readonly isSingle: boolean
@@ -108,8 +111,8 @@ export class CountingAbstraction {
     const { kind, name, place } = layout.slots[layout.slotOf[field]]
     if (place === "length" || (kind !== "value" && number === 0)) return null
     const value = kind === "value" ? layout.value(field, number) : layout.elementOf(field)
-    // Abstract an array by its first item only, such as the first message of a channel. This also covers a position of
-    // a list, which is stored as an array of at most one item.
+    // Abstract an array by its first item only, such as the first message of a channel. The same code handles lists,
+    // because each position of a list is stored as an array of at most one item.
     const isSingle = kind === "value" && !Array.isArray(value)
     const shown: ReadonlyArray<unknown> = kind === "value" && Array.isArray(value) ? value : [value]
     return shown.length === 0

@@ -149,7 +149,9 @@ export class DirectState {
     })
   }
 
-  /** Returns the elements of a set or bag, oldest first. The current call does not become dependent on the slot. */
+  /**
+   * Returns the elements of a set or bag, oldest first. This read is not recorded as a dependency of the current call.
+   */
   elements(slot: number): Elements {
     return this.#current.values[slot] as Elements
   }
@@ -184,9 +186,9 @@ export class DirectState {
         hasChanged = true
       } else if (this.#slots[slot].kind === "value") reordered.push(slot)
     }
-    // Handle the slots whose new value equals the old one, except perhaps for insertion order. If the step changes
-    // another slot, keep the new order, as plain JavaScript would. Otherwise restore the old value, because the
-    // compiled model cannot replay a step that changes only an order.
+    // These slots got an equal value, which may differ in insertion order. Keep the new order if the step also changes
+    // another slot, as plain JavaScript would. Otherwise restore the old value, because the compiled model cannot
+    // replay a step that only reorders.
     for (const slot of reordered) {
       if (hasChanged) invalidate(readers[slot])
       else values[slot] = this.#previous.values[slot]

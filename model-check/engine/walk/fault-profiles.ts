@@ -46,9 +46,8 @@ export interface Profile extends Disturbances {
   /** The probability that a step ends a fault: a restart, or the healing of a partition. */
   readonly recovery: number
   /**
-   * The maximum number of steps in a phase, during which the network partition stays the same. It is also the maximum
-   * delay of a message. For a message that is blocked by a partition or missed by a broadcast, the delay starts when
-   * the phase ends.
+   * The maximum length of a phase and of a message delay, in steps. A phase is a period in which the network partition
+   * stays the same. If a partition or a faulty broadcast blocks a message, its delay starts at the end of the phase.
    */
   readonly span: number
   /** The number of undisturbed steps at the start. */

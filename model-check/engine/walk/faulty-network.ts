@@ -38,7 +38,7 @@ export class FaultyNetwork {
   /** Maps each delayed delivery to the time at which it is tried again. Time is counted in steps of the walk. */
   readonly #delayedUntil = new Map<DirectStep, number>()
   #isPartitioned: (link: Link) => boolean = NO_PARTITION
-  /** After this many steps of the walk, the next phase starts and chooses a new partition, or none. */
+  /** The length of the walk at which the current phase ends. Each phase chooses its own network partition, or none. */
   #phaseEnd = 0
   /** The sender of the message that was examined last. */
   #sender: string | undefined

@@ -21,7 +21,8 @@ export interface Goal {
 
 /**
  * Tracks which liveness goals a fuzzing run has met. A goal is *due* once its trigger (`after`) has held in a walk.
- * Without a trigger, it is always due. A property is *met* once a due goal holds, for any choice of arguments.
+ * Without a trigger, it is always due. A property is *met* once its goal holds while due. One choice of arguments is
+ * enough.
  */
 export class GoalCoverage {
   /** The properties whose goal was required, but false, in some state of a walk. */

@@ -6,8 +6,9 @@
  * saved, and later walks continue from there (Zalewski, *american fuzzy lop*; Ecoffet, Huizinga, Lehman, Stanley and
  * Clune, *First return, then explore*, Nature 590, 2021).
  *
- * As in the latter paper, novelty is measured in *cells*. Here a cell is a state without the elements of its sets and
- * bags, such as the messages of an unordered network. If those counted, almost every state would be new.
+ * A state counts as new only if its *cell* is new, as in the paper by Ecoffet and others. Here a cell is a state
+ * without the elements of its sets and bags, such as the messages of an unordered network. If those elements counted,
+ * almost every state would be new.
  *
  * @module
  */
@@ -197,8 +198,8 @@ export class GuidedWalker {
  * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts`
  * instead runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by
  * default.
- * @returns a function that makes a walk from `choices`: a swarm seed, and then one number per step. The walk has no
- *   more steps than that, including those that it replays. It depends on earlier walks, so use its `segments` to
+ * @returns a function that makes a walk from `choices`: a swarm seed, and then one integer per step. That also limits
+ *   the walk's length, including the steps that it replays. A walk depends on earlier walks, so use its `segments` to
  *   reproduce it. The function throws a ModelError if the model is invalid.
  * @throws a ModelError if an initial state is invalid.
  *

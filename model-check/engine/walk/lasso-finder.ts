@@ -5,10 +5,11 @@
  * no fair step is enabled, can stop there. Either is a counterexample only if it is fair, and is not caused by a bound
  * of the model. A walk that merely takes long proves nothing, and is never reported.
  *
- * The finder replays the walk up to three times. Each pass costs more than the previous pass, and runs only if the
- * previous pass found something. The first pass finds repeated and idle states, the second evaluates the properties'
- * predicates, and the third collects the fairness obligations. The finder only proposes lassos; `lasso-validation.ts`
- * confirms them by the definition.
+ * The finder replays the walk up to three times. The first pass finds repeated and idle states, the second evaluates
+ * the properties' predicates, and the third collects the fairness obligations. Each pass costs more than the previous
+ * pass, so it runs only if that pass found something.
+ *
+ * The finder only proposes lassos. `lasso-validation.ts` checks each against the definitions of fairness and liveness.
  *
  * @module
  */
@@ -43,7 +44,10 @@ export interface FoundLasso {
   readonly fairness?: ReadonlyArray<FairnessWitness>
 }
 
-/** A possible lasso. Any fair cycle violates `property` if it starts at position `from` or later, and ends at `end`. */
+/**
+ * A part of a walk that may contain the cycle of a counterexample. The cycle must start at position `from` or later,
+ * and end at `end`. If such a cycle is fair, it violates `property`.
+ */
 interface Candidate {
   readonly property: string
   readonly from: number
@@ -227,8 +231,9 @@ export class LassoFinder {
     end: number,
   ): number | undefined {
     if (records[end].enabled.size === 0) return end
-    // If the model has a view, treat strong fairness as weak, and leave the decision to `validateLasso`. Under a view,
-    // a step may fulfil an obligation by renaming it, which this quick filter cannot see.
+    // If the model has a view, treat strong fairness as weak, and leave the decision to `validateLasso`. A view can
+    // rename an obligation between two states, which may count as fulfilling it. This quick filter cannot see such a
+    // renaming.
     const isStrict = this.#model.numbers === undefined
     const met = new Set<number>()
     /** Counts how many states of the cycle enable each obligation. Fulfilled obligations are removed. */

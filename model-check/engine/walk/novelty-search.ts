@@ -20,7 +20,10 @@ const TOURNAMENT_SIZE = 8
 /** The maximum number of saved features. */
 const MAX_FEATURES = 2 ** 20
 
-/** The `round` arguments of `draw` with which `pick` chooses a distance. Its tournament uses all lower rounds. */
+/**
+ * The `round` arguments of `draw` for choosing a distance in `pick`. They start at `TOURNAMENT_SIZE`, because `pick`
+ * uses the lower rounds to draw features.
+ */
 const ROUND = { deepest: TOURNAMENT_SIZE, bursts: TOURNAMENT_SIZE + 1 }
 
 /** How far a position in a walk is from the start. Compare `bursts` first, which is at least 1, and then `steps`. */

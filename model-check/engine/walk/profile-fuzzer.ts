@@ -1,8 +1,8 @@
 /**
  * The fuzzer for long runs of large systems: independent direct walks, each under a random fault profile.
  *
- * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and replay numbers always
- * come from the compiled model, whichever scheduler made the walk.
+ * A walk that finds something is replayed on the compiled model. So verdicts, traces, errors and the choices for a
+ * replay always come from the compiled model, whichever scheduler made the walk.
  *
  * @module
  */

@@ -17,8 +17,8 @@ import { hashOf } from "./rendezvous.ts"
 const STABILIZE = "stabilize"
 const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
 /**
- * Each walk picks one of these rates per kind of input. The rate is the probability that the scheduler considers that
- * input when it chooses a step.
+ * Makes some kinds of input rare. Each walk picks one of these probabilities for each kind. When the scheduler tries an
+ * input, it admits that kind with this probability.
  */
 const INPUT_RATES = [1, 1, 0.2, 0.01]
 /** A crash is this many times likelier just after an input, because inputs are rare and start new work. */

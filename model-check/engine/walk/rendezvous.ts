@@ -6,10 +6,11 @@
  * and arguments, and the enabled step with the highest rank wins. So a choice tends to select the same step wherever
  * that step is enabled, and a walk shrinks well when choices are removed.
  *
- * The choices come in *segments*. The first entry of a segment is a *swarm seed*, which takes no step and makes some
- * actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012). The seed 0 makes all
- * actions equally likely. The bits of a seed above the lowest 32 make individual action instances rarer, which slows
- * down one process or one message.
+ * The choices come in *segments*. The first entry of a segment is a *swarm seed*, which takes no step.
+ *
+ * A swarm seed makes some actions rarer than others (Groce, Zhang, Eide, Chen and Regehr, *Swarm testing*, ISSTA 2012).
+ * The seed 0 makes all actions equally likely. The bits of a seed above the lowest 32 make individual action instances
+ * rarer, which slows down one process or one message.
  *
  * @module
  */
@@ -51,8 +52,8 @@ const RARER = 4
 const RAREST = 3
 
 /**
- * A swarm seed (the first number of a segment) packs two seeds. `seed % SLOW` makes some actions rarer. The quotient
- * `seed / SLOW` makes individual action instances rarer.
+ * Splits a swarm seed, the first entry of a segment, into two seeds. The remainder `seed % SLOW` makes some actions
+ * rarer. The quotient `seed / SLOW` makes individual action instances rarer.
  */
 export const SLOW = 2 ** 32
 
@@ -110,7 +111,7 @@ export class Rendezvous {
     let best = -1
     let highest = -Infinity
     for (const instance of open) {
-      // `uniform - 1` is a cheap upper bound on the rank, so instances that cannot win are skipped.
+      // Skip an instance that cannot win, without computing its rank. `uniform - 1` is a cheap upper bound on the rank.
       if (uniform(choice, hashes[instance]) - 1 <= highest) continue
       const rank = this.#rank(choice, instance)
       if (rank <= highest || !mayTake(instance)) continue
@@ -131,7 +132,8 @@ export class Rendezvous {
   }
 
   /**
-   * Finds the smallest choice for which `pick` returns this action instance. It evaluates nearly all other instances.
+   * Finds the smallest choice for which `pick` returns this action instance. That is costly, because nearly all other
+   * instances must be evaluated.
    */
   numberByPicks(instance: number, { isEnabled, open }: ChoicePoint): number {
     // Many choices are tried below. So remember which instances are enabled, to evaluate each instance only once.

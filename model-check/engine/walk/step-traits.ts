@@ -20,7 +20,10 @@ export const fieldOf = (parameters: Parameters, ...names: ReadonlyArray<string>)
     .flatMap((part) => names.map((name) => (Object(part) as Parameters)[name]))
     .find((value) => value !== undefined && value !== null)
 
-/** Reduces a value to its tags, words and booleans. For example, votes from `rm1` and `rm2` get the same result. */
+/**
+ * Summarises a value by its strings and booleans, ignoring all digits and numbers. For example, votes from `rm1` and
+ * `rm2` get the same summary.
+ */
 const kindOf = (value: unknown, depth: number): string => {
   if (typeof value === "string") return value.replace(/\d+/g, "")
   if (typeof value === "boolean") return String(value)

@@ -3,9 +3,11 @@
  * each with its own random settings.
  *
  * A uniform choice among the enabled steps rarely makes progress, since one of many faults or timeouts preempts every
- * round of messages. So each step first chooses its class (a fault, a timeout or an ordinary step) at the rates of the
- * phase, and then an instance of that class by the phase's weights. A phase may also hold steps back entirely: the
- * steps of some processes, the steps of some kinds, or the messages that were in flight when it started.
+ * round of messages. So the scheduler first chooses between a fault, a timeout and an ordinary step, at the phase's
+ * rates. Only then does it choose an action instance, by the phase's weights.
+ *
+ * A phase may also hold steps back entirely: the steps of some processes, the steps of some kinds, or the messages that
+ * were in flight when the phase started.
  *
  * @module
  */

@@ -55,7 +55,8 @@ export interface WalkOptions {
   /** Called before each call of a function of the model. */
   readonly onCall?: (callee: ModelCall) => void
   /**
-   * The places in the state where insertion order is known to vary. The search adds any that it finds.
+   * The places in the state where the same keys have been seen in different insertion orders. The search adds any
+   * further places that it finds.
    *
    * @internal
    */
@@ -81,7 +82,10 @@ export const validateWalks = (
 
 /** The number of steps that may be spent on shortening a witness or a counterexample. */
 const EFFORT = { example: 2_000, counterexample: Infinity }
-/** Replaces `EFFORT` if the `scheduler` option is `profiles`. It is lower, because those walks are slow to replay. */
+/**
+ * The number of steps that the `profiles` scheduler may spend on shortening a witness or a counterexample. The limits
+ * are lower than `EFFORT`, because its long walks are slow to replay.
+ */
 const LONG_WALK_EFFORT = { example: 300, counterexample: 20_000 }
 
 /** One fuzzing run. */
@@ -207,8 +211,8 @@ export class WalkSearch implements Search {
   }
 
   #auditRemarks(): ReadonlyArray<Remark> {
-    // Tell the user that direct walks skipped the audits. Touchstone's own configurations need no such remark: they are
-    // declared order-independent, and a test audits them.
+    // No remark is needed unless a direct walk skipped the audits. Touchstone's own configurations never need one: they
+    // are declared order-independent, and a test audits them.
     if (this.#direct === 0 || isOrderIndependent(this.#model)) return []
     const [direct, made] = [this.#direct, this.#made].map((walks) => walks.toLocaleString("en-US"))
     const text = `${direct} of ${made} walks skipped memoisation, and with it the audits of purity and insertion ` +
@@ -305,8 +309,8 @@ export class WalkSearch implements Search {
   }
 
   #replayOf(path: WalkPath, isDeadlock: boolean): ReadonlyArray<number> {
-    // The last argument saves calls of the model, but leaves the walker's cache in a different state. That would change
-    // later guided walks. So set it only for the `profiles` scheduler, whose walks do not depend on the cache.
+    // Set `isFrugal` only for the `profiles` scheduler, whose walks do not depend on the walker's cache. The flag saves
+    // calls of the model, but leaves the cache with different contents. That would change later guided walks.
     return this.#walkers.current.replayOf(path, isDeadlock, this.#options.scheduler === "profiles")
   }
 

@@ -37,7 +37,8 @@ export interface WalkerOptions {
   /** Called before each call of a function of the model. */
   readonly onCall?: ((callee: ModelCall) => void) | undefined
   /**
-   * The places in the state where insertion order is known to vary. The search adds any that it finds.
+   * The places in the state where the same keys have been seen in different insertion orders. The search adds any
+   * further places that it finds.
    *
    * @internal
    */
@@ -216,7 +217,7 @@ export class Walker {
    * Converts a path into the smallest choices that replay it, as one segment.
    *
    * @param isFrugal - finds the same choices with far fewer calls of the model. Never set it in a run with guided
-   *   walks. The cache would fill more slowly, and guided walks depend on when a full walker is replaced.
+   *   walks, because it would change them. They depend on when the walker's cache fills up, and this flag delays that.
    */
   numbers({ start, taken }: WalkPath, isFrugal = false): ReadonlyArray<number> {
     const rendezvous = this.#rendezvous
@@ -257,8 +258,8 @@ export class Walker {
         const outcome = this.#transitions.outcome(instance, words, base)
         if (outcome === DISABLED || !(this.#stutters || this.#changes(outcome, words, base))) continue
         next++
-        // Let `#chosen` stop at a deadlock even if the path leaves it by a fault, because a replay of the walk's
-        // choices would stop there. Otherwise shrinking could produce a path that cannot be replayed.
+        // By default, stop at a deadlock even if the path leaves it by a fault; `#chosen` checks for that. A replay of
+        // the walk's choices would stop there too. So shrinking cannot produce a path that fails to replay.
         return this.#passesDeadlocks ? { instance, kinds: CHANGE } : this.#chosen(instance, open, count, words, base)
       }
       return { instance: -1, kinds: this.#kinds(open, count, words, base) }
@@ -291,7 +292,8 @@ export class Walker {
     const { found } = this.#search
     const decided = found.size === 0 ? [] : this.#properties.filter(([name]) => found.has(name))
     const violations = decided.filter(([, { sought }]) => sought === "counterexample")
-    // If a step property and a property of the step's target state are both violated, report the step property.
+    // One step may violate a step property, and also lead to a state that violates another property. In that case,
+    // report the step property.
     const violated = violations.find(([name]) => (found.get(name) as Found).instance >= 0) ?? violations[0]
     const trace = (): Trace => this.#initial.path(start, taken)
     return {

@@ -9,13 +9,14 @@ import { RenewingWalker } from "./renewing-walker.ts"
 import type { Walk } from "./walk.ts"
 
 /**
- * Creates a pure function that turns numbers into a walk of a model. Use it to replay the numbers in a report, or to
- * supply your own. For fuzzing, prefer `behaviours` from `touchstone/fast-check`.
+ * Creates a pure function that turns *choices*, which are integers, into a walk of a model. Use it to replay the
+ * choices in a report, or to supply your own. For fuzzing, prefer `behaviours` from `touchstone/fast-check`.
  *
  * @param model - the model; it may be infinite.
- * @returns a function that makes a walk. The first number of each segment makes some actions rarer, and each further
- *   number takes a step. The very first number also chooses the initial state. The walk ends when the numbers run out,
- *   a property is violated, or no step changes the state. The function throws a ModelError if the model is invalid.
+ * @returns a function that makes a walk from lists of choices, called *segments*. The first choice of each segment
+ *   makes some actions rarer, and each further choice takes a step. The very first choice also selects the initial
+ *   state. The walk ends when the choices run out, a property is violated, or no step changes the state. The function
+ *   throws a ModelError if the model is invalid.
  * @throws a ModelError if an initial state is invalid.
  *
  * @example
