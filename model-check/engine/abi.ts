@@ -139,7 +139,10 @@ export const FOOTPRINT_END = 2
 export const FOOTPRINT_HEADER = 3
 /** The offset of the field's index in a footprint's entry for a message field. */
 export const MESSAGE_WRITE_FIELD = 0
-/** The offset of the written value in a footprint's entry for a message field. A negative value -n adds n copies. */
+/**
+ * The offset of the written value in a footprint's entry for a message field. A negative value adds to the field's
+ * count: for example, -2 adds two copies of the message.
+ */
 export const MESSAGE_WRITE_NUMBER = 1
 /** The offset of the sending process in a footprint's entry for a message field. */
 export const MESSAGE_WRITE_FROM = 2
@@ -167,9 +170,9 @@ export const STRUCTS = {
     /** An output for the liveness check. For each state in `page`, the kernel writes the kinds of the state's steps. */
     kinds: "Words",
     /**
-     * For each frontier record: an ID for the state's combination of liveness labels. The kernel's `dropRecent` mixes
-     * this ID into the cached fingerprints of the state's successors. So steps from differently labelled states are not
-     * dropped as duplicates.
+     * For each frontier state: an ID for its combination of liveness labels. `dropRecent` mixes this ID into the cached
+     * fingerprints of the state's successors. Two steps to the same state then count as duplicates only if their source
+     * states have the same labels.
      */
     classes: "Words",
     /** This field and the following ones are the parallel arrays of the batch in `step/successors.ts`. */
@@ -182,7 +185,7 @@ export const STRUCTS = {
   },
   /** The results of a kernel call, besides its return value. This struct lies at address 0 of the heap. */
   Results: {
-    /** If the call stopped because an outcome's data was missing from the heap, this is that outcome. Otherwise 0. */
+    /** The outcome whose data the kernel needed but did not find in its heap, or 0. The kernel stops at such a miss. */
     wanted: "i32",
     /** The number of successors in the batch or, after `build`, the number of states that were built. */
     count: "i32",
@@ -220,11 +223,11 @@ export const STRUCTS = {
      */
     joint: "JointTrees",
     /**
-     * Skips an action instance if its argument is a set element that the state lacks. Null if no instance has such a
-     * gate.
+     * Selects among the action instances that take a set element as an argument. An instance is skipped if the state
+     * lacks its element. Null if there are no such instances.
      */
     gates: "Gates",
-    /** Caches the outcomes of the action instances that `gates` selects. Null if no instance has a gate. */
+    /** Caches the outcomes of the action instances that take a set element as an argument. Null if there are none. */
     outcomes: "OutcomeTables",
     /** For each action instance: the root of its decision tree. */
     roots: "Words",
@@ -278,15 +281,20 @@ export const STRUCTS = {
     predicates: "List<i32>",
     /** The ranges of bits of the state vector that are concatenated to form the index into `cells`. */
     runs: "List<i32>",
-    /** An optional cache of results. A byte is 1 if no predicate decides its property in the states with that index. */
+    /**
+     * An optional cache with one byte for each value of the bits that `runs` selects from a state. The byte is 1 if no
+     * predicate decides its property in such a state.
+     */
     cells: "usize",
   },
   /** The cache of the steps that are known to satisfy all step predicates (`check/step-table.ts`). */
   StepTable: { groups: "List<List<i32>>", cellIndices: "Words" },
   /**
-   * A group of concrete steps that make the same writes to the fields that a refinement mapping reads
-   * (`check/refinement.ts`). The source state selects an entry of the look-up table `cells`. If `bit` is set in that
-   * entry, the abstract model is known to allow the group's steps. `bit` is 0 if the group has no table.
+   * A group of steps that a refinement mapping cannot tell apart, because they make the same writes to the fields that
+   * it reads (`check/refinement.ts`).
+   *
+   * `cells` is a cache indexed by the source state. If an entry has `bit` set, the abstract model is known to allow the
+   * group's steps from that state. `bit` is 0 if the group has no such cache.
    */
   AbstractStep: { root: "i32", bit: "i32", runs: "List<i32>", cells: "i32" },
   /**
@@ -309,9 +317,9 @@ export const STRUCTS = {
      */
     edges: "Children",
     /**
-     * The first of two look-ups that remove the dead messages from a field. The inputs are the receiver's local state
-     * and the field's key. The result is an input for `cleaned`, or `ALL_LIVE` if no message is dead. The local state
-     * is given as its ID + 1, because 0 marks an empty slot.
+     * Removing dead messages from a field takes two look-ups: first in this table, then in `cleaned`. This table maps
+     * the receiver's local state and the field's key to an input for `cleaned`, or to `ALL_LIVE` if no message is dead.
+     * The local state is given as its ID + 1, because 0 marks an empty slot.
      */
     received: "Children",
     /**

@@ -31,8 +31,8 @@ export class AllowedSteps {
   }
 
   /**
-   * Allocates an unused table bit for a step that depends on these fields. Each field must have fixed bits in the state
-   * vector: sparse fields cannot index a table.
+   * Gives a step its own bit in a look-up table that is indexed by `fields`, the fields on which the step depends. None
+   * of them may be sparse, because only a field with fixed bits in the state vector can index a table.
    */
   add(fields: ReadonlySet<number>): Allowed {
     const name = keyOfSet(fields)

@@ -115,9 +115,9 @@ export class Checks {
   /** Whether a property has been decided and its predicates have yet to be removed. */
   #isDecided = false
   /**
-   * Caches the witnesses that were found in a permutation of the current state, until that state has been checked.
-   * Decision trees cannot serve this purpose, because they do not store such witnesses. The state's check restarts
-   * whenever a time slice ends, so without a cache it might never finish.
+   * Caches the witnesses that were found by permuting the current state, because decision trees do not store them. The
+   * state's check restarts whenever a time slice ends, so without this cache it might never finish. An entry is valid
+   * until the state has been checked.
    */
   readonly #permutedWitnesses = new Map<MemoizedCall, { readonly unit: number; readonly deciding: WitnessBinding }>()
 
@@ -221,9 +221,9 @@ export class Checks {
   }
 
   /**
-   * Teaches the decision trees which fields each predicate reads in a state. Use it for a state that another search has
-   * found and checked. The state's successors need these read sets: a predicate is skipped if the step writes none of
-   * the fields it reads.
+   * Evaluates the predicates on a state only to record which fields they read. Call it for a state that another search
+   * has found and checked. In the state's successors, a predicate is skipped unless the step wrote a field that it
+   * reads, so these reads must be known.
    */
   learnReads(words: Int32Array, base: number, number: number): void {
     this.#calls.about(number, -1)
@@ -231,7 +231,7 @@ export class Checks {
       const at = passed === undefined ? 0 : passed.at(words, base)
       if (passed?.cells[at] === 1) continue
       for (const predicate of predicates) this.#witnessBinding(predicate, words, base)
-      // Cache the result as passing even after a violation: the search that found the state reports it.
+      // Cache a pass even if a predicate is violated. The other search, which found this state, reports the violation.
       if (passed !== undefined) passed.cells[at] = 1
     }
     for (const refinement of this.#refinements) refinement.learnReads(words, base)
@@ -393,9 +393,11 @@ export class Checks {
   }
 
   /**
-   * Records the witness of a property. The first deciding state or step is kept, since breadth-first search finds no
-   * shorter path later. That state or step may decide the property for several bindings of its arguments. The binding
-   * whose encoding sorts first is then kept, so that the result does not depend on the order of evaluation.
+   * Records the state or step that decides a property. Only the first is kept, since breadth-first search finds no
+   * shorter path later.
+   *
+   * One state or step may decide the property for several bindings of the property's arguments. The binding whose
+   * encoding sorts first is kept, so that the result does not depend on the order of evaluation.
    */
   #decide(
     { property, sought = "counterexample" }: { readonly property: string; readonly sought?: Sought },

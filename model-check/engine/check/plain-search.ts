@@ -1,13 +1,13 @@
 /**
  * A breadth-first search on plain objects: each function receives the original objects that earlier steps wrote, not
- * interned copies.
+ * interned copies. It gives the authoritative verdict for a model that compares objects by reference, or distinguishes
+ * `-0` from `0`.
  *
- * This search gives the authoritative verdict for a model that compares objects by reference, or distinguishes `-0`
- * from `0`. It memoises nothing, and states that differ only in aliasing or in the sign of a zero count as distinct, so
- * it suits only small searches.
+ * It suits only small models. It memoises nothing, and it distinguishes states that differ only in aliasing or in the
+ * sign of a zero.
  *
- * It decides the properties of states, steps and terminal states. For other properties it can show only that their
- * functions give the same results as on interned copies.
+ * It decides only the properties of states, steps and terminal states. For any other property, it checks that the
+ * property's functions give the same results as on interned copies.
  *
  * @module
  */
@@ -81,8 +81,8 @@ export class PlainSearch {
   #substitutes: Substitutes | undefined
 
   constructor(model: AnyModel) {
-    // Drop the model's view (its counter abstraction). It renumbers counters, and so would replace the original objects
-    // that this search must keep.
+    // Drop the model's view (its counter abstraction). A view rewrites the counters in each state, which would replace
+    // the original objects that this search must keep.
     const { numbers: _, ...unviewed } = model
     this.#compiled = new CompiledModel(orderIndependent(unviewed))
     const { layout, transitions } = this.#compiled
@@ -101,7 +101,7 @@ export class PlainSearch {
       // Make later reads in this call return the written object, not its interned copy. An action may return a sequence
       // of updates, and the later updates must see this object.
       const field = layout.valueField[slot]
-      // A newly discovered element gets its field only after this callback returns. Its index will be `fieldCount`.
+      // A new set element gets its field only after this callback returns. That field's index will be `fieldCount`.
       const key = field >= 0 ? `${field} ${number}` : `${layout.elementFields[slot][number] ?? layout.fieldCount} 1`
       this.#substitutes?.set(key, value)
     }
@@ -148,7 +148,7 @@ export class PlainSearch {
     return `${this.#compiled.fingerprint(state)} ${this.#values.signatureOf(values)}`
   }
 
-  /** Takes a step of a trace, if it is enabled. */
+  /** Replays one step of a trace from `node`. Returns the next state, or `undefined` if the step is disabled. */
   take(node: Node, { action, parameters }: TraceStep): Node | undefined {
     const { transitions } = this.#compiled
     this.#compiled.admit(action!, parameters)
@@ -237,9 +237,9 @@ export class PlainSearch {
     }
     const [first, second] = [unified(0), unified(1)]
     for (const predicate of this.#predicates.steps) {
-      // If a field is unchanged, pass the same object in both states. Then `before.x === after.x` compares contents, as
-      // in a normal check. `first` takes that object from the source state, and `second` from the target state. If
-      // their results differ, the predicate makes some other comparison by reference. Then use `both` instead.
+      // Pass an unchanged field as the same object in both states, so that `before.x === after.x` compares contents, as
+      // in a normal check. Try the source state's object (`first`) and the target state's (`second`). If the results
+      // differ, the predicate depends on which object it gets, so give each state its own objects (`both`).
       const isByContent = this.#run(predicate.call, first) === this.#run(predicate.call, second)
       this.#check(predicate, next, isByContent ? first : both)
     }
@@ -250,7 +250,7 @@ export class PlainSearch {
     this.decided.set(property, () => this.#traceTo(node))
   }
 
-  /** Takes the step of an instance, if it is enabled. */
+  /** Runs an action instance in `node`, and returns its successor. Returns `undefined` if the action is disabled. */
   #step(
     call: MemoizedCall,
     node: Node,
@@ -269,14 +269,14 @@ export class PlainSearch {
     if (fields.some((field) => this.#isCrash(field, state[field]))) {
       substitutes = this.#substitutesOf(node.values, 0, () => true)
       received = objectsIn(substitutes.values())
-      // Repeat the step on serialised copies, because a crashed process reads its state back from disk. The copies are
-      // wrong for a handler that runs in this step before the crash, since it would receive the original objects. So
-      // give up if the copies change what the step writes.
+      // Repeat the step on serialised copies, because a crashed process reads its state back from disk. Give up if that
+      // changes the step's writes. The step may also run a handler before the crash, and that handler should have
+      // received the original objects.
       if (this.#run(call, substitutes) !== outcome) throw new Abandoned()
     }
     const written = this.#writtenIn(state, fields)
-    // Run the call again to find the objects that existed before it. Both runs write those, and they keep their
-    // identity.
+    // Run the call again, to tell new objects from existing ones. An object that both runs write existed before the
+    // call, and must keep its identity.
     this.#run(call, substitutes)
     // Ignore the write of an element that the set already contains, because the set keeps its old object.
     const isPresent = (field: number) => !this.#layout.isValue(field) && node.state[field] > 0
@@ -367,9 +367,9 @@ export class PlainSearch {
   }
 
   /**
-   * Runs a call, and returns its result or `FAILED`. Without `substitutes`, the function receives the interned copies.
-   * With `substitutes`, it receives these objects as its state, and the model's original objects (`given`) as its
-   * arguments.
+   * Runs a call, and returns its result, or `FAILED` if it throws. By default, the function receives interned copies.
+   * If `substitutes` is passed, the function receives original objects instead: `substitutes` for its state, and
+   * `given` for its arguments.
    */
   #run(call: MemoizedCall, substitutes?: Substitutes, given = givenArguments.get(call.callee.parameters)): number {
     const { recorder } = this.#calls
@@ -396,8 +396,9 @@ export class PlainSearch {
       if (!diverges(this.#run(call, needed, {}))) needed.set(key, value)
     }
     if (needed.size === 0) {
-      // No input explains the difference, so there are two possible causes. The function may be impure: then give up.
-      // Or it returns a sequence of updates, and one update compares an object that an earlier update wrote.
+      // No input explains the difference. Give up if a repeated call on interned copies differs too, because the
+      // function is then impure. Otherwise it returns a sequence of updates, and one update compares an object that an
+      // earlier update wrote. Blame those written objects.
       if (diverges(this.#run(call))) throw new Abandoned()
       for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
     }

@@ -9,7 +9,10 @@ import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
-/** Maps the fields of a state to their original values, or elements of sets and bags. Holds only objects and `-0`. */
+/**
+ * The original value of each field of a state, if that value is an object or `-0`. For a field of a set or bag, the
+ * value is the element.
+ */
 export type Values = ReadonlyMap<number, unknown>
 
 /** Deep-copies a value as if it had been sent over the network or written to disk. The copy keeps `-0`. */
@@ -38,7 +41,7 @@ export class PlainValues {
     this.#layout = layout
   }
 
-  /** The location of a field's values. */
+  /** The root location of a field's slot. A location tracks the insertion orders seen at one path into the values. */
   locationOf(field: number): Location {
     return this.#layout.location(this.#layout.slotOf[field])
   }

@@ -442,7 +442,8 @@ export class Predicates implements OutcomeMarshaller {
         }
         return apply(condition, state, second)
       }
-      // The predicate is vacuous while an argument is absent from the set that it ranges over.
+      // An argument may range over a set in the state. In a state whose set lacks that argument, the predicate gets the
+      // result `vacuous`, which does not decide the property.
       const call = memoizePredicate(this.#calls, callee, holds, {
         steps: about === "steps",
         elementFields,

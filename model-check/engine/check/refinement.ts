@@ -1,17 +1,18 @@
 /**
  * Refinement checking: under a mapping, every step of a model must be a step or a stutter of a more abstract model.
  *
- * For fixed writes, the source state alone determines whether a step is allowed. So the answer is memoised in a
- * decision tree, like any other function. The mapping is evaluated for one *part* of the abstract state at a time (a
- * value, or a whole set), and the abstract actions for one instance at a time. Each part and each instance has its own
- * decision tree, which gives its read set.
+ * The steps that are found to be allowed are cached in decision trees. Steps with the same writes share a tree, because
+ * only the source state then determines whether they are allowed. Forbidden steps are not cached: the first one refutes
+ * the property.
+ *
+ * The mapping is evaluated for one *part* of the abstract state at a time: a value, or a whole set. Likewise, the
+ * abstract actions are evaluated one instance at a time. Each part and each instance has its own decision tree, which
+ * gives its read set.
  *
  * A path in a step's tree consists of the reads that showed the step to be allowed:
  * - the reads of the parts that the step may change, both before and after it;
  * - if a part does change, the reads of the abstract instances that were tried, up to the one that makes the same
  *   change.
- *
- * Only allowed steps are learned, because the first forbidden step refutes the property.
  *
  * @module
  */
@@ -68,13 +69,13 @@ interface AbstractStep {
   /** A look-up table that is faster than `tree`. It exists only if the tree has many paths and reads few bits. */
   allowed: Allowed | undefined
   /**
-   * Detects when the table `allowed` may be out of date. It holds `DecisionTrees.readSetVersion` as of the last time
-   * that the table was compared with the read set of `tree`.
+   * The value of `DecisionTrees.readSetVersion` when the table `allowed` was last validated. If the version has changed
+   * since, `tree` may read fields that the table ignores.
    */
   readSetVersion: number
   /**
-   * How many of the next misses in `tree` are not to be cached. Caching pauses only after a long path, because long
-   * paths rarely recur.
+   * Counts down the misses in `tree` to skip before another result is cached. Misses are skipped only after a long path
+   * was added to the tree, because long paths rarely recur.
    */
   unlearned: number
 }
@@ -144,8 +145,8 @@ export class Refinement implements OutcomeMarshaller {
     const prover = symmetric && equivarianceProver(symmetric)
     this.#abstract = compile(abstract, { ...calls.onBehalf(), memory: calls.layout.memory, prover, seed })
     const { layout, calls: abstractCalls } = this.#abstract
-    // Stop the call cache from abandoning the abstract model's decision trees. It abandons a tree whose ratio of misses
-    // to states is too high, so claim infinitely many states. These trees are bound to miss often, because they are
+    // Claim infinitely many states, so that the call cache never abandons the abstract model's decision trees. The
+    // cache abandons a tree that has too many misses per state. These trees are bound to miss often, because they are
     // used only after a miss in a step's tree.
     abstractCalls.states = Infinity
     this.#initial = new Set(
@@ -205,20 +206,20 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Skips the steps that are already known to be abstract steps or stutters, starting at `from`. Returns the index of
-   * the first other step, or the size of the batch.
+   * Returns the index of the first step at or after `from` that is not yet known to be allowed, or else the size of the
+   * batch.
    *
-   * A step is assumed to leave the abstract state unchanged if it writes nothing that the mapping has read. That is
-   * sound only if the mapping's trees cover all reached states. So every reached state must have passed through this
-   * method, {@link allows} or {@link learnReads}.
+   * A step counts as a stutter of the abstract model if it writes no field that the mapping has read so far. That is
+   * sound only if the mapping's reads are known for all reached states. So every reached state must have passed through
+   * this method, {@link allows} or {@link learnReads}.
    */
   firstUnknown({ count, outcomes, parents }: Successors, from: number, { current, stride }: Frontier): number {
     this.#revalidate()
     const { words } = current
     const { readSetVersion } = this.#trees
     /**
-     * The table cell that was loaded last. It is reused while `table` and `state` stay the same, since most steps out
-     * of one state share a cell.
+     * The entry of `table` for `state`. It is kept across iterations, because most steps out of one state need the same
+     * entry.
      */
     let cell = 0
     let table: Allowed["table"] | undefined
@@ -321,8 +322,8 @@ export class Refinement implements OutcomeMarshaller {
     const { trees } = this.#calls
     if (this.#readSetVersion !== trees.readSetVersion) {
       this.#readSetVersion = trees.readSetVersion
-      // Check whether the mapping has read new fields, since the version also changes when an action does. Read sets
-      // never shrink, so it is enough to compare their total size.
+      // Check whether it is the mapping that has read new fields: an action's new reads change the version too. Read
+      // sets never shrink, so it is enough to compare their total size.
       const reads = this.#parts.reduce(
         (sum, { call: { direct, tree } }) => sum + (direct ? ALL_FIELDS : trees.reads(tree).size),
         0,
@@ -420,10 +421,9 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Whether caching this step would be unsound under symmetry reduction. The cached path must include the fields that
-   * the symmetry check (`equivariance.ts`) reads. Only decision trees record those reads, so they are missing if the
-   * mapping or an abstract action has no tree. The path would then also match states in which that function is not
-   * symmetric.
+   * Whether caching this step would be unsound under symmetry reduction. That is so if the mapping or an abstract
+   * action has no decision tree. Only a tree records the extra fields that the symmetry check (`equivariance.ts`)
+   * reads. Without those fields, the cached result would also apply to states in which the function is not symmetric.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (
@@ -443,8 +443,8 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Caches that the step is allowed, by adding a path to its tree. The path consists of the reads on which that answer
-   * depends. `tried` is the number of abstract instances that were tried.
+   * Adds a path to the step's decision tree, to record that the step is allowed. The path consists of the reads on
+   * which that answer depends. `tried` is the number of abstract instances that were tried.
    */
   #learn(step: AbstractStep, tried: number): void {
     const { allowing, parts, tree, writes } = step
@@ -493,10 +493,10 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Logs the concrete fields on which an abstract action instance depends. For each abstract part that the instance
-   * reads or writes, it logs the reads of the mapping.
+   * Adds the concrete fields on which an abstract action instance depends to the recorder's log. These are the fields
+   * that the mapping reads to compute the abstract parts that the instance reads or writes.
    *
-   * @param seen - the parts that have been read already.
+   * @param seen - the parts whose reads are in the log already.
    */
   #readInstance(instance: number, seen: Set<number>): void {
     const { instances, layout, outcomes } = this.#abstract
@@ -539,8 +539,8 @@ export class Refinement implements OutcomeMarshaller {
     for (let at = 0; at < writes.length; at += 2) {
       const field = writes[at]
       const number = after(layout.get(this.#before.abstract, 0, field), writes[at + 1])
-      // Compare before writing, because a newly interned value may not fit in its field's bits. Such a value cannot
-      // occur in the target state, so the comparison rejects it.
+      // Compare the value with the target state's before writing it to `reached`. A newly interned value may not fit in
+      // its field's bits. Such a value cannot occur in the target state, so this comparison rejects it.
       if (layout.get(this.#after.abstract, 0, field) !== number) return false
       layout.set(reached, 0, field, number)
     }

@@ -1,10 +1,10 @@
 /**
  * Step tables: a cache of the steps that are known to satisfy all step predicates.
  *
- * A step predicate's result depends only on the previous values of the fields that it reads, and on the step's writes
- * to those fields. So there is one table for each distinct set of such writes, and it is indexed by the fields'
- * previous values. A step that writes none of the fields is looked up too, because a predicate may still be false for
- * it.
+ * A step predicate's result depends on two things only: the old values of the fields that it reads, and the step's
+ * writes to those fields. So steps with the same such writes share a table, and the old values index that table.
+ *
+ * A step that writes none of those fields is looked up too, because it may still violate a predicate.
  *
  * @module
  */
@@ -20,7 +20,7 @@ import type { Predicate } from "./predicates.ts"
 /** The bytes charged to the memory limit for each outcome, per group of predicates. */
 const LOOK_UP_BYTES = 500
 
-/** A table, with 1 where a step is known to satisfy the predicates. */
+/** A cache indexed by the source state. An entry is 1 if the step is known to satisfy a group's predicates there. */
 interface Table {
   cells: Uint8Array<ArrayBuffer>
 }
@@ -74,9 +74,8 @@ export class StepTable implements OutcomeMarshaller {
   #direct = false
   readonly #ofOutcome = new ByOutcome<OutcomeSteps>()
   /**
-   * A one-entry cache for the predicates that read too many bits for a look-up table. If two steps from one state write
-   * none of these predicates' fields, they get the same results. The entry is the ID of the last state from which such
-   * a step satisfied the predicates.
+   * The ID of the last source state for which the wide predicates (see `#wide`) held on a step that wrote none of their
+   * fields. All such steps out of one state give the same results, so the others need no evaluation.
    */
   #wideCheckedState = -1
 
@@ -154,8 +153,8 @@ export class StepTable implements OutcomeMarshaller {
 
   #isStale(predicates: ReadonlyArray<Predicate>): boolean {
     const { layout } = this.#calls
-    // A new field gets its bits in the state vector only at the next `layout.settle()`. Tables that were built before
-    // that call must be rebuilt to cover such fields.
+    // Treat the tables as stale if they were built before a pending `layout.settle()` that has now run. New fields get
+    // their bits in the state vector only in that call, so such tables do not cover them.
     const hasSettled = !this.#isSettled && layout.isSettled
     return hasSettled || this.#hasReadSetChanged || this.#moves !== layout.moves || this.#predicates !== predicates ||
       this.#count !== predicates.length

@@ -1,9 +1,9 @@
 /**
- * The sample of a checkpoint's states that `audit.ts` explores again. It includes the ancestors of its states, so it is
- * a subtree of the search tree.
+ * The sample of a checkpoint's states that `audit.ts` explores again. The sample includes the ancestors of each sampled
+ * state, so it is a subtree of the search tree.
  *
- * A state's *id* is unique across a cluster. It is `runner · REMOTE_BASE + local`, where `runner` found the state and
- * gave it the local ID `local`.
+ * In this module, a state's *id* is unique across a cluster. It combines the index of the runner that found the state
+ * with the state's local ID on that runner: `runner · REMOTE_BASE + local`.
  *
  * @module
  */

@@ -3,8 +3,9 @@
  * source text is not enough: a function may depend on the environment, on a file, or on a package that has changed.
  *
  * The audit explores a sample of the stored states again, and compares everything that the checkpoint stores about
- * them. This module compares paths, successors and decided properties; `stored-labels.ts` compares labels. If the
- * sample contains all states, the counts are compared too, and a resumed search reports what a fresh one would.
+ * them. This module compares paths, successors and decided properties; `stored-labels.ts` compares labels.
+ *
+ * If the sample contains all states, the counts are compared too, and a resumed search reports what a fresh one would.
  * Otherwise the report says that only a sample was audited.
  *
  * @module
@@ -121,8 +122,8 @@ export function* audit(
     if (batch.found.includes(FRESH)) throw differs("a stored state has a new successor")
     for (const number of batch.found) numbers.push(number)
   }
-  // In a cluster, add an empty look-up, in which the runners exchange their statuses. Only one runner notices an
-  // unexpected new successor, but all runners must report that same error.
+  // In a cluster, yield an empty batch to make the runners exchange their statuses. Only one runner notices an
+  // unexpected new successor. The exchange tells the others, so that all report the same error.
   if (samples.length > 1) yield batchOf([], [])
   if (search.hasShortcut) throw differs("a stored state has a shorter path")
   const property = changedProperty(search, samples)

@@ -25,7 +25,7 @@ interface Driven {
   /** The search options. Their limits apply to all threads together. */
   readonly options: SearchOptions
   readonly sizes: {
-    /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
+    /** The minimum seconds between periodic checkpoints. Each second spent writing one adds `rest` more. */
     readonly rest: number
     /** The audit of a checkpoint samples this many of the earliest states, and some later ones. */
     readonly audit?: number | undefined

@@ -154,9 +154,8 @@ export const isSetAside = (folder: string): boolean => node().fs.existsSync(node
 /**
  * Locks a folder for a search, and creates it and its parents if necessary.
  *
- * @returns a function that upgrades `search.json` to the current format. Call it after the checkpoint has passed its
- * audit, and before writing another. If the audit rejects the model, the folder must stay usable by the earlier
- * release.
+ * @returns a function that upgrades `search.json` to the current format. Call it before writing a checkpoint, but only
+ * after the existing one has passed its audit. A failed audit then leaves the folder usable by the earlier release.
  * @throws CheckpointFailed if the folder is unwritable, is in use, or belongs to another search; the error then names
  * the difference.
  */
@@ -203,8 +202,8 @@ export const takeFolder = (folder: string, search: SearchIdentity, format = FORM
 }
 
 /**
- * Whether a complete checkpoint was ever written to a folder. If one was written but none can be read now, the folder
- * is damaged, and starting over would destroy the evidence.
+ * Whether a complete checkpoint was ever written to a folder. If so, and none can be read now, the folder is damaged.
+ * The search must then not start over, because that would delete the damaged files before anyone could inspect them.
  */
 export const hadAnyCheckpoint = (folder: string): boolean =>
   withFileErrors({ folder }, () => runsIn(folder).some((run) => hadCheckpoint({ folder, run })))

@@ -1,10 +1,12 @@
 /**
- * The files of a checkpoint.
+ * The files of a checkpoint. Each process writes to a folder of its own, `run-N`.
  *
- * Each process writes to a folder of its own, `run-N`. In it, thread T appends the states that it finds to its
- * *journal*, `T.states`. At the end of a level, and when the search is suspended, the thread writes everything else as
- * its *part*. Parts go alternately to `T.0` and `T.1`, so a crash leaves the previous one intact. A checkpoint consists
- * of the parts with the same number.
+ * Thread T appends the states that it finds to its *journal*, `T.states`.
+ *
+ * The thread's other data is its *part*, which it writes at the end of a level and when the search is suspended. It
+ * writes alternately to `T.0` and `T.1`, so a crash leaves the previous part intact.
+ *
+ * Each part carries the number of its checkpoint. A checkpoint consists of one such part from every thread.
  *
  * @module
  */
@@ -395,9 +397,10 @@ export const latestCheckpoint = (runFolder: RunFolder): ReadonlyArray<Part> | un
 }
 
 /**
- * Whether a run has ever completed a checkpoint, even one that is now unreadable. Returns false if thread 0 has written
- * no part. It also returns false if thread 0 has written only the first checkpoint, which other threads may not have
- * finished. An unreadable part counts as completed: parts are renamed into place, so a crash cannot corrupt them.
+ * Whether a run has ever completed a checkpoint, judging by the files of thread 0. Its first checkpoint does not count,
+ * because other threads may not have finished writing theirs.
+ *
+ * An unreadable file does count. Files are renamed into place, so the damage cannot come from a crash during a write.
  */
 export const hadCheckpoint = (runFolder: RunFolder): boolean => {
   const [hasEven, hasOdd] = [0, 1].map((parity) => node().fs.existsSync(pathOf(runFolder, 0, parity)))

@@ -1,10 +1,12 @@
 /**
- * A search with liveness properties and checkpoints. It runs on one thread, because liveness needs one numbering of all
- * states.
+ * A search with liveness properties and checkpoints. It runs on one thread, because the liveness check needs state IDs
+ * that are unique across the whole search.
  *
  * Its checkpoints hold the same data as the checkpoints of a parallel search, plus the labels of the states
- * (`stored-labels.ts`). Steps are not stored: a cycle check recomputes the ones that it needs. A checkpoint is written
- * before each cycle check, so a search that is interrupted during a check repeats only that check.
+ * (`stored-labels.ts`). Steps are not stored: a cycle check recomputes the ones that it needs.
+ *
+ * A checkpoint is written before each cycle check, so a search that is interrupted during a check repeats only that
+ * check.
  *
  * @module
  */
@@ -37,7 +39,7 @@ import { finishSuspension, isSuspension, type Suspension } from "./suspension.ts
 interface ResumableSizes {
   /** The number of states per frontier page. */
   readonly page: number
-  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
+  /** The minimum seconds between periodic checkpoints. Each second spent writing one adds `rest` more. */
   readonly rest: number
   readonly firstCheck?: number
   readonly kernel?: number
@@ -105,8 +107,8 @@ export class ResumableSearch implements LivenessSearch {
     checkpoints.interval = sizes.rest
     const onReceived: StateVisitor = (words, base, state) =>
       this.#search.exploration.checks.learnReads(words, base, state)
-    // Do not pass the depth and state limits to the exploration. It would enforce them by dropping states or stopping
-    // within a page. Instead, `#mayTake` suspends the search between two pages.
+    // Withhold the depth and state limits from the exploration, which would drop states or stop within a page.
+    // `#mayTake` enforces these limits instead, by suspending the search between two pages.
     const { maxDepth: _, maxStates: __, ...others } = options
     this.#search = new ExplicitSearch(model, others, {
       memory,
@@ -196,7 +198,7 @@ export class ResumableSearch implements LivenessSearch {
 
   #write(isBeforeCheck: boolean): void {
     const { exploration } = this.#search
-    // A counterexample that ends the search is never stored: a resumed search finds it again, and stops there too.
+    // Write no checkpoint after a counterexample that ends the search. A resumed search will find it again and stop.
     if (exploration.checks.stopDepth < Infinity) return
     const frontier = this.#frontier as GuardedFrontier
     const { attachments, liveness } = storedLabels(exploration, this.safety)
@@ -213,8 +215,9 @@ export class ResumableSearch implements LivenessSearch {
   #load(part: Part): void {
     const { exploration, frontier } = this.#checkpointed
     this.#checkpoints.load([part], this.#visited, (audited) => restoreLabels(exploration, part, audited))
-    // If only the cycle check is left, restore the count of expanded states. The check does not advance that count, so
-    // it would stay at 0. The call cache would then abandon its decision trees, and the kernel would never start.
+    // If only the cycle check is left, restore the count of expanded states, which that check never advances. With a
+    // count of 0, the call cache would abandon its decision trees for too many misses per state, and the kernel would
+    // never start.
     if (frontier.size === 0) exploration.calls.states = part.header.states
     this.safety = part.header.liveness?.safety
   }

@@ -43,7 +43,7 @@ const numbering = (parts: ReadonlyArray<Part>): StateNumbering => {
 
 /** Loads the parts of a checkpoint into a search. */
 class Resumption {
-  /** For each action instance: the first new state that it led to, if any. */
+  /** For each action instance: the first state that the search discovered through that instance, if any. */
   readonly firstUses: Array<number> = []
   readonly #search: CheckpointedSearch
   readonly #writer: CheckpointWriter

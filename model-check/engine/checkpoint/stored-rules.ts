@@ -26,8 +26,8 @@ export const CURRENT = "current"
 export const SEARCHED_AGAIN = "current, searched again"
 
 /**
- * The key, in a checkpoint's search identity, for the version of the protocols that ship with Touchstone. Its value is
- * the latest release whose corrections to those protocols the search included.
+ * The key under which a checkpoint's search identity records the version of Touchstone's built-in protocols. The value
+ * names the latest release whose protocol fixes were in effect during the search.
  */
 export const RELEASE = "the release of the shipped protocols"
 

@@ -271,7 +271,7 @@ export class ClusterSearch implements Search {
 
   /**
    * Ends the search, after writing a last checkpoint if there is a checkpoint folder. A memory limit stops all runners.
-   * For any other reason, only this runner leaves, and the others wait for it to return.
+   * After a time limit or an interrupt, only this runner leaves, and the others wait for it to return.
    */
   stop(why: Stopped): void {
     const canSuspend = this.#cluster.checkpoint !== undefined && this.#phase === "exploring"

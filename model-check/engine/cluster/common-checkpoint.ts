@@ -2,9 +2,8 @@
  * The checkpoints of a cluster. Each runner writes to its own folder, and all resume from the latest checkpoint that
  * every runner has.
  *
- * A runner keeps two checkpoints. It overwrites the older one only after a further exchange of messages with all
- * runners, by which time all runners have written the newer one. So the runners always have a checkpoint in common,
- * whichever of them crashes and whenever it does.
+ * The runners always have a checkpoint in common, even after a crash, because each keeps its last two. Before a runner
+ * overwrites the older one, it exchanges messages with all runners. By then, all have written the newer one.
  *
  * @module
  */

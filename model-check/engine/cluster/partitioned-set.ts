@@ -58,8 +58,8 @@ export class PartitionedSet implements VisitedSet {
   }
 
   /**
-   * The runner that owns a fingerprint. It depends on the low half, because the high half selects the bucket in the
-   * owner's table.
+   * Picks the runner that owns a fingerprint, from the fingerprint's low half. The high half already selects the bucket
+   * in the owner's hash table, and the two choices must be independent.
    */
   #ownerOf(lo: number): number {
     return ((lo >>> 12) * this.#runners) >>> 20

@@ -26,7 +26,7 @@ export interface ClusterSizes {
   readonly batch: number
   /** The minimum and maximum number of states in one transfer between runners. */
   readonly transferSize: readonly [min: number, max: number]
-  /** After a checkpoint that took `t` seconds to write, the next is due in `rest · (1 + t)` seconds. */
+  /** The minimum seconds between periodic checkpoints. Each second spent writing one adds `rest` more. */
   readonly rest: number
   /** The number of states that a runner expands before it starts its kernel. Default: as in a single-process search. */
   readonly kernel?: number
@@ -55,7 +55,7 @@ class RunnerFrontier extends LevelFrontier {
    * exceeded. The frontier then hands out no more pages.
    */
   isHeld = false
-  /** The depth limit. The runner enforces it by suspending the search; the exploration would drop deeper states. */
+  /** The depth at which to suspend the search. Suspending keeps the deeper states; a plain limit drops them. */
   suspendsAt = Infinity
 
   /** @throws Paused at the end of a level. */

@@ -3,9 +3,12 @@
  * ends or a runner is replaced.
  *
  * The runners proceed in lockstep. In each *round*, a runner expands some states, sends the successors' fingerprints to
- * their owners, and learns which are new. Its messages include its own status. So all runners have the same
- * information, and reach the same decision about the next round without a coordinator. A runner that hits an error
- * keeps taking part in exchanges until all runners know of the error.
+ * their owners, and learns which are new.
+ *
+ * There is no coordinator. Each runner sends its status to all others in every round, so all reach the same decision
+ * about the next round.
+ *
+ * A runner that hits an error keeps taking part in exchanges until all runners know of the error.
  *
  * @module
  */
@@ -218,8 +221,8 @@ export class Session {
       frontier.isHeld = isBeyondLimit || suspensions.length > 0
       if (hadLookUps) continue
       if (frontier.isHeld) {
-        // A counterexample that ends the search is never stored in a checkpoint: a resumed search finds it again, and
-        // stops there too.
+        // Write no checkpoint after a counterexample that ends the search. A resumed search will find it again and
+        // stop.
         if (!this.statuses.some((status) => status.isViolated)) this.#writeCheckpoint(name, true)
         const why = isBeyondLimit
           ? "max-states"

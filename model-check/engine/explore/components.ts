@@ -105,8 +105,8 @@ export const assemble = (model: AnyModel, options: SearchOptions, parts: Parts):
   const covered = new Coverage(transitions)
 
   const graphProperties = new GraphProperties(model, transitions)
-  // Hide the liveness properties from a walk. A walk takes one step per state, and does not know which others are
-  // enabled. The liveness checker would conclude that a fair behaviour may end in any state.
+  // Do not check liveness properties in a walk. A walk takes one step per state, and does not know which other steps
+  // are enabled. The liveness checker would wrongly conclude that a fair behaviour may end in any state.
   const liveness = new LivenessChecker(isWalk ? withoutLiveness(model) : model, transitions, search, counts)
   const isLive = !liveness.isEmpty
   const labellers = [graphProperties, liveness].filter(({ isEmpty }) => !isEmpty)

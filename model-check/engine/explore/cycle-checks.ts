@@ -83,7 +83,7 @@ export class CycleChecks {
   *periodic(expanded: number): CycleCheck {
     const { counts, findings, visited } = this.#components
     this.#schedule.before?.()
-    // If there is no memory for the check, skip it: the memory is better spent on states.
+    // Skip the check if it would exceed the memory limit. The remaining memory is better spent on more states.
     const { hasRoom } = this.#liveness
     this.#expanders.park()
     const isViolated = hasRoom && (yield* findings.findLassos(this.#expanders.partial(counts.distinct)))

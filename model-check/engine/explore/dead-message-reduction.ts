@@ -69,9 +69,9 @@ export class DeadMessageReduction implements Reduction {
   steps(accelerator?: Accelerator): void {
     const { checks, successors, transitions } = this.#search
     const { afterBatch, isExact, isSet } = this.#settings
-    // Assume that a step changes the state even if it only sends a dead message. The exception is a check of terminal
-    // states when the network is a set. The unreduced state may already hold that message, so the step may really
-    // stutter, and the assumption could mask a deadlock.
+    // Count a step as changing the state even if it only sends a dead message. Do not assume this if the network is a
+    // set and terminal states are checked. The unreduced set may already hold the message, so the step may really
+    // stutter, and counting it as a change could mask a deadlock.
     const assumed = isSet && checks.predicates.ends.length > 0 ? 0 : CHANGE
     const task = { assumed, recent: this.#recent, removal: this.#removal, sample: this.isSampling ? SCOUT_SAMPLE : 1 }
     let reduced: Reduced = { end: 0, remaining: 0, kinds: assumed }

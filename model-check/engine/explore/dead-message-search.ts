@@ -2,9 +2,12 @@
  * A search that removes dead messages: those that can no longer change any process. The guide to the engine has the
  * argument for its soundness.
  *
- * Dead messages are inferred from the steps taken so far, so a later step can refute a removal. The search then starts
- * another *round*, which keeps the decision trees and the *local graphs*: the local states of each process, and the
- * steps between them. Only a round without a refutation proves anything.
+ * The search runs in *rounds*. It infers the dead messages from the steps taken so far, so a later step can show that a
+ * removed message was not dead. Another round then starts. Only a round without such a mistake can show that a property
+ * holds.
+ *
+ * Each round reuses the decision trees and the *local graphs*: the local states of each process, and the steps between
+ * them.
  *
  * @module
  */
@@ -76,13 +79,13 @@ export class DeadMessageSearch implements Search {
    */
   readonly #violations = new Map<string, PropertyResult>()
   /**
-   * When the round has this many states, `#review` next checks whether it has removed a message that was not dead. Once
-   * it has found such a message, this is instead the number of states at which the round ends.
+   * The state count at which `#review` next acts. Normally it then checks whether a removed message was not dead after
+   * all. If it has already found such a message (`#isScouting`), it ends the round instead.
    */
   #reviewAt = 0
   /**
-   * Set once a removed message turns out not to be dead. The round then proves nothing. It continues only to discover
-   * more local steps of the processes, from which the next round infers the dead messages.
+   * Set once a removed message turns out not to be dead. The round can then no longer show that a property holds. It
+   * continues only to discover more steps of the processes, from which the next round infers the dead messages.
    */
   #isScouting = false
   /** The number of states of all earlier rounds. */

@@ -27,8 +27,8 @@ export class Discovery {
   /** The next successor in the batch, or -1 if the batch has not been looked up. */
   #successor = -1
   /**
-   * The depth of the new state that is being checked, or 0 if there is none. If the check pauses, a non-zero value
-   * prevents the state from being counted again.
+   * The depth of the new state that is being checked, or 0 if there is none. When a paused check resumes, a non-zero
+   * value shows that the state has been counted already.
    */
   #found = 0
   /** Scratch space for looking up one initial state. */

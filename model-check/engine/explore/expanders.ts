@@ -1,9 +1,9 @@
 /**
  * Creates the *expanders* of cycle checks. The search stores no edges, so a cycle check uses an expander to compute the
- * successors of known states again. Expanders borrow the exploration's frontier, tables and kernel.
+ * successors of known states again.
  *
- * The tables and the kernel can list successors only for the frontier's current page. So an expander always copies its
- * states to that page, even when it queues them separately.
+ * An expander borrows the exploration's frontier, transition tables and kernel. The tables and the kernel work only on
+ * the frontier's current page. So an expander always copies its states to that page, even if it has its own queue.
  *
  * @module
  */

@@ -75,11 +75,10 @@ export class ExplicitSearch implements LivenessSearch {
   }
 
   /**
-   * Explores until the search ends or `milliseconds` have passed. A running model function is allowed to return first.
-   * The result does not depend on the time slices.
+   * Explores until the search ends or `milliseconds` have passed. A running model function is never interrupted. The
+   * method also returns after each cycle check. The result does not depend on the time slices.
    *
-   * @param states - makes the method return early: as soon as it finishes a frontier page and has found this many
-   * states. The method also returns after each cycle check.
+   * @param states - once this many states have been found, the method returns at the end of the current frontier page.
    * @returns whether the search has ended.
    * @throws a ModelError; `report` then has the results so far.
    */
@@ -112,8 +111,9 @@ export class ExplicitSearch implements LivenessSearch {
     const { counts, cycles, findings, calls: { slice } } = exploration
     while (!this.#over) {
       if (this.#check !== undefined) {
-        // Clear the deadline, which could throw `Paused` in any call: a cycle check may pause only at a `yield`. Then
-        // call `done` to discard the cached results of functions that have no decision tree.
+        // Clear the deadline, because a cycle check may pause only at a `yield`. With a deadline, any model call could
+        // throw `Paused`. Then end the unit of work, to discard the results cached for functions without a decision
+        // tree.
         slice.end()
         slice.done(0)
         const isDone = this.#check.next().done === true
@@ -220,7 +220,7 @@ export class ExplicitSearch implements LivenessSearch {
       this.#exploration
     const extent = this.#extent
     const { limit } = memory
-    // Rebuilding traces may need more memory than the limit allows.
+    // Lift the memory limit, because rebuilding the traces may exceed it.
     memory.lift()
     const verdicts = findings.verdicts(extent, outside)
     if (!this.#over) memory.limit = limit
