@@ -79,8 +79,8 @@ export class Memory {
   ensure(bytes: number): void {
     if (!this.fits(bytes)) throw this.#exceed()
     if (this.held + bytes <= this.#granted || this.limit === Infinity) return
-    // Check the shared pool here, but not in `fits`. Other threads can then stop this search, but they cannot change a
-    // decision that it bases on `fits`.
+    // Only this method checks the memory shared with other threads; `fits` does not. So another thread's usage can stop
+    // this search, but cannot change a decision that is based on `fits`.
     if (bytes + POOL_CHECK_BYTES > (Memory.pool?.room() ?? Infinity)) throw this.#exceed()
     this.#granted = this.held + bytes + POOL_CHECK_BYTES
   }
@@ -107,7 +107,7 @@ export class Memory {
     this.held -= bytes
   }
 
-  /** Removes the limit, so that the results can be reported however the exploration ended. */
+  /** Removes the limit, so that the results can be reported even after the exploration has run out of memory. */
   lift(): void {
     this.limit = Infinity
     this.exceeded = false
@@ -133,8 +133,8 @@ export class Memory {
    */
   free(array: Int32Array<ArrayBuffer>): void {
     this.give(array.byteLength)
-    // An array at offset 0 has a buffer of its own, which is safe to detach. An array in the kernel's heap never starts
-    // at offset 0, which is reserved there.
+    // Detach the buffer only if the array has it to itself, which is the case at offset 0. Arrays in the kernel's heap
+    // share a buffer, and never start at offset 0.
     if (array.byteOffset === 0) array.buffer.transfer(0)
     else this.released++
   }

@@ -59,8 +59,8 @@ export class HandlerCache implements HandlerMemo {
 /**
  * Copies a handler's result, since the handler may later reuse the objects in it.
  *
- * Returns undefined in two cases, in which the result must not be memoised. A class instance in the result cannot be
- * frozen. A value that is not plain data must be reported as an error by the caller.
+ * Returns undefined if the result holds a class instance, which cannot be frozen, or is not plain data, which the
+ * caller must report as an error. Such a result must not be memoised.
  */
 const immutableCopy = (result: object): object | undefined => {
   try {

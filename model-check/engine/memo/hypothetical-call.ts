@@ -22,7 +22,7 @@ export class HypotheticalCall {
   readonly #slots: ReadonlyArray<number>
   readonly #values: ReadonlyArray<unknown>
 
-  /** @param numbers - the value number in each of `fields`. */
+  /** @param numbers - the ID of the value in each of `fields`. */
   constructor(calls: CallCache, callee: ModelCall, fields: ReadonlyArray<number>, numbers: ReadonlyArray<number>) {
     this.#calls = calls
     this.#callee = callee

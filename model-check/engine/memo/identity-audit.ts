@@ -70,7 +70,7 @@ interface Occurrence {
   readonly key: string
 }
 
-/** `#occurrences` caches the objects nested in each value. It is cleared once it holds more than this many. */
+/** The cache `#occurrences` is cleared once it lists more than this many objects. */
 const MAX_OCCURRENCES = 2 ** 15
 
 const NONE: ModelCall["parameters"] = {}
@@ -103,8 +103,8 @@ const unsharing = (): Variation => {
  */
 function* aliasingPatterns(constants: Constants): Iterable<Variation> {
   /**
-   * Per object, in order of visit: the index of its replacement. The array counts up like an odometer, and missing
-   * digits are 0.
+   * Selects the current pattern: `choices[i]` picks the replacement for the `i`-th object visited, and defaults to 0.
+   * The array counts up like an odometer.
    */
   let choices: Array<number> = []
   for (;;) {
@@ -167,7 +167,8 @@ export class IdentityAudit {
    */
   #addElement(element: object, slot: number, at: Location): void {
     const { hasEqualElements } = this.#recorder
-    // Count the current call as using an object, because it may have taken the new element from a model constant.
+    // The current call may have taken the new element from a model constant. So count it as a call in which object
+    // identity may matter.
     const since = this.#recorder.objects++
     if (hasEqualElements[slot]) return
     for (const { key } of this.#occurrencesIn(element, at)) {
@@ -189,7 +190,8 @@ export class IdentityAudit {
       const element = this.#inElements.get(key)
       if (element === undefined) continue
       this.#recorder.hasEqualElements[element.slot] = true
-      // Earlier calls may have received the element without being audited or counted as skipped, so report the gap.
+      // Report that the audit is incomplete if earlier calls may have received the element. Those calls were neither
+      // audited nor counted as skipped.
       if (element.since < before) constants.markLate()
     }
     this.#compared = constants.known.size
@@ -249,7 +251,7 @@ export class IdentityAudit {
     if (hasRepeated) attempt("identity", unsharing())
     if (hasConstant || given !== NONE) attempt("identity", this.#restoring, given)
     this.#allowance += ALLOWANCE_PER_CALL
-    // With at most two aliasing patterns, the trials above have covered them all.
+    // The trials above tried the extreme aliasing patterns. If there are at most two patterns, none is left to try.
     if (patterns <= 2) return true
     if (patterns > (auditsAll ? MAX_PATTERNS : Math.min(this.#allowance, FEW_PATTERNS))) return false
     for (const vary of aliasingPatterns(constants)) {
@@ -285,8 +287,8 @@ export class IdentityAudit {
     let [count, hasConstant, patterns] = [0, false, 1]
     for (const [input, { at, value }] of inputs) {
       if (!isObject(value)) continue
-      // Skip `constants.has` for an argument. Its original object is known, so a constant found later cannot invalidate
-      // its trials.
+      // Treat an argument as a model constant without looking it up. We know the object that it was copied from, so a
+      // constant found later cannot invalidate its trials.
       const isArgument = typeof input === "string" && input in given
       for (const { key, object } of this.#occurrencesIn(value, at)) {
         const [earlier, isConstant] = [counts.get(key) ?? 0, isArgument || this.#orders.constants.has(key)]

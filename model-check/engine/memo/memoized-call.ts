@@ -56,7 +56,7 @@ export interface FunctionStats {
   readonly skipped: SkippedCalls
   /** For each slot of the state, how often the function has read it, up to a small limit: see `call-auditor.ts`. */
   slotReads: Uint8Array | undefined
-  /** Whether any of its calls has read the state. */
+  /** Whether any call of the function has read the state. */
   hasRead: boolean
   /**
    * The names of the state objects that the function received but never looked into, for use in diagnostics. They come
@@ -99,7 +99,7 @@ export interface MemoizedCall extends CallDefinition {
   readonly tree: number
   /** Shared by all memoised calls of the same function. */
   readonly stats: FunctionStats
-  /** Whether its arguments hold an instance of a class. */
+  /** Whether the call's arguments contain a class instance. */
   readonly hasInstances: boolean
   readonly hasObjectArguments: boolean
   /** Set when the tree is abandoned in favour of direct evaluation. The tree then stays empty. */

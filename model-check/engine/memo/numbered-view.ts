@@ -1,11 +1,11 @@
 /**
  * Views of records with numeric keys, such as grids.
  *
- * V8 is slow to call a proxy trap or getter for a numeric key. So if a record is read repeatedly while reads are not
- * being recorded, its values are copied, and the view is a proxy for the copy without a `get` trap.
+ * V8 is slow to call a proxy trap or getter for a numeric key. So a record that is read repeatedly is copied, and its
+ * view becomes a proxy for the copy, without a `get` trap. This is done only while reads are not being recorded.
  *
- * Reading an undeclared key reaches the copy's prototype, which throws. The proxy hides that prototype, because
- * otherwise a deep comparison would find the view unequal to every plain object.
+ * Undeclared keys are still rejected: reading one reaches the copy's prototype, which throws. The proxy hides that
+ * prototype, because otherwise a deep comparison would find the view unequal to every plain object.
  *
  * A nested part of a copy keeps its identity until another state is loaded. All other views are new objects on each
  * access.
@@ -58,8 +58,8 @@ const copier = (getters: Getters, path: Path): () => View => {
  * Makes views of a record, as {@link recordView} does.
  *
  * @param untrackedState - returns an ID of the current state, or −1 while reads are being tracked.
- * @param received - counts the objects that a function receives. A view of copied values bypasses the getters, so it
- * adds 1 itself if any value is an object.
+ * @param received - counts the objects that a function receives. Once the record has been copied, each new view adds 1
+ * if any of the record's values is an object.
  */
 export const numberedView = (
   getters: Getters,

@@ -1,11 +1,14 @@
 /**
- * The order audit: detects model functions that depend on the insertion order of a `Set`, `Map` or object. It repeats
- * calls on reordered copies of their inputs, and records each dependence as a rule (`state/insertion-orders.ts`). One
- * such repetition is a *trial*.
+ * The order audit: detects model functions that depend on the insertion order of a `Set`, `Map` or object.
  *
- * Only trying all orders would prove that a function ignores them, so each function has a budget of trials
- * (`trial-budget.ts`). Once the budget is spent, a call is still repeated in reverse order if it reads a location that
- * *varies*, that is, whose insertion order can differ between equal states.
+ * A *trial* repeats a call on reordered copies of its inputs. Each dependence that a trial finds is recorded as a rule
+ * (`state/insertion-orders.ts`).
+ *
+ * The audit can miss a dependence, because it cannot always try all orders. Each function has a budget of trials
+ * (`trial-budget.ts`).
+ *
+ * A location in the state *varies* if its insertion order can differ between equal states. A call that reads such a
+ * location is repeated in reverse order even after the budget is spent.
  *
  * Locations that do not vary are tried too, because they may start to vary after the result has been memoised. If the
  * budget was too small for that, a second search audits the calls that were missed (`check/order-review.ts`).
@@ -76,7 +79,7 @@ interface Tried {
 class Trials<K> implements Finder {
   readonly minRank: number
   readonly found: Array<Container> = []
-  /** False if some orders of the locations that vary have not been tried. */
+  /** Whether the trials covered every insertion order at each location whose order is known to vary. */
   isExhaustive = true
   #count = 0
   readonly #orders: InsertionOrders
@@ -139,7 +142,7 @@ class Trials<K> implements Finder {
     if (before !== undefined && memo.has(before, this.#substitutes)) return
     const { isExhaustive, iterated } = this.#tryGroup(isVarying, seed)
     this.isExhaustive = isExhaustive
-    // Update the statistics. All trials so far were for the varying locations, so `#count` is their number.
+    // Update the statistics. So far, `#count` includes only trials at locations whose order is known to vary.
     this.#orders.trials += this.#count
     for (const { location } of this.found) if (location.varies) location.trials += this.#count
     const { reads } = this.#call
@@ -174,8 +177,8 @@ class Trials<K> implements Finder {
     const spying = countOrders(first) > FEW_ORDERS ? this.#spy(first) : undefined
     const iterated = spying?.iterated
     const trials = this.#tryAll(reorderings(() => membersOf(iterated ?? this.found, isMember), limit, seed), spying)
-    // The budget of a varying container is charged only for calls that iterate it. Such calls may be rare and come
-    // late, so other calls must not use up the budget first.
+    // If a container's order is known to vary, do not charge its budget for calls that never iterate it. The calls that
+    // do iterate it may be rare and come late, so the budget must be saved for them.
     const charged = first.filter((one) => !one.location.varies || iterated?.has(one) !== false)
     if (charged.length > 0) this.#budget.spend(this.#account, charged, trials + 1)
     return { iterated, isExhaustive: countOrders(membersOf(iterated ?? this.found, isMember)) <= limit }
@@ -202,8 +205,8 @@ class Trials<K> implements Finder {
 
   /**
    * Finds the containers that the function iterates, by repeating the call on reversed containers behind proxies.
-   * Returns undefined if the result changes. That also happens if the function cannot run on proxies, for example
-   * because it calls `structuredClone`.
+   * Returns undefined if the call then gives a different result. That also happens if the function cannot run on
+   * proxies, for example because it calls `structuredClone`.
    */
   #spy(containers: ReadonlyArray<Container>): Spying | undefined {
     const iterated = new Set<Container>()
@@ -213,7 +216,8 @@ class Trials<K> implements Finder {
     // The reversal must be tried again in two cases: the trial read further containers, which were not being watched,
     // or it wrote a value in a different insertion order.
     const isFinal = this.found.length === known && this.#targets.size === 0
-    // One container's order may decide whether another is iterated. So also watch a run in the original order.
+    // One container's order may decide whether another is iterated. So also look for iterated containers in a run with
+    // the original orders.
     const isMixed = seen.length > 0 && seen.length < containers.length
     if (isMixed && this.#repeat(UNCHANGED, iterated) !== this.#call.result) return undefined
     return { iterated, reversed: isFinal ? seen : undefined }
@@ -222,8 +226,8 @@ class Trials<K> implements Finder {
   /**
    * Repeats the call on reordered inputs, and returns whether the result changes.
    *
-   * Even with the same result, the call may write a value to some location in a different insertion order. In that case
-   * a rule is added: if the order varies at the reordered locations, then it also varies at the written location.
+   * A reordered call may give the same result, yet write a value in a different insertion order. This is recorded as a
+   * rule: if the order varies at the reordered locations, then it also varies at the written location.
    */
   #changesResult(reordering: Reordering, iterated?: Set<Container>): boolean {
     const known = this.found.length
@@ -237,8 +241,8 @@ class Trials<K> implements Finder {
     }
     // The trial read new containers, which had no spies yet, so repeat it.
     if (iterated !== undefined && this.found.length > known) return this.#changesResult(reordering, iterated)
-    // The result may have changed only because the inputs are copies, which `===` can detect. To rule that out, compare
-    // it with the result for copies in the original order.
+    // The result may have changed only because the inputs are copies, which `===` can detect. To rule that out, repeat
+    // the call on copies in the original order, and compare the two results.
     if (result !== this.#call.result && result !== this.#repeat(unpermuted(reordering))) return true
     for (const target of targets) {
       const premises = locationsOf(reordering.keys())
@@ -298,7 +302,7 @@ export class OrderAudit {
   }
 
   /**
-   * Makes the trials of a call. Returns false if it was not tried in all orders of the locations that vary.
+   * Audits one call. Returns whether every insertion order was tried at each location whose order is known to vary.
    *
    * @throws OrderDependent
    */

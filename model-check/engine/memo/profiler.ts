@@ -14,8 +14,8 @@ import type { CallCache } from "./call-cache.ts"
 /** The number of initial calls of each function whose reads are all recorded. Later calls are sampled. */
 const SAMPLE_FIRST = 256
 /**
- * The sampling interval: after its first `SAMPLE_FIRST` calls, a function has its reads recorded once in this many
- * calls. The number is prime.
+ * After a function's first `SAMPLE_FIRST` calls, its reads are recorded once in this many calls. A prime interval is
+ * unlikely to fall in step with a repeating sequence of calls.
  */
 const SAMPLE_EVERY = 61
 
@@ -111,7 +111,8 @@ export class Profiler {
     const handler = kind === "action" ? this.#handlerOf?.(callee, (slot) => this.#valueOf(caller, slot)) : undefined
     const key = `${kind}\n${name}\n${handler ?? ""}`
     let totals = this.#totals.get(key)
-    // The slots come from `caller`. If earlier calls of this function had no `caller`, fill the slots in now.
+    // Create the function's totals on its first call. Only `caller` knows the model's slots, so rebuild the totals if
+    // the earlier calls had no `caller`.
     if (totals === undefined || (totals.slots.length === 0 && caller !== undefined)) {
       const counts = totals ?? { calls: 0, milliseconds: 0, samples: 0, fields: 0, reads: new Map() }
       totals = { ...counts, kind, name, ...(handler !== undefined && { handler }), slots: caller?.layout.slots ?? [] }

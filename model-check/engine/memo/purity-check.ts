@@ -24,8 +24,8 @@ const partsOf = (names: ReadonlyMap<number, string>): string => [...new Set(name
 const isLike = (one: Run, other: Run): boolean => one.result === other.result && one.log.join() === other.log.join()
 
 /**
- * Runs the function while the state objects that it left unread are replaced by a placeholder. Returns undefined if the
- * function throws in such a run.
+ * Runs the function with placeholders for the state objects that an earlier run received but did not read. Returns
+ * undefined if the function throws and a placeholder may be the cause.
  */
 const withPlaceholders = (run: () => Run, { replaced }: ArgumentTracker): Run | undefined => {
   try {
@@ -54,9 +54,9 @@ export const checkPurity = (call: MemoizedCall, recorder: Recorder, run: () => n
     const first = logged()
     if (tracker.unread.size > 0) call.stats.unread ??= partsOf(tracker.unread)
     let replaced = tracker.unread
-    // Placeholders are assigned by access index, and the indices can shift between the first run and the second. The
-    // reason is that the checker accesses a written object more often if its value has not been interned yet. So try
-    // twice, the second time with the indices of a later run.
+    // Try twice, because the first try may replace the wrong objects. An object is identified by its position in the
+    // run's sequence of accesses. Those positions can shift after the first run, because the checker accesses a written
+    // object more often until its value is interned. The second try uses the positions from a later run.
     for (let tries = 0; tries < 2; tries++) {
       replaced = tracker.replaced = tracker.unread
       const second = withPlaceholders(logged, tracker)

@@ -38,7 +38,7 @@ export class RecordedCall implements AuditedCall<Input> {
   readonly #caller: Caller
   /** A copy of the original call's log, saved before the first trial overwrites it. */
   #log: ReadonlyArray<number> | undefined
-  /** The log keys at which a trial's log differed from the original log, compared position by position. */
+  /** The reads at which a trial deviated from the original call. The two logs are compared position by position. */
   #deviating: Set<number> | undefined
   #trials = 0
   #agreeing = 0
@@ -57,8 +57,8 @@ export class RecordedCall implements AuditedCall<Input> {
 
   get reads(): Reads | undefined {
     if (this.#deviating !== undefined || this.partial !== undefined) return undefined
-    // If the call returned a sequence of updates, a later update may have read what an earlier one wrote. The log lacks
-    // those reads, so it does not describe the call.
+    // Return nothing if the log is incomplete. That happens if the call returned a sequence of updates, and a later
+    // update read an object that an earlier one wrote.
     const { intermediates, log } = this.#caller.recorder
     if (intermediates.length > 0) return undefined
     return { tree: this.#memoized.tree, log: this.#log ?? log }
@@ -66,7 +66,7 @@ export class RecordedCall implements AuditedCall<Input> {
 
   inputs(add: (key: Input, value: unknown, location: Location) => void): void {
     const { layout, recorder: { intermediates, log } } = this.#caller
-    // If the trials have read only what the original call read, all inputs have been added already.
+    // There are no new inputs to add if the trials have read only what the original call read.
     if (this.#log !== undefined && this.#deviating === undefined) return
     for (let at = 0; at < log.length; at += 2) {
       const [read, number] = [log[at], log[at + 1]]

@@ -65,7 +65,7 @@ const maySubstitute = (args: object): boolean => {
   return false
 }
 
-/** The pending writes of a step, by field. A negative number `−n` adds `n` copies of an element to a bag. */
+/** Maps each field that a step writes to its new value ID or count. For a bag, -2 means "add two copies". */
 interface PendingWrites {
   readonly get: (field: number) => number | undefined
 }
@@ -117,8 +117,8 @@ export class Recorder {
   /** If set, this object supplies the field values in place of the loaded states. No read may bypass it. */
   shown: StateOverride | undefined
   /**
-   * Called before a recorded run first reads a field. The callback may load another state, provided that it agrees with
-   * all earlier reads.
+   * Called before a recorded run first reads a field. The callback may load another state, provided that the fields
+   * read so far have the same values there.
    */
   beforeRead: ((field: number) => void) | undefined
   /**
@@ -145,7 +145,7 @@ export class Recorder {
    */
   readonly hasEqualElements: Array<boolean> = []
   readonly #layout: Layout
-  /** Per slot: whether it is a list position. Such a slot wraps its item in an array, which functions never see. */
+  /** Per slot: whether it holds one item of a list. Functions never see the array that wraps such an item. */
   readonly #isItem: ReadonlyArray<boolean>
   readonly #views: readonly [before: () => object, after: () => object]
   /** Per side: a copy of the loaded state. */
@@ -194,8 +194,8 @@ export class Recorder {
       this.#vectors[side] = longer
     }
     const vector = this.#vectors[side]
-    // If the same state is loaded again, the cached query results stay valid. Comparing words detects this even after
-    // fields have moved, because bits are never reassigned to another field, and unused bits are 0.
+    // Keep the cached query results if the same state is loaded again. It is safe to compare the packed states even
+    // after fields have moved, because bits are never reassigned to another field, and unused bits are 0.
     let index = 0
     while (index < vector.length && vector[index] === words[base + index]) index++
     if (index === vector.length) return
@@ -270,7 +270,7 @@ export class Recorder {
    */
   readAfter(field: number, written: PendingWrites): number {
     const number = written.get(field)
-    // A negative number adds copies to a bag. The new count depends on the old one, so the field must still be read.
+    // An overwritten field needs no read. A negative `number` instead adds copies to a bag, so the old count is read.
     if (number !== undefined && number >= 0) return number
     return this.#readBefore(0, field) - (number ?? 0)
   }
@@ -286,7 +286,7 @@ export class Recorder {
       return this.shown.read(side, field)
     }
     if (this.#isRecorded && this.#read[side][field] !== this.#run) {
-      // The callback may load another state, so the value is read only afterwards.
+      // `beforeRead` may load another state, so call it before reading the value.
       this.beforeRead?.(field)
       this.#read[side][field] = this.#run
       this.log.push(2 * field + side, this.loaded(side, field))
@@ -378,10 +378,10 @@ export class Recorder {
     return found
   }
 
-  /** Logs the end of a query, after it has read all known matching elements. */
+  /** Logs the end of a query. Call this once all known elements that match the query have been read. */
   endQuery(side: Side, number: number): void {
     this.#shownReads?.add(-1 - (2 * number + side))
-    // While `shown` overrides the state, it tracks the queries itself, so nothing is logged here.
+    // Log nothing while `shown` overrides the state, because `shown` tracks the queries itself.
     if (!this.#isRecorded || this.shown !== undefined || this.#marked[side][number] === this.#run) return
     this.#marked[side][number] = this.#run
     this.log.push(-1 - (2 * number + side), 0)
@@ -393,7 +393,7 @@ export class Recorder {
       const read = this.log[at]
       if (read < 0) continue
       const [layout, field] = [this.#layout, read >> 1]
-      // Check an element even if it is absent from the set, because the function may have received it as an argument.
+      // Check even an absent set element for mutation, because the function may have received it as an argument.
       const value = layout.isValue(field) ? layout.value(field, this.log[at + 1]) : layout.elementOf(field)
       if (!isUnchanged(value)) return layout.slots[layout.slotOf[field]].name
     }
@@ -414,7 +414,7 @@ export class Recorder {
     const { kind, path: { length }, place } = this.#layout.slots[slots[0]]
     const name = path.join(".")
     const tracked = (view: View) => () => this.given?.give(view, name) ?? view()
-    // The part is a list if its slots, which hold the length and the items, are exactly one level below `path`.
+    // `path` leads to a list if the slots for the list's length and items are exactly one level below it.
     if (place !== undefined && length === path.length + 1) {
       return tracked(this.#listView(slots, (field) => this.#value(side, field)))
     }
@@ -425,8 +425,8 @@ export class Recorder {
   }
 
   /**
-   * Returns a number that identifies the state loaded on a side, so that a view can cache that state's values. Returns
-   * −1 if caching is not allowed, because reads are being tracked or the state is overridden.
+   * Returns an ID of the state loaded on a side, so that a view can cache that state's values. Returns −1 if caching is
+   * not allowed, because reads are being tracked or the state is overridden.
    */
   #untrackedState(side: Side): number {
     const isTracked = this.#isRecorded || this.given !== undefined
@@ -447,7 +447,7 @@ export class Recorder {
   /**
    * The view of a set or bag.
    *
-   * @param customRead - reads an element's field, with pending writes.
+   * @param customRead - returns an element's count after the step's pending writes have been applied.
    */
   #collectionView(side: Side, slot: number, customRead?: (field: number) => number): View {
     const layout = this.#layout

@@ -38,7 +38,7 @@ export const matcher = (
     return (element) => encode(element) === wanted
   }
   const wanted = Object.entries(pattern).map(([field, value]) => [field, encode(value)] as const)
-  // `null` and `undefined` match no field of a pattern.
+  // An element that is `null` or `undefined` has no fields to compare with the pattern.
   const has = (element: unknown): element is Pattern => element !== null && element !== undefined
   return (element) => wanted.every(([field, value]) => has(element) && encode(element[field]) === value)
 }

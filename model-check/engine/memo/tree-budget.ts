@@ -33,18 +33,18 @@ export const shouldAbandon = (
   trees: DecisionTrees,
   { memoryLimit, pathLength, states }: Usage,
 ): boolean => {
-  // Most states have added a path that reads the whole state, and such a path is never reused.
+  // Abandon the tree if the function reads the whole state in most states. Such a path is never reused.
   if (fullPaths > FEW_FULL_PATHS && fullPaths > MAX_MISS_RATE * states) return true
   const bytes = trees.bytesOf(tree)
   if (bytes > MAX_TREE_BYTES) return true
   const paths = trees.paths(tree)
   // Each path stands for one miss. If the miss rate is low, the tree is worth its memory.
   if (paths <= MAX_MISS_RATE * states) return false
-  // The tree misses in most states. Tolerate that only while it is small, because every new tree starts with misses.
+  // Most look-ups in this tree miss, so abandon it unless it is still small. Every new tree starts with misses.
   if (bytes > FEW_BYTES || (paths > LONG_PATHS && pathLength > LONG_PATH)) return true
   if (paths <= YOUNG_PATHS && bytes <= TREE_ALLOWANCE) return false
   const allowed = Math.max(ALL_TREES_BYTES, TREE_ALLOWANCE * trees.count)
   const maxBytes = Math.min(allowed, ALL_TREES_SHARE * memoryLimit)
-  // All trees together exceed their budget, and this one takes more than an equal share of it.
+  // If all trees together exceed their budget, abandon this one if it uses more than an equal share.
   return trees.bytes > maxBytes && bytes * trees.count > maxBytes
 }

@@ -20,8 +20,8 @@ const BUDGETS: { readonly [kind in ContainerKind]: { readonly fixed: number; rea
   collection: { fixed: 720, varying: 720 },
 }
 /**
- * This many trials of a search are free of any budget, so that a small model is audited completely. This applies only
- * to locations whose insertion order is known to vary.
+ * A search gets this many trials, exempt from all budgets, at locations whose insertion order is known to vary. This
+ * lets a small model be audited completely.
  */
 const FREE_TRIALS = 2 ** 14
 /** Budgets are kept per container size. All sizes from this one upwards share one budget. */
@@ -31,11 +31,11 @@ const MAX_SIZE = 32
  * charged to the pool too.
  */
 const POOL = 4_096
-/** The number of trials that each call of the model adds to the pool. */
+/** Each call of a user's function adds this many trials to the global allowance (see `POOL`). */
 const POOL_PER_CALL = 1 / 8
 /**
- * The number of trials that each budget may use even if the pool is empty. This ensures trials for a function or
- * container size that first appears late in the search.
+ * Once the global allowance (`POOL`) is used up, each budget is capped at this many trials, rather than at 0. This
+ * ensures trials for a function or container size that first appears late in the search.
  */
 const GUARANTEED = 120
 /**
@@ -44,7 +44,10 @@ const GUARANTEED = 120
  */
 const CREDIT = 256
 const CREDIT_PER_CALL = 1 / 64
-/** Structs are the least likely to be iterated, so they get trials only while this much of `CREDIT` is left. */
+/**
+ * A *struct* is a tagged object, or one with values of several types. Functions rarely iterate one, so structs get
+ * trials only while this much of `CREDIT` is left.
+ */
 const CREDIT_FOR_STRUCTS = 224
 /** The amount of `CREDIT` that is charged for scanning one call's inputs for plain objects to reorder. */
 const SEARCH = 1 / 4
@@ -67,7 +70,7 @@ export class TrialBudget {
 
   /**
    * The lowest priority (see `RANKS`) that a container's location needs to get trials now. As the credit runs out,
-   * first structs and then tables stop getting trials.
+   * plain objects stop getting trials: first the kind `struct`, and then `table`.
    */
   get minRank(): number {
     if (this.#credit >= CREDIT_FOR_STRUCTS) return RANKS.struct

@@ -10,7 +10,10 @@ import type { Container, Reordering } from "../state/reordering.ts"
  * many rotations.
  */
 const SAMPLE = 16
-/** A sample also tries every order of the first `SAMPLE` containers that have at most this many entries. */
+/**
+ * Even when orders are only sampled, a container with at most this many entries is tried in every order. This applies
+ * to the first `SAMPLE` such containers.
+ */
 const SMALL = 4
 
 const positions = (size: number): Array<number> => {

@@ -9,7 +9,7 @@ import { LimitReached } from "../memory.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
 import type { Location } from "../state/location.ts"
 
-/** The result of a trial that throws, or that writes a value which the original call did not. */
+/** The result of a trial that throws. A trial also throws if it writes a value that is not interned yet. */
 const FAILED = Symbol("failed")
 
 /** The reads of a memoised call. */

@@ -98,8 +98,8 @@ export const recordView = (getters: ReadonlyMap<string, () => unknown>, path: Pa
 }
 
 /**
- * The traps that make a target appear to be a frozen plain object, although it is extensible and has a custom
- * prototype.
+ * Returns proxy traps that make their target look like a frozen plain object. In fact, the target is extensible and has
+ * a custom prototype.
  *
  * @param frozen - really freezes the target, for the operations that a proxy cannot fake.
  */

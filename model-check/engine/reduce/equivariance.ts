@@ -7,10 +7,11 @@
  *     f(π a)(π s) = π f(a)(s)    (1)
  *
  * The steps from `π s` are then the images of those from `s`. By induction every reachable state is in the orbit of an
- * explored one, and satisfies the same properties. Checking transpositions alone is not enough: a function may differ
- * in `π s`, which is never explored.
+ * explored one, and satisfies the same properties.
  *
- * So each result is checked against the results in `π s`. Nothing is sampled. Four techniques reduce the work:
+ * Checking transpositions alone is not enough: a function may differ in `π s`, which is never explored.
+ *
+ * So each result is checked against the results in `π s`. Nothing is sampled. Five techniques reduce the work:
  *
  * - *Lazy permutations.* The function reads `π s` through a reader that starts with an empty permutation, and extends
  *   it whenever a name occurs in a field or value. One call covers all completions of the resulting partial
@@ -19,9 +20,10 @@
  *   `π τ s` from `π s`. Then (1) holds for both permutations or for neither, provided that `τ f(a)(s) = f(a)(s)`. The
  *   read set grows during the check, so the check is repeated until the read set stops growing.
  * - *Memoisation by read set.* Everything read from `s` under any `π` is added to the log from which the decision tree
- *   learns, so the tree has results only for states in which (1) was verified. A *run* is one evaluation of the
- *   function, identified by its reads and their values. If a single run makes all reads of the check, its result is
- *   verified for every state that leads to the same run. A later check that reaches this run can stop there.
+ *   learns, so the tree has results only for states in which (1) was verified.
+ * - *Reuse of checks.* A *run* is one evaluation of the function, identified by its reads and their values. If a single
+ *   run makes all reads of the check, its result is verified for every state that leads to the same run. A later check
+ *   that reaches this run can stop there.
  * - *Memoisation of runs.* A function is called once per distinct run (`run-memo.ts`). So the check makes about as many
  *   calls as a search without the reduction, and no sound check of opaque functions can make fewer.
  *
@@ -105,7 +107,7 @@ class Equivariance implements Prover {
   #size = 0
   /**
    * The `RunMemo` nodes at which the function's recent evaluations ended. The list is emptied whenever the read set
-   * grows. A node is negated if its evaluation read only part of the read set.
+   * grows. A node's ID is stored negated if its evaluation read only part of the read set.
    */
   readonly #leaves: Array<number> = []
 
@@ -193,8 +195,8 @@ class Equivariance implements Prover {
       // all of them.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
-      // Find the groups of interchangeable names, so that permutations within a group can be skipped. Do this first
-      // when a choice has many options, and again whenever the read set has grown.
+      // Find the groups of interchangeable names, so that permutations within a group can be skipped. Wait until some
+      // choice has many options. After that, regroup whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
@@ -222,9 +224,8 @@ class Equivariance implements Prover {
   }
 
   /**
-   * If the read set has grown, marks the evaluations so far as `DEPENDENT`, so that no later symmetry check stops at
-   * them. A check that stopped there would log fewer reads than the decision tree has learned. The tree would then
-   * report the function as impure.
+   * Prevents later symmetry checks from reusing the evaluations so far, if the read set has grown since they ran. A
+   * check that reused one would log too few reads, and the decision tree would then report the function as impure.
    */
   #noteGrowth(): void {
     if (this.#reads.items.length === this.#size) return
@@ -388,8 +389,8 @@ class Equivariance implements Prover {
     // A refinement mapping returns a state of the abstract model, so permute its result in that model's layout.
     const facts = decoder.layout === this.#facts.layout ? this.#facts : FactPermutation.of(decoder.layout, this.names)
     // Before permuting anything, record whether the lists of names in `otherResult` are sorted. A sorted list counts as
-    // a set, and is sorted again after permuting. One unsorted list turns this off for all lists under the same
-    // property name (see `symmetric-names.ts`).
+    // a set, and is sorted again after permuting. But once one list is unsorted, no list under the same property name
+    // counts as a set (see `symmetric-names.ts`).
     for (let at = 0; at < after.length; at += 2) {
       facts.noteOrder(after[at], Math.max(0, after[at + 1]))
     }

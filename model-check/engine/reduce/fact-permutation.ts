@@ -131,8 +131,8 @@ export class FactPermutation {
   key(field: number, number: number, permutation: Permutation): Key {
     const { layout } = this
     const isValue = this.layout.isValue(field)
-    // Reuse the layout's fingerprint key if the permuted field and value are interned. The symmetry check has usually
-    // interned them already.
+    // Avoid hashing if the permuted field and value already have IDs, because the layout then stores their key. The
+    // symmetry check has usually assigned those IDs.
     const other = this.#fieldEntry(field).names.length === 0 ? field : this.#fieldEntry(field).get(permutation)
     const image = isValue ? this.#valueEntry(field, number).get(permutation) : number
     if (other !== undefined && image !== undefined && image < layout.capacity(other)) {

@@ -1,13 +1,13 @@
 /**
  * Checks that the instances of actions and properties are closed under permutation.
  *
- * `equivariance.ts` checks an instance only when the search evaluates it, and that can miss an asymmetry. For example,
- * an instance over `each("sent", { to: "s3" })` is evaluated only in states with a message to `s3`. It may not even
- * exist until such a message is seen. If the search happens to explore only the states with messages to `s1`, the
- * instance is never checked.
+ * The main symmetry check (`equivariance.ts`) can miss an asymmetry, because it sees an instance only when the search
+ * evaluates it. For example, an instance over `each("sent", { to: "s3" })` is evaluated only in states with a message
+ * to `s3`. The instance may not even exist until such a message is seen. If the search happens to explore only the
+ * states with messages to `s1`, the instance is never checked.
  *
  * So this module compares the domains of parameters instead of instances. Swapping two adjacent names must turn each
- * domain of an action into the same domain of the permuted action. These swaps generate all permutations.
+ * domain of an action into the corresponding domain of the permuted action. These swaps generate all permutations.
  *
  * @module
  */

@@ -120,8 +120,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // Map all names that are interchangeable with `first` before any other name. Each choice leaves enough higher
-      // images for the rest of these names, and another name could otherwise use one up.
+      // Map all names that are interchangeable with `first` before any other name. They take ascending images, so each
+      // choice must leave enough higher images for the rest. Another name could use those up.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }

@@ -18,7 +18,7 @@ import type { FactPermutation } from "./fact-permutation.ts"
 
 /** In `#numberOf`, marks a field and value that contain no symmetric name. */
 const NEUTRAL = -1
-/** In `#numberOf`, marks a field and value that have not been searched for names yet. */
+/** In `#numberOf`, marks a field and value that have not been scanned for symmetric names yet. */
 const UNKNOWN = 0
 /** The estimated size of an {@link Occurrence} without its `dense` array, in bytes. */
 const OCCURRENCE = 400
@@ -29,9 +29,9 @@ const WORD_VALUE = 1
 /** In a record of `#contents`, the sums start at this offset. Each kind of {@link Sum} has one integer per name. */
 const HEAD = 2
 
-/** Tells `sum` to hash the places in which each name occurs in the state. This selects the hash's low 32 bits. */
+/** Tells `sum` to add up, for each name, the low 32 bits of the hashes of the places in which it occurs. */
 export const SUM_LO = 0
-/** Tells `sum` to hash the places in which each name occurs in the state. This selects the hash's high 32 bits. */
+/** Tells `sum` to add up, for each name, the high 32 bits of the hashes of the places in which it occurs. */
 export const SUM_HI = 1
 /** Tells `sum` to count, for each name, the fields in which it occurs together with other names. */
 export const SUM_SHARED = 2
@@ -57,21 +57,21 @@ const DENSE_HI = 2
 /** The length of an entry of `Occurrence.dense`. */
 const DENSE = 3
 
-/** Describes the symmetric names in one *fact*. A fact is a field with one particular value, given by `number`. */
+/** Describes the symmetric names in a field that holds one particular value. `number` is that value's ID. */
 export interface Occurrence {
   readonly field: number
   readonly number: number
   readonly names: ReadonlyArray<number>
   /** For each of `names`, the low 32 bits of its signature: a hash of where the name occurs in this field and value. */
   readonly lo: ReadonlyArray<number>
-  /** The high 32 bits of the same signatures. */
+  /** For each of `names`, the high 32 bits of the hash of where the name occurs in this field and value. */
   readonly hi: ReadonlyArray<number>
   /**
-   * Caches how the fingerprint changes when `names` are permuted, indexed by what they are mapped to. Absent if the
-   * array would need more than `DENSE_IMAGES` entries.
+   * Caches how the fingerprint changes when `names` are permuted. The images of the names form the digits of the index.
+   * Absent if the array would need more than `DENSE_IMAGES` entries.
    */
   readonly dense: Int32Array | undefined
-  /** Caches fingerprint changes when there is no `dense` array. A key lists the permuted names, such as `"2,0"`. */
+  /** Caches fingerprint changes if `dense` is absent. A key lists the images of `names`, such as `"2,0"`. */
   readonly sparse: Map<string, readonly [lo: number, hi: number]>
 }
 
@@ -91,13 +91,13 @@ export class NameOccurrences {
   readonly #facts: FactPermutation
   readonly #groups: ReadonlyArray<ReadonlyArray<number>>
   readonly #count: number
-  /** For each name, the index of the first name of its group. */
+  /** For each name, the index of the first name of its symmetry group. */
   readonly #firsts: Int32Array
-  /** For each name, the size of its group. */
+  /** For each name, the size of its symmetry group. */
   readonly #sizes: Int32Array
   /**
-   * Finds the entry of `#occurrences` for a field that holds `number`. The entry's index is stored at
-   * `keyBase[field] + number`. If there is no entry, {@link NEUTRAL} or {@link UNKNOWN} is stored there.
+   * Maps a field and its value to an index into `#occurrences`, or to {@link NEUTRAL} or {@link UNKNOWN}. The key is
+   * `keyBase[field]` plus the value's ID.
    */
   #numberOf = new Int32Array(1_024)
   readonly #occurrences: Array<Occurrence | undefined> = [undefined]
@@ -132,8 +132,8 @@ export class NameOccurrences {
    */
   #table = new Int32Array(0)
   /**
-   * Caches the sums of signatures, with one record for each value that a state word has had. {@link WORD_ID},
-   * {@link WORD_VALUE} and {@link HEAD} are the offsets within a record.
+   * Caches the results of {@link sum} for single words of a packed state. It has one record for each value that a word
+   * has had. {@link WORD_ID}, {@link WORD_VALUE} and {@link HEAD} are the offsets within a record.
    */
   #contents: Int32Array<ArrayBuffer>
   readonly #recordLength: number
@@ -203,7 +203,7 @@ export class NameOccurrences {
       code = Math.imul(code, this.#sizes[name]) + image - this.#firsts[name]
       if (image !== name) isMoved = true
     }
-    // The identity changes nothing.
+    // The identity permutation leaves the fingerprint unchanged.
     if (!isMoved) return
     const deltas = this.#deltas
     const numbers = this.#numbers
@@ -288,7 +288,7 @@ export class NameOccurrences {
       this.#table = memory.words(room)
     } else this.#table.fill(0)
     this.#lastContent = 0
-    // The records of `#contents` will be renumbered, so the entries of `#deltas` that refer to them would be wrong.
+    // Clear `#deltas` too. Its entries refer to records of `#contents` by index, and those indices will be reused.
     this.#deltas?.fill(0)
     this.#clear()
   }
@@ -326,7 +326,7 @@ export class NameOccurrences {
     if (one !== undefined) occurrences.push(one)
   }
 
-  /** Finds the symmetric names in a field that holds `number`, and caches the result. Undefined if there are none. */
+  /** Finds and caches the symmetric names in a field and its value. Returns undefined if there are none. */
   #occurrenceOf(at: number, field: number, number: number): Occurrence | undefined {
     if (at >= this.#numberOf.length) {
       const longer = new Int32Array(2 * at)

@@ -105,7 +105,7 @@ export class ObsoleteMessages {
     }
   }
 
-  /** Lists the obsolete messages of a state in `#found`, and returns their number. */
+  /** Lists the obsolete messages of a state in `#found`, and returns how many there are. */
   #find(words: Int32Array, locate: () => void): number {
     if (this.#settled !== this.#layout.settled) this.#index()
     const { mask, shift, stride } = this.#layout

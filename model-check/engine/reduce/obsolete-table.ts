@@ -35,7 +35,7 @@ const NO_CELLS = new Uint8Array(0)
 export interface TableListener {
   /** Reports that the message in this field is obsolete in some state. It may be called repeatedly for one field. */
   dropped(field: number): void
-  /** Reports a reason why the receiver's declaration of obsolete messages cannot be checked. */
+  /** Reports that the messages which the receiver declares obsolete cannot be checked, and why. */
   obstruct(reason: string): void
 }
 
@@ -68,7 +68,7 @@ export class ObsoleteTable {
     this.#listener = listener
   }
 
-  /** Adds a message, and returns its column. */
+  /** Adds the message in this field to the table, and returns the message's column index. */
   add(field: number): number {
     return this.#messages.push(field) - 1
   }

@@ -21,7 +21,7 @@ import { READS, RETURNS, type RunMemo, UNKNOWN } from "./run-memo.ts"
  */
 const END = -1
 
-/** The offset of the read in an entry of `#trail`. */
+/** Each entry of `#trail` records one read. This offset holds the key that says what was read. */
 const READ = 0
 /** Each entry of `#trail` records one read. The read's result is at this offset. */
 const NUMBER = 1
@@ -41,9 +41,10 @@ export class PermutedRun implements StateOverride {
   /** The node that the last evaluation reached in the trie of earlier calls (`run-memo.ts`). */
   node = 0
   /**
-   * Counts the entries of `ReadSet.items` that the last run used. If it used all of them, the symmetry check can be
-   * reused in other states. The count is -1 if the run read an element that has no entry, because an earlier pattern
-   * query covers it.
+   * Counts how many reads in `ReadSet.items` the last run made. If the run made them all, its symmetry check can be
+   * reused in other states.
+   *
+   * The count is -1 if the run read a set element that the read set covers only through a pattern query.
    */
   items = 0
 
@@ -138,8 +139,8 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#queried, read)) {
-      // No pattern query has covered this field, so read it. A covered field needs no read: the query cached all
-      // present elements in `#shown`, so any other element is absent.
+      // Read the field, since no pattern query of this run matches it. A matching query would have cached the element
+      // in `#shown` if it were present.
       try {
         number = this.#read(read)
       } catch (cause) {
@@ -157,7 +158,7 @@ export class PermutedRun implements StateOverride {
   query(side: Side, query: number): void {
     try {
       if (!this.#queried.includes(encodeQuery(side, query))) this.#query(encodeQuery(side, query))
-      // The query has cached the matches that are present in `#shown`. Cache all other matches as absent.
+      // `#shown` now holds the matching elements that are present. Cache all other matching elements as absent.
       for (const field of this.#recorder.queries[query].fields) {
         if (this.#shown[2 * (2 * field + side)] !== this.#run) this.#show(2 * field + side, 0)
       }

@@ -150,7 +150,7 @@ export class Concretization {
   }
 
   #kinds(state: CompiledState): number {
-    // A state outside the constraint is not expanded, so it is no deadlock.
+    // A state outside the constraint is never expanded. Pretend that it has a step, so that it is not a deadlock.
     if (!this.#isWithin(state)) return CHANGE
     const own = this.#compiled.fingerprint(state)
     return this.#compiled.enabled(state)

@@ -21,7 +21,7 @@ export class Footprints {
   readonly #index: MessageIndex
   /** Maps each field of a local state to its process. */
   readonly #processes: ReadonlyMap<number, number>
-  /** For each outcome, the offset of its footprint in the pool, or 0 if the footprint has not been computed yet. */
+  /** For each outcome, the offset of its footprint in {@link pool}, or 0 if that has not been computed yet. */
   #offsets: Int32Array<ArrayBuffer>
   #used = 1
 

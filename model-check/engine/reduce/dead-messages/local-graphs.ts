@@ -33,10 +33,7 @@ const LINK = 50
  */
 const MAX_ECHOES = 2
 
-/**
- * To check that a message's handler is pure, the message is delivered twice in the first few local states that are
- * examined. This is the number of those states.
- */
+/** The handler of each message is checked for purity, by calling it twice, in at most this many local states. */
 const PURITY_CHECKS = 4
 
 /** The local state of one process: the values of its state and of its ghost variables. */
@@ -108,8 +105,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Interns a local state of a process. `numbers` has the interned value of each of its fields. This method writes
-   * `process` after those values, and uses the array as the look-up key.
+   * Interns a local state of a process. `numbers` has the value ID of each of its fields. This method writes `process`
+   * after those IDs, and uses the array as the look-up key.
    */
   local(process: number, numbers: Array<number>): LocalState {
     const { length } = this.fields[process]
@@ -152,7 +149,7 @@ export class LocalGraphs {
     return verdict
   }
 
-  /** Whether a message is live for good: `isDead` will return false from now on, whatever the sender's state. */
+  /** Whether `isDead` will always return false for this message and receiver state, whatever the sender's state. */
   isLive(message: Message, receiver: LocalState): boolean {
     const { replies, verdicts } = this.#summary(receiver, message)
     return replies === undefined && verdicts === undefined
@@ -163,8 +160,8 @@ export class LocalGraphs {
    * message is live.
    */
   isRefuted(): boolean {
-    // Repeat until no more message fields are read. Evaluating a summary can create a field for a new reply. A property
-    // that ranges over all messages then reads that field.
+    // Repeat until `#read`, the set of message fields that the model reads, stops growing. Evaluating a summary can
+    // create a field for a new reply. A property that ranges over all messages then reads that field.
     for (let read = -1; read !== this.#read.size;) {
       read = this.#read.size
       for (const summary of read === 0 ? [] : this.#inert) {
@@ -265,8 +262,8 @@ export class LocalGraphs {
   }
 
   /**
-   * Runs the data-flow analysis to its fixed point. Each new summary takes in the effects of its message in the next
-   * local states, and in the symmetric ones.
+   * Runs the data-flow analysis to its fixed point. Each new summary is extended by what its message can do in the
+   * successor local states, and in the permuted ones.
    */
   #solve(): void {
     for (let summary = this.#unlinked.pop(); summary !== undefined; summary = this.#unlinked.pop()) {

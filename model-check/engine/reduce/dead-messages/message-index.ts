@@ -41,7 +41,7 @@ export interface Message extends StoredMessage {
 
 /** An index of the messages in one layout, and of the fields that hold them. */
 export class MessageIndex {
-  /** The slot of an unordered network, or -1. */
+  /** The slot that holds the messages of an unordered network. It is -1 if the system has no such network. */
   readonly slot: number
   /** The channels of an ordered network. */
   readonly queues: ReadonlyArray<MessageField>
@@ -69,13 +69,13 @@ export class MessageIndex {
     return field < this.#messageFields.length ? this.#messageFields[field] : undefined
   }
 
-  /** Returns the messages in a field, given the field's interned value. */
+  /** Returns the messages in a field, given the value ID or count that the field holds. */
   contents(messageField: MessageField, number: number): Contents {
     return (number < messageField.contents.length ? messageField.contents[number] : undefined) ??
       this.#unpack(messageField, number)
   }
 
-  /** Removes the message at `position` from a field's interned value `number`, and returns the new interned value. */
+  /** Returns the value ID or count that a field holds once the message at `position` is removed from it. */
   without(messageField: MessageField, number: number, position: number): number {
     if (!messageField.isQueue) return 0
     return this.contents(messageField, number).without[position] ??= this.#layout.number(

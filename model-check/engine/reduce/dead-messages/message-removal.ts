@@ -3,11 +3,13 @@
  * writes, which gives a new outcome.
  *
  * A step changes the local state of at most one process. So it suffices to examine that process's incoming and outgoing
- * messages, and the message fields that the step writes. Every result is stored in a table.
- * `kernel/assembly/removal.ts` repeats the same look-ups in these tables, in the same order.
+ * messages, and the message fields that the step writes.
  *
- * The key `keyBase[field] + number` stands for a field with a certain value. A key is never reused for another field or
- * value.
+ * Every result is cached in a table. The kernel (`kernel/assembly/removal.ts`) makes the same look-ups in these tables,
+ * in the same order.
+ *
+ * In the tables, the key `keyBase[field] + number` stands for a field with a certain value. A key is never reused for
+ * another field or value.
  *
  * @module
  */
@@ -43,8 +45,8 @@ export class MessageRemoval {
   /** XOR this into the high 32 bits of the successor's fingerprint to account for the removed messages. */
   hi = 0
   /**
-   * Counts the table entries added so far. Each new local step adds one. So does a message field's value when it first
-   * occurs with certain local states. A successor that adds an entry is called *novel*.
+   * Counts the entries added to the look-up tables so far. An entry is added for each new step of a process, and for
+   * each new combination of a message field's value with local states. A successor that adds an entry is *novel*.
    */
   novelty = 0
 
