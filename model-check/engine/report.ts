@@ -106,8 +106,8 @@ export interface Vacuous {
   readonly name: string
   readonly reason: string
   /**
-   * The action or milestone that must occur before this milestone can. If that one is vacuous too, it is the root
-   * cause.
+   * An action or milestone that must occur before this milestone. If both are vacuous, fix that one first: it is the
+   * root cause.
    */
   readonly needs?: string
   /**
@@ -130,17 +130,20 @@ export interface Vacuous {
 export interface Growing {
   /** The name of the variable or field, as traces show it. */
   readonly variable: string
-  /** How the variable grows: it gains elements, gets longer, or is a number that rises or falls away from 0. */
+  /** How the variable grows. It gains elements, or gets longer. A number rises or falls, moving away from 0. */
   readonly how: "more" | "longer" | "higher" | "lower"
   /**
-   * The variable's average size or value grew from `from`, at half the search depth, to `to`, at the deepest level. If
-   * only the extremes of a number grow, these are the extremes instead.
+   * The variable's average size or value at half the search depth. `to` is the same measure at the deepest level. If
+   * only a number's extreme value grows, both fields hold that extreme instead of the average.
    */
   readonly from: number
   readonly to: number
   /** The kind of element that accounts for most of the growth, if any does. */
   readonly mostly?: string
-  /** Set if duplicates of one element pile up in the variable: the most copies in a state of the deepest level. */
+  /**
+   * Set if duplicates of one element pile up in the variable. It is the highest number of duplicates that was seen in a
+   * state at the deepest level.
+   */
   readonly copies?: number
 }
 
@@ -240,11 +243,12 @@ export type Unaudited =
    */
   | { readonly kind: "order"; readonly variables: ReadonlyArray<string> }
   /**
-   * The listed functions, such as `action save`, compare equal objects by reference or tell `-0` from `0`. States do
-   * not record these differences. So a second search ran on plain objects, but its `states` states were too few to
-   * confirm the verdicts.
+   * The verdicts may depend on object identity or on the sign of a zero, which states do not record. The listed
+   * functions, such as `action save`, compare equal objects by reference or tell `-0` from `0`. A second search on
+   * plain objects tried to confirm the verdicts, but covered too few states. `states` says how many.
    *
-   * If `functions` is empty, the model writes `-0`, and a limit cut short the audit of the calls before that write.
+   * If `functions` is empty, the model writes `-0`. The calls before that write needed another audit, but a limit ended
+   * that audit early.
    */
   | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
 
@@ -337,7 +341,7 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** The audits that covered only a sample; a remark explains each. Absent if there are none. */
   readonly unaudited?: ReadonlyArray<Unaudited>
   /**
-   * The calls that each audit skipped. Absent if there are none. Set the option `auditAll` to audit them too. If a
+   * The calls that each audit skipped; absent if there are none. Set the option `auditAll` to audit every call. If a
    * verdict relies on a sampled `order` or `identity` audit, a remark says so.
    */
   readonly sampledAudits?: ReadonlyArray<SampledAudit>
@@ -349,7 +353,7 @@ export interface Report<S = PlainState> extends Progress, AppliedRules {
   /** Notes on the run, one sentence each; see {@link touchstone!Model.remarks}. Absent if there are none. */
   readonly remarks?: ReadonlyArray<string>
   /**
-   * The remarks together with their kinds. `remarks.ts` writes both this field and `remarks`.
+   * The same notes as in `remarks`, each with its kind. `remarks.ts` writes both fields.
    *
    * @internal
    */

@@ -39,8 +39,8 @@ export class Slice {
   unit = -1
   #deadline = Infinity
   /**
-   * Counts the calls and the completed units of work in this slice. The slice cannot end while this is 0, so every
-   * slice makes progress.
+   * Counts the progress in this slice: calls of users' functions, and completed units of work. The slice cannot end
+   * while the count is 0, so every slice makes progress.
    */
   #done = 0
   #work = 0

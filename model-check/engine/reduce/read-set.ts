@@ -1,9 +1,11 @@
 /**
- * Collects what the symmetry check of one call reads from the unpermuted states. It reads fields, and queries sets and
- * bags by pattern. The *side* of a read is 0 for the state before a step, and 1 for the state after it.
+ * Collects the reads that the symmetry check of one call makes in the unpermuted states.
  *
- * A query counts as one item, however many elements match it. Only at the end is it expanded into one read per element,
- * for the decision tree. So the check need not be repeated if it discovers a new element itself.
+ * The check reads fields, and queries sets and bags by pattern. Each read has a *side*: 0 for the state before a step,
+ * and 1 for the state after it.
+ *
+ * A query counts as one item, however many elements match it. Only when the check ends is the query expanded into one
+ * read per element, for the decision tree. So the check need not be repeated if it discovers a new element itself.
  *
  * @module
  */
@@ -35,10 +37,7 @@ export const isCovered = (
   return false
 }
 
-/**
- * Lists the field reads and pattern queries on which the symmetry check of one call depends. They refer to the
- * unpermuted states that the recorder has loaded.
- */
+/** Lists what the symmetry check of one call has read from the unpermuted states, which the recorder has loaded. */
 export class ReadSet {
   /**
    * The reads and pattern queries of this symmetry check, in order, encoded as in `Recorder.log`. A read of a set or

@@ -19,11 +19,11 @@ import { LISTED_CHILDREN, MEMOISED_RUNS, MEMOISED_SHARE } from "../thresholds.ts
 /** A dummy node for all runs that the memo has no room for. Its kind stays {@link UNKNOWN}. */
 export const UNRECORDED = 0
 
-/** The kind of a node beyond which no run is known. */
+/** A node kind: the memo does not know yet what the function does next. */
 export const UNKNOWN = 0
-/** A node kind: the function makes a read here. The node's datum is that read, encoded as in `Recorder.log`. */
+/** A node kind: the function makes a read here. The node stores that read, encoded as in `Recorder.log`. */
 export const READS = 1
-/** A node kind: the function returns here. The node's datum is the result, as it is for `PROVED` and `DEPENDENT`. */
+/** A node kind: the function returns here. The node stores the result, as do `PROVED` and `DEPENDENT` nodes. */
 export const RETURNS = 2
 /**
  * A node kind: the function returns here, and its result has passed the symmetry check. The check need not be repeated

@@ -48,7 +48,7 @@ export class SymmetricModel {
   /**
    * The 64-bit fingerprint of a state's orbit.
    *
-   * @param colours - a number for each name. Names are permuted only with names that have the same number.
+   * @param colours - an integer label for each name. Only names with the same label are permuted with each other.
    */
   orbit(state: CompiledState, colours: Int32Array): string {
     assertInvariant(colours.length === this.names.names.length, "every name has a colour")

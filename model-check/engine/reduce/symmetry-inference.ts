@@ -47,8 +47,8 @@ export const inferSymmetry = (
     uses.flatMap(({ occurrences }) => stringsIn(occurrences)).flatMap((text) => [text, ...wordsOf(text)]),
   )
   const keys = new Set(paths.flatMap((path) => path.slice(1)).filter((key) => typeof key === "string"))
-  // A candidate is a record key that also occurs in an action's name or arguments. A key that contains another key,
-  // such as the name of a channel, is permuted through its parts.
+  // Pick the names that may be symmetric: record keys that also occur in an action's name or arguments. Leave out a key
+  // that contains another key, such as the channel `p1 → p2`. Permuting its parts already permutes it.
   const candidates = [...keys].filter((key) =>
     mentioned.has(key) && !known.has(key) && !wordsOf(key).some((word) => word !== key && keys.has(word))
   )

@@ -1,14 +1,15 @@
 /**
- * Tests whether a model's view is sound, by running a bounded search without the view.
+ * Tests whether a model's view is sound, by running a bounded search without the view. Passing this audit is evidence,
+ * not a proof.
  *
- * A view is sound if mapping each state to its representative is a bisimulation: a reachable state and its
- * representative satisfy the same predicates, and the same actions lead from both to the same representatives. The
- * audit checks this in every state that it visits. That is stronger than comparing verdicts, and covers liveness, of
- * which a bounded search alone says nothing.
+ * A view is sound if mapping each state to its representative is a bisimulation. That is, a reachable state and its
+ * representative must satisfy the same predicates. And each action must lead from both to the same representatives.
  *
- * Half of the budget goes to a breadth-first search, which finds the shortest difference. The rest goes to random
- * walks, which go deeper and so reach higher counter values. Both are deterministic. Passing the audit is evidence, not
- * a proof.
+ * The audit checks these conditions in every state that it visits. That is stronger than comparing the verdicts of two
+ * searches. It also covers liveness, which a bounded search alone cannot decide.
+ *
+ * Half of the budget goes to a breadth-first search, which finds the shortest counterexample. The rest goes to random
+ * walks, which go deeper and so reach higher counter values. Both halves are deterministic.
  *
  * @module
  */
@@ -35,7 +36,7 @@ type Holds = (...given: ReadonlyArray<any>) => unknown
 /** A function of a property, with its arguments bound. */
 interface Predicate {
   readonly callee: ModelCall
-  /** Identifies the predicate. It omits any numbers that the view may change in the predicate's arguments. */
+  /** Identifies the predicate. Numbers in its arguments are left out if the view may change them. */
   readonly label: string
   readonly elementFields: ReadonlyArray<number>
   readonly isAboutSteps: boolean
@@ -173,9 +174,10 @@ class ViewAudit {
       found = this.#behaviour(node.state)
     } catch (error) {
       if (!isModelError(error)) throw error
-      // Some errors do not make the view unsound, so ignore them. If the representative throws, the main search reports
-      // that. A value may exceed its domain here, because domains need only hold the values that the view has
-      // renumbered. And an error without `asked` names no function to blame.
+      // Ignore three kinds of error, which do not show that the view is unsound:
+      // - The representative threw. The main search reports that error.
+      // - A value exceeded its domain. Domains need only hold the values that remain after the view is applied.
+      // - The error has no `asked` field, so it names no function to blame.
       if (expected === undefined || error instanceof ValueOutsideDomain || !("asked" in error)) return []
       throw this.#unsoundView(
         node,

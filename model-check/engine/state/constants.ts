@@ -36,19 +36,19 @@ const hashOf = (encoding: string): number => keyOf(0, [], encoding)[0]
 export interface PortableConstants {
   readonly found: ReadonlySet<number>
   readonly lacked: ReadonlySet<number>
-  /** Whether `lacked` is incomplete, because the search has looked up too many values to list them. */
+  /** Whether `lacked` is incomplete. The list is cut off once the identity audit has looked up too many values. */
   readonly isTruncated: boolean
 }
 
-/** Whether a search may have looked up a constant without finding it. */
+/** Whether the summarised search may have audited a call without knowing the constant that has this hash. */
 const mayHaveLacked = ({ found, isTruncated, lacked }: PortableConstants, hash: number): boolean =>
   lacked.has(hash) || (isTruncated && !found.has(hash))
 
 /** The constants that a search has seen so far. */
 export class Constants {
   /**
-   * Says whose writes are being searched for constants: an `initial` state's, or those of a `call` that the identity
-   * audit has sampled. Undefined if neither.
+   * Says which writes are being scanned for constants. `initial` means those of an initial state, and `call` those of a
+   * call that the identity audit has sampled. Undefined while no writes are scanned.
    */
   watching: "initial" | "call" | undefined
   /** Set if the current call has revealed a constant too late: calls that read an equal value were already audited. */
@@ -67,8 +67,8 @@ export class Constants {
    */
   readonly #sought = new Set<string>()
   /**
-   * A call is run twice to find its constants: an object that both runs write is a constant. This holds the objects
-   * from the first run, with one set per written value.
+   * The objects that the first run of the current call wrote, as one set per written value. If the second run writes
+   * one of these very objects again, that object is a constant.
    */
   readonly #first: Array<ReadonlySet<object>> = []
   #merged: PortableConstants | undefined
@@ -126,7 +126,10 @@ export class Constants {
     this.#add(value, at, () => true)
   }
 
-  /** Whether a known constant has this encoding. If such a constant turns up only later, `onLate` is called. */
+  /**
+   * Whether a known constant has this encoding. The look-up is remembered: if such a constant is found later, the
+   * caller has missed it, and `onLate` is called.
+   */
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
     if (!this.#sought.has(key)) {
@@ -175,7 +178,8 @@ export class Constants {
       const key = at.owner.encode(value)
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
-      // A full `#sought` records no more look-ups. To be safe, assume then that the audit has looked up every value.
+      // Check whether the identity audit has already looked up this value. Once `#sought` is full, look-ups are no
+      // longer recorded, so assume that the audit has.
       const wasSought = this.#sought.has(key) || this.#sought.size === MAX_ENTRIES ||
         (this.#merged !== undefined && mayHaveLacked(this.#merged, hashOf(key)))
       if (found !== value && wasSought && this.watching === "call") this.markLate()

@@ -1,10 +1,12 @@
 /**
- * Fingerprints: 64 bits, stored as two 32-bit halves. A fingerprint is the XOR of one key per (variable, value).
+ * State fingerprints of 64 bits, stored as two 32-bit halves.
  *
- * The fingerprint of a successor is updated from its writes alone. Each key is the SHA-256 hash of the seed, the
- * variable's name and the value's canonical encoding. So keys are the same in every thread and on every machine, and
- * two different states collide with probability 2⁻⁶⁴ (Zobrist, *A new hashing method with application for game
- * playing*, 1970).
+ * Each pair of a variable and a value has a *key*, and a state's fingerprint is the XOR of its keys. So a successor's
+ * fingerprint is computed from its parent's, by updating only the variables that the step wrote. See Zobrist, *A new
+ * hashing method with application for game playing*, 1970.
+ *
+ * A key comes from the SHA-256 hash of the seed, the variable's name and the value's canonical encoding. So keys are
+ * the same in every thread and on every machine, and two different states collide with probability 2⁻⁶⁴.
  *
  * @module
  */

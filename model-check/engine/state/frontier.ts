@@ -11,7 +11,7 @@ import { HEADER } from "../abi.ts"
 import { DFS_PAGE, FRONTIER_PAGE, SPARE_PAGES } from "../thresholds.ts"
 import type { Layout, Relocate } from "./layout.ts"
 
-/** A page of records. */
+/** A block of queued states. Each state takes one record of consecutive `words`. */
 export interface Page {
   words: Int32Array<ArrayBuffer>
   count: number
@@ -25,9 +25,9 @@ export interface Frontier {
   readonly current: Page
   /** Words per record. */
   readonly stride: number
-  /** Appends an uninitialised record, and returns its page. The new record is the last one on that page. */
+  /** Appends an uninitialised record for one state. Returns the page on which that record is now the last. */
   push(): Page
-  /** Appends the first `count` of the given records. */
+  /** Appends the first `count` states of `records`, an array in the same format as a page's `words`. */
   pushAll(records: Int32Array, count: number): void
   /** Moves the next states to expand onto the current page. Returns false if the frontier is empty. */
   take(): boolean
@@ -120,7 +120,7 @@ export class PagedFrontier implements Frontier {
     return true
   }
 
-  /** The queued pages. They are valid until the layout settles. */
+  /** The queued pages. They are valid only until the next call of {@link Layout.settle}. */
   get waiting(): ReadonlyArray<Page> {
     return this.#pages.slice(this.#front)
   }

@@ -1,15 +1,17 @@
 /**
- * Two states that differ only in insertion order count as the same state. This module checks that this is sound.
+ * Checks that it is sound to ignore insertion order when states are compared.
  *
- * Functions always receive the first interned copy of a value, in that copy's order. This is unsound only if two
- * conditions both hold. First, a location *varies*: the same keys are written there in two orders. Second, some result
- * depends on the order at that location.
+ * A function always receives the first interned copy of a value, and so sees that copy's order. This is unsound only if
+ * two conditions both hold. First, the order at some location *varies*: the same keys are written there in two orders.
+ * Second, some function's result depends on the order at that location.
  *
- * Variation is observed on every write. Dependence is found by *trials*, which are calls on reordered values
- * (`memo/order-audit.ts`). A trial yields a rule: if certain locations vary, then either a result is ambiguous or
- * another location varies too.
+ * The first condition is checked on every write. The second is tested by *trials*, which repeat a call on reordered
+ * values (`memo/order-audit.ts`).
  *
- * Orders and rules only accumulate, so the outcome does not depend on which is found first, or by which thread.
+ * A trial records its finding as a rule, which applies once the order varies at certain locations. The rule says either
+ * that a result is then ambiguous, or that the order then varies at another location too.
+ *
+ * Orders and rules only accumulate, so the verdict does not depend on which is found first, or by which thread.
  *
  * @module
  */
@@ -43,8 +45,8 @@ export interface PortableOrders {
   readonly locations: ReadonlyArray<Pick<Location, "path" | "varies" | "orders"> & { readonly trials?: number }>
   readonly rules: ReadonlyArray<Rule<Location["path"]>>
   /**
-   * How many locations were known to vary before the search's first call. Absent from the checkpoints of 0.6.0 and
-   * before.
+   * Counts the locations whose insertion order was already known to vary when the search started. Absent from the
+   * checkpoints of 0.6.0 and before.
    */
   readonly foreseen?: number
   /**
@@ -98,8 +100,8 @@ export class InsertionOrders {
   /** Creates the error to throw when a result depends on an insertion order that varies. */
   errorOf: (dependence: Dependence) => Error = (dependence) => new OrderDependent(dependence)
   /**
-   * Maps arguments to their locations, for the order audit. An argument is listed only if it is an object that may
-   * stand for several equal values with different insertion orders.
+   * Maps an object argument to its parameter's location, for the order audit. Equal arguments are merged into one, even
+   * if their insertion orders differ. Only arguments that may result from such a merge are listed.
    */
   readonly parameters = new Map<unknown, Location>()
   /** Whether `-0` has been written anywhere. */
@@ -108,8 +110,8 @@ export class InsertionOrders {
 
   readonly #memory: Memory
   /**
-   * Tracks where `-0` has been written. Each real location maps to an artificial one, which is marked as varying on the
-   * first write of `-0`. See `negative-zeros.ts`.
+   * Tracks where `-0` has been written. Each location maps to a companion location, which is marked as varying on the
+   * first write of `-0`. That reuses the bookkeeping for insertion orders: see `negative-zeros.ts`.
    */
   readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
@@ -140,8 +142,8 @@ export class InsertionOrders {
   }
 
   /**
-   * Whether this search is a second pass, which audits earlier calls for insertion orders that were found to vary only
-   * later. See {@link VaryingLocations.isReview}.
+   * Whether this search is a second pass that repeats the order audit. The first pass made some calls before it knew
+   * that an insertion order varies. See {@link VaryingLocations.isReview}.
    */
   get isReview(): boolean {
     return this.#varying.isReview
@@ -178,10 +180,7 @@ export class InsertionOrders {
     return this.#roots.has(name)
   }
 
-  /**
-   * The record of insertion orders for the part of the state at a path, which starts with the name of a slot or a
-   * parameter.
-   */
+  /** Returns the {@link Location} with this path. A path starts with the name of a slot or a parameter. */
   at([name, ...keys]: Location["path"]): Location {
     return keys.reduce((location, key) => location.child(key), this.#roots.get(name) ?? this.#addRoot(name))
   }
@@ -321,7 +320,8 @@ export class InsertionOrders {
   }
 
   #visit(location: Location, value: object): void {
-    // Skip a part that was already visited at this location. Most written values are new containers of old parts.
+    // Skip an object that was already visited at this location. This saves most of the work, because a written value is
+    // usually a new container of old objects.
     if (locationOf(value) === location.id) return
     if (Array.isArray(value)) this.#visitAll(location, value)
     else if (isPlain(value)) {

@@ -76,8 +76,8 @@ export const isInstance = (value: object): boolean =>
 /**
  * Splits a class instance into one part per entry of its plain data. ({@link layerOf} returns that data as one part.)
  *
- * Object identity is preserved. If an entry is a copy of one of the instance's fields, the part is the field itself.
- * Rebuilding an instance copies its fields, so `build` then assigns the given parts to those fields.
+ * The parts keep their object identity. Where the plain data holds a copy of an instance's field, the original field is
+ * used as the part. Rebuilding an instance makes copies too, so `build` overwrites them with the given parts.
  */
 const fieldLayer = (instance: object, at: Location): Layer => {
   const layer = layerOf(instance, at)
@@ -124,9 +124,7 @@ export const stringsIn = (value: unknown): ReadonlyArray<string> => {
   return isObject(value) ? Object.values(value).flatMap(stringsIn) : []
 }
 
-/**
- * All objects in the values, at any depth. An object for which `isSkipped` is true is neither included nor searched.
- */
+/** Collects all objects in the values, at any depth. It leaves out skipped objects, and does not look inside them. */
 export const objectsIn = (values: Iterable<unknown>, isSkipped?: (object: object) => boolean): ReadonlySet<object> => {
   const found = new Set<object>()
   const add = (parts: Iterable<unknown>): void => {

@@ -70,8 +70,8 @@ export class Layout {
   /** For each field: the position of its lowest bit in its word. */
   shift: Int32Array<ArrayBuffer>
   /**
-   * For each field: a mask with one low bit set per bit of its width. The mask is 0 until the field has a position, so
-   * a new field reads as 0 in every vector.
+   * For each field: the mask that extracts it after shifting, such as `0b111` for a 3-bit field. The mask is 0 until
+   * the field has a position, so a new field reads as 0 in every vector.
    */
   mask: Int32Array<ArrayBuffer>
   /**
@@ -81,7 +81,7 @@ export class Layout {
   /** For each field: where its fingerprint keys start in `keyLo` and `keyHi`. */
   keyBase: Int32Array<ArrayBuffer>
   /**
-   * The low 32 bits of the fingerprint keys. The key of a field that holds `number` is at `keyBase[field] + number`.
+   * The low 32 bits of the fingerprint keys. The key for a field's value ID or count `n` is at `keyBase[field] + n`.
    */
   keyLo: Int32Array<ArrayBuffer>
   /** The high 32 bits of the fingerprint keys, indexed like `keyLo`. */
@@ -116,8 +116,8 @@ export class Layout {
    */
   readonly encode: (slot: number, value: unknown) => string
   /**
-   * Tracks how many fingerprint keys have been computed for each field. For a variable, the value IDs below this entry
-   * have keys. For a bag element, the counts up to and including it have keys.
+   * For each field: how far its fingerprint keys have been computed. For example, 3 means that a variable has keys for
+   * the value IDs 0 to 2, or that a bag element has keys for the counts up to 3.
    */
   readonly #known: Array<number> = []
   /** For each field that belongs to an element of a set or a bag: that element. */
@@ -232,7 +232,8 @@ export class Layout {
   }
 
   /**
-   * Decodes a field that holds `number`. For a set or bag element, returns the element, or undefined if it is absent.
+   * Decodes `number`, the value ID or count in a field. The field of a set or bag element decodes to that element, or
+   * to undefined if the count is 0.
    */
   content(field: number, number: number): unknown {
     if (this.isValue(field)) return this.value(field, number)
@@ -284,7 +285,7 @@ export class Layout {
   number(field: number, value: unknown): number {
     const slot = this.slotOf[field]
     const number = this.#written(slot, value)
-    // Catch up on all values up to this one. Another layout that shares the interner may have added some.
+    // Register every value ID up to `number`. Some may be new here, because other layouts can share the interner.
     while (this.#known[field] <= number) this.#learn(slot, field)
     return number
   }
@@ -369,7 +370,7 @@ export class Layout {
     return number < 0 ? undefined : this.elementFields[slot][number]
   }
 
-  /** Allocates a field for the first interned element of a set or a bag that has no field yet. */
+  /** Allocates a field for the next element of a set or bag. Elements get their fields in the order of their IDs. */
   #addElement(slot: number, fields: Array<number>): void {
     const element = this.#interner.value(slot, fields.length)
     const encoded = this.encode(slot, element)
@@ -420,8 +421,8 @@ export class Layout {
 
   #settle(): void {
     this.settled++
-    // Place each field in the first word with room. Never reuse the old bits of a widened field, so that equal words
-    // always mean equal states.
+    // Place each field in the first word with room. Never reuse the old bits of a widened field. Otherwise the same
+    // words could mean one state in the old layout and another state in the new one.
     const used = [...this.#usedBits]
     const places = Array.from(this.#unsettled, (field) => {
       const bits = this.#bits[field]

@@ -22,8 +22,8 @@ import type { Memory } from "../memory.ts"
 export type ContainerKind = "struct" | "table" | "collection"
 
 /**
- * Gives each kind of container a priority for the order audit, called its *rank*. Once a location's order varies, it
- * has the rank of a collection, whatever its kind.
+ * Gives each kind of container a priority for the order audit, called its *rank*. A location whose insertion order is
+ * found to vary gets the highest rank, whatever kind it holds.
  */
 export const RANKS: { readonly [kind in ContainerKind]: number } = { struct: 1, table: 2, collection: 3 }
 
@@ -82,8 +82,8 @@ export class Location {
   /** Whether containers with different numbers of keys have been seen here. */
   keysChange = false
   /**
-   * Remembers the insertion order in which each set of keys was first seen. A second order means that the location
-   * varies, and the map is then cleared.
+   * Maps each set of keys to the insertion order in which it was first seen here. Seeing the same keys in another order
+   * sets `varies`, and clears the map.
    */
   readonly orders = new Map<string, string>()
   readonly children = new Map<string, Location>()

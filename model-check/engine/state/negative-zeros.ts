@@ -1,9 +1,9 @@
 /**
- * Finds the locations to which `-0` is written. A state stores it as `0`.
+ * Finds the locations to which `-0` is written. This matters because a state stores `-0` as `0`.
  *
- * The sign of a zero is handled like an insertion order: writes reveal where it varies, and earlier calls must then be
- * audited again. So each such location gets a *companion* entry in the set of varying locations, which threads and
- * checkpoints already share.
+ * Once `-0` is written to a location, earlier calls must be audited again. The same holds when an insertion order is
+ * found to vary, and threads and checkpoints already share the set of those locations. So the write of `-0` is recorded
+ * in that set too, as an artificial *companion* location.
  *
  * @module
  */

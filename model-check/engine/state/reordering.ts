@@ -8,7 +8,7 @@ import { isObject } from "../../../src/model/values/plain.ts"
 import { type Layer, layerOf, permuted } from "./layer.ts"
 import type { Location } from "./location.ts"
 
-/** A set, map or object within a value, with at least two entries to reorder. Each occurrence gets its own record. */
+/** One occurrence of a set, map or object within a value. It has at least two entries that can be reordered. */
 export interface Container {
   readonly location: Location
   readonly value: object
@@ -81,8 +81,8 @@ const spyOnCollection = (collection: Set<unknown> | Map<unknown, unknown>, watch
       if (key === "has") return has
       if (key === "get") return get
       if (key === "size") return noteLookUp(watch(), key, undefined, collection.size)
-      // Count any other access as iteration, even a check of the object's type. A deep comparison checks the type, and
-      // would wrongly find the proxy unequal. Once the collection counts as iterated, later trials get no proxy for it.
+      // Count any other access as iteration, so that later trials get the collection without a proxy. This includes a
+      // check of the object's type: a deep comparison makes that check, and would wrongly find the proxy unequal.
       noteIteration(watch())
       const member: unknown = Reflect.get(collection, key)
       return typeof member === "function" && key !== "constructor" ? member.bind(collection) as unknown : member
@@ -115,7 +115,7 @@ class Copies {
   readonly #value: object
   readonly #plain: Array<object | undefined> = []
   readonly #spied: Array<object | undefined> = []
-  /** The reordering of the last trial that got a cached copy. A second request with it must get a fresh copy. */
+  /** Identifies the last trial that got a cached copy. If that trial asks again, it must get a fresh copy. */
   #reordering: Reordering | undefined
   #watch: Watch | undefined
 
@@ -166,7 +166,7 @@ export class Reorderer {
   readonly #cache = new Map<object, Copies>()
 
   /**
-   * Searches a value for the containers that `finder` wants, and adds them to `finder.found`. Returns a function that
+   * Collects the sets, maps and objects in a value that `finder` selects, in `finder.found`. Returns a function that
    * copies the value with those containers reordered, or undefined if there are none.
    */
   reorderable(value: unknown, at: Location, finder: Finder): Reorder | undefined {

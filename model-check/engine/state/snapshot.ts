@@ -1,11 +1,13 @@
 /**
  * Snapshots: immutable copies of values that come from a user's function or constant.
  *
- * The engine needs its own copy for three reasons. The original may be a proxy that later shows another state. Its
- * owner may mutate it. And the next function must not be able to change it. `Object.freeze` does not protect the
- * contents of a `Set`, `Map` or `Date`, so their mutating methods are made to throw.
+ * The engine needs its own copy for three reasons. The original may be a proxy that later shows another state. The
+ * user's code may mutate the original. And a function that receives the value must not be able to change it.
  *
- * A class instance is rebuilt from its encoded form. It is not frozen, because it may cache computed values, so
+ * Plain data is frozen. `Object.freeze` does not protect the contents of a `Set`, `Map` or `Date`, so their mutating
+ * methods are made to throw.
+ *
+ * A class instance is rebuilt from its encoded form. It is not frozen, because it may cache computed values. Its
  * mutation is detected instead of prevented.
  *
  * @module
@@ -25,7 +27,7 @@ const forbid = (value: object, methods: ReadonlyArray<string>): void => {
 
 const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) => name.startsWith("set"))
 
-/** Class instances are not frozen. Instead, each snapshot that holds one has a test here that detects mutation. */
+/** Maps each snapshot that holds a class instance to a function that detects mutation. Instances are not frozen. */
 const unchanged = new WeakMap<object, () => boolean>()
 
 /** Defines an own property under any key, including `__proto__`. */

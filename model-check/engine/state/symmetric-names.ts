@@ -28,13 +28,13 @@ export type Permutation = Int32Array<ArrayBuffer>
 export const UNASSIGNED = -1
 
 /**
- * In a {@link SymmetricNames.signature}, this placeholder replaces the name being described. It is followed by the
- * index of the first name in that name's group.
+ * {@link SymmetricNames.signature} describes where one name occurs in a value, and writes this placeholder for that
+ * name. It appends the name's group, as the index of the group's first name.
  */
 const SELF = "\u0000self "
 /**
- * In a {@link SymmetricNames.signature}, this placeholder replaces each name but the one being described. It is
- * followed by the index of the first name in the replaced name's group.
+ * {@link SymmetricNames.signature} describes where one name occurs in a value, and writes this placeholder for every
+ * other name. It appends that other name's group, as the index of the group's first name.
  */
 const OTHER = "\u0000other "
 
@@ -66,7 +66,9 @@ export interface PermutationBudget {
 
 /**
  * Merges overlapping lists of names, because their permutations together generate all permutations of the union.
- * Merging keeps the order of both lists where they agree, because that order decides which lists count as sorted sets.
+ *
+ * The merged list keeps the order of both lists, as far as they agree. The order matters: a list in a state counts as a
+ * set only if it is sorted in that order.
  */
 const disjoint = (lists: ReadonlyArray<ReadonlyArray<string>>): ReadonlyArray<ReadonlyArray<string>> => {
   const overlaps = (one: ReadonlyArray<string>, other: ReadonlyArray<string>) =>
@@ -131,8 +133,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // A network partition is stored as the set of names on one side. Treat it as an ordinary set whenever that gives
-    // the right result, because the fingerprints in existing checkpoints were computed that way.
+    // A network partition is stored as the set of names on one side. Permute that side like an ordinary set if the
+    // result is correct. Existing checkpoints hold fingerprints that were computed that way, and they must still match.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||
@@ -234,11 +236,11 @@ export class SymmetricNames {
     if (!isObject(value) || value instanceof Date) return encode(value)
     const all = (parts: Iterable<unknown>) =>
       Array.from(parts, (part) => this.signature(name, part, listKey, instances))
-    // Sorted, because a permutation may reorder the parts.
+    // Sort the parts of an unordered value, so that its description stays the same if a permutation reorders them.
     const sorted = (parts: ReadonlyArray<string>) => `{${parts.toSorted().join()}}`
     if (Array.isArray(value)) {
       if (listKey === BIPARTITION) return sorted(this.#sides(value).map((side) => sorted(all(side))))
-      // If the list may represent a set, leave its order out of the signature, because a permutation could change it.
+      // If the list may represent a set, describe its items in sorted order, because a permutation could reorder them.
       return this.areSets.get(listKey) === false || !this.#isList(value) ? `[${all(value).join()}]` : sorted(all(value))
     }
     if (value instanceof Set) return sorted(all(value))
@@ -314,8 +316,8 @@ export class SymmetricNames {
       if (listKey === BIPARTITION) return this.#sides(items)[1]
       if (listKey === undefined || this.areSets.get(listKey) === false || !this.#isList(value)) return items
       const sorted = this.#sorted(items as ReadonlyArray<string>)
-      // If the list is already sorted, the result is the same whether or not it represents a set. So `areSets` need not
-      // decide that yet.
+      // If the permuted list is still sorted, do not mark it as a set in `areSets`. A set and an ordered list give the
+      // same result here, so the decision can wait.
       if (sorted.every((item, at) => item === items[at])) return items
       this.areSets.set(listKey, true)
       return sorted

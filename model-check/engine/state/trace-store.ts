@@ -11,7 +11,7 @@ export type Step = readonly [parent: number, instance: number]
 
 /** Parent pointers, from which the path to any state can be rebuilt. */
 export interface TraceStore {
-  /** Adds the next state. For an initial state, pass -1 as `parent`, and its index among them as `instance`. */
+  /** Adds the next state. For the `n`th initial state, counting from 0, pass -1 as `parent` and `n` as `instance`. */
   push(parent: number, instance: number): void
   /** Replaces the parent of a state when a better path is found. */
   set(state: number, parent: number, instance: number): void

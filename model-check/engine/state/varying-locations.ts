@@ -1,7 +1,8 @@
 /**
- * Collects the locations whose insertion order is known to vary, and the findings of the identity audit. All searches
- * of one check share them. A later search thus knows these locations from the start, and audits every call that reads
- * them.
+ * Holds the audit findings that all searches of one check share: the locations whose insertion order is known to vary,
+ * and the findings of the identity audit.
+ *
+ * A later search thus knows these locations from its start, and audits every call that reads them.
  *
  * @module
  */
@@ -21,8 +22,9 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
 }
 
 /**
- * Says which calls need another audit once an insertion order is found to vary. If this search found it, only the
- * `earlier` calls do. After a merge with a search that did not know all varying locations from its start, `all` do.
+ * Says which calls need another audit once an insertion order is found to vary:
+ * - `earlier`: the calls so far, because this search has only just discovered the varying order;
+ * - `all`: every call, after merging the findings of a search that started without knowing all varying orders.
  */
 export type MissedCalls = "earlier" | "all"
 

@@ -2,8 +2,10 @@
  * The visited set: the states seen so far.
  *
  * It uses open addressing with linear probing, in typed arrays whose sizes are powers of two. The *top* bits of a
- * fingerprint give its position, so when a table doubles, its entries move in order and the copy is sequential. The
- * bottleneck is memory latency: a batch is first prefetched, so that cache misses overlap, and then probed.
+ * fingerprint give its position. So the entries keep their order when a table doubles, and the copy is sequential.
+ *
+ * The bottleneck is memory latency. The buckets of a whole batch are therefore prefetched before any is probed, so that
+ * the cache misses overlap.
  *
  * @module
  */
@@ -37,7 +39,7 @@ export const KNOWN = 0x7fff_ffff
 /** The look-up result for a new state that does not fit. */
 export const FULL = -2
 
-/** States that have been seen. States are numbered from 0 in the order in which they are inserted. */
+/** The states that have been seen. Each gets an index in the order of insertion, starting from 0. */
 export interface VisitedSet {
   readonly count: number
   /**
@@ -49,7 +51,7 @@ export interface VisitedSet {
   insert(batch: Batch, vector: (index: number) => Int32Array): void
 }
 
-/** The tables have at most 2³⁰ buckets in total, because state numbers are 32-bit integers. */
+/** The tables have at most 2³⁰ buckets in total, because a state's index must fit in a 32-bit integer. */
 const MAX_LOG2 = 30
 /** The load factor at which the table of an exact set doubles. */
 const LOAD = 0.75

@@ -102,9 +102,9 @@ const fixedArguments = (layout: Layout, label: string, parameter: Parameter): Ar
 }
 
 /**
- * Enumerates the argument rows of independent parameters, now and whenever a set gains an element.
+ * Enumerates all combinations of arguments for independent parameters, now and whenever a set gains an element.
  *
- * @param onRow - must not keep the row, which is reused.
+ * @param onRow - called with each combination. It must not keep the array, which is reused.
  * @param onSampled - called for each sampled parameter, with a function that adds values to it.
  * @returns whether every object in the arguments is a new copy.
  */

@@ -36,8 +36,8 @@ export const admitCaught = (update: Update, expectsFailures: boolean, milestones
       continue
     }
     const { callback, cause, error, kind } = one
-    // Rethrow if the callback tried to mutate the state. That throws only in the checker, which freezes states. The
-    // deployed protocol would never take this error path, so it must not be explored.
+    // Rethrow if the callback tried to mutate the state. A mutation throws only in the checker, which freezes states.
+    // The deployed protocol would never handle this error, so the checker must not explore the handling.
     if (isMutationError(cause)) throw cause
     if (kind === "programming-error" && !expectsFailures) {
       const at = userLocationOf(cause)

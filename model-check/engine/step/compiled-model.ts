@@ -163,8 +163,8 @@ export class CompiledModel {
   }
 
   /**
-   * Lets an action be taken with these arguments. A parameter may list only samples of a larger domain. If an argument
-   * is in that domain but not in the list, it is added to the list.
+   * Lets an action be taken with arguments that its parameters do not list. This applies to a parameter whose listed
+   * values are samples of a larger domain. An argument from that domain is added to the list.
    */
   admit(action: string, parameters: CompiledStep["parameters"]): void {
     this.transitions.admit(action, parameters)
@@ -239,8 +239,8 @@ export class CompiledModel {
     // vector is in use.
     this.layout.settle()
     const { stride } = this.layout
-    // If another insertion order has been found to vary, discard all memoised results. Only a sample of those calls was
-    // audited for a dependence on that order.
+    // Discard all memoised results if another insertion order has been found to vary. Only some of the memoised calls
+    // were tested for a dependence on that order, so they must all run again.
     if (this.#variations < this.variations) this.transitions.calls.trees.clear()
     this.#variations = this.variations
     if (this.#words.length === stride) this.#words.fill(0)
@@ -276,7 +276,7 @@ export class CompiledModel {
   }
 
   /**
-   * The successor of a state by an outcome (the interned writes of a step).
+   * Returns the successor of a state. `outcome` identifies the step's interned writes.
    *
    * @internal
    */

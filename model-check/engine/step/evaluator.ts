@@ -58,7 +58,10 @@ export const evaluator = (model: AnyModel): Evaluate => {
   }
 }
 
-/** The reads of a recorder's last run, grouped by state (before or after the step) and by slot. */
+/**
+ * Lists what a function read in the recorder's last run, with one entry per slot. The states before and after a step
+ * get separate entries.
+ */
 const readsOf = ({ log, queries }: Recorder, layout: Layout, last: Side): ReadonlyArray<Read> => {
   const reads = new Map<string, Read & { readonly found: Array<unknown>; readonly missed: Array<unknown> }>()
   const of = (slot: number, side: number) => {

@@ -15,16 +15,18 @@ import type { Layout } from "../state/layout.ts"
 /** Lets a scan skip a set or bag element if all action instances with that argument are known to be disabled. */
 export interface GateFilter {
   /**
-   * Returns a mask for one vector word. A cleared bit tells the scan to skip that element, because it enables no action
-   * instance. The count of a bag element has several bits. If only the lowest is cleared, the element is skipped only
-   * when the bag holds exactly one copy.
+   * Returns a mask for one word of the state vector. Clear the bit of a set element to make the scan skip that element,
+   * when it enables no action instance.
+   *
+   * A bag element has several bits, which hold its count. Clearing only the lowest skips the element only when the bag
+   * holds exactly one copy.
    */
   open(word: number): number
 }
 
 /**
  * Finds the action instances that may be enabled in a state. It indexes them by their *gate*, a set or bag element that
- * must be present. Instances that are evaluated together in a cluster are not listed here.
+ * must be present. It omits the instances in a *cluster*, whose successors come from a shared look-up table.
  */
 export class Gates {
   readonly #layout: Layout
@@ -32,7 +34,7 @@ export class Gates {
   ungated = 0
   /** Maps the field of a set or bag element to the action instances that need this element to be present. */
   readonly #behind: Array<Array<number> | undefined> = []
-  /** For each vector word, masks the bits of the set and bag elements that some action instance needs. */
+  /** One mask per vector word. It selects the bits of the set and bag elements that some action instance needs. */
   #masks: Int32Array<ArrayBuffer>
   /** Finds a gate's field from one of its bits in the vector. The index is `32 * word + bit`. */
   #fields: Int32Array<ArrayBuffer>
@@ -118,8 +120,8 @@ export class Gates {
   }
 
   /**
-   * Copies the gates to the kernel's heap, and returns the address of their struct. The copy is valid until a gate is
-   * added or a field moves.
+   * Copies this index of action instances to the WebAssembly heap, and returns the address of its struct. The copy is
+   * valid until an element is added to the index or a field moves.
    */
   marshal(heap: Heap): Address {
     if (this.#isStale) this.#index()

@@ -2,11 +2,13 @@
  * Instance groups, which evaluate many instances of an action with a single call.
  *
  * An action with many bindings starts with all its instances in one group. The group runs the action once, on proxies
- * for the arguments (`shared-arguments.ts`), and memoises the result in its own decision tree. If the action reads only
- * arguments on which the instances agree, its outcome holds for all of them. Otherwise the group *splits* by the
- * argument that differs, and each subgroup is evaluated instead. Small subgroups are evaluated instance by instance.
+ * for the arguments (`shared-arguments.ts`), and memoises the result in its own decision tree.
  *
- * Splits and joint trees list their *members* as integers: an instance as its ID, and group `n` as `−1 − n`.
+ * If the action reads only arguments on which the instances agree, its outcome holds for all of them. Otherwise the
+ * group *splits* by the argument that differs, and each subgroup is evaluated instead. Small subgroups are evaluated
+ * instance by instance.
+ *
+ * A *member* of a split or a joint tree is stored as an integer: an instance as its ID, and group `n` as `−1 − n`.
  *
  * @module
  */
@@ -220,8 +222,8 @@ export class InstanceGroups {
       try {
         const returned = transitions.call(action, shared.standIn(use))
         if (use.differing === undefined) return transitions.outcomeOfUpdate(action, call.callee, returned)
-        // The action read an argument on which the instances differ, and then caught the `ABORT` that the read threw.
-        // Discard its return value.
+        // The action read an argument on which the instances differ. That read threw `ABORT`, but the action caught it
+        // and carried on. So its return value is meaningless: discard it.
         abandonIfPromise(returned)
       } catch (cause) {
         // Rethrow `LimitReached` and `BindingFailed` now, because a second call would not throw them again. Other

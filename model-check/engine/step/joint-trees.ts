@@ -1,13 +1,14 @@
 /**
- * Joint trees: the decision trees of many instances, traversed together.
+ * Joint trees, which traverse the decision trees of many action instances together.
  *
- * Instances of one action usually start with the same reads, after which most of them are disabled. So they are
- * traversed together while their reads agree, and disabled instances are dropped. A joint tree is built lazily from the
- * individual trees, when a state first reaches a node.
+ * Instances of one action usually start with the same reads, after which most of them are disabled. A joint tree makes
+ * these common reads once, and drops the disabled instances. Each node is built from the individual trees when a state
+ * first reaches it.
  *
- * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, direct₁, … directₐ, branch₁, … branch_b]`: the
- * instances that are enabled there, those that must always be evaluated directly, and *branches* of instances that read
- * the same field next.
+ * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, direct₁, … directₐ, branch₁, … branch_b]`. It lists:
+ * - `e` instances that are enabled there, each with its outcome;
+ * - `a` instances that must always be evaluated directly;
+ * - `b` *branches*, each for the instances that read the same field next.
  *
  * A group of instances (`instance-groups.ts`) is traversed like a single instance, until its tree either gives an
  * outcome for all of them or splits the group into subgroups. So the instances of a disabled group are never visited.
@@ -81,11 +82,11 @@ export class JointTrees {
   /** The value of `DecisionTrees.changes` at the last reset. If that counter has moved on, all nodes are stale. */
   #changes = -1
   /**
-   * How many more calls of {@link walk} will bypass the joint trees. It is set whenever their nodes are discarded,
-   * because rebuilding the nodes is wasted work while the decision trees keep changing.
+   * How many more calls of {@link walk} will bypass the joint trees. The countdown starts whenever all nodes are
+   * discarded, because rebuilding them is wasted work while the decision trees keep changing.
    */
   #cooldown = 0
-  /** The nodes of all joint trees. Index 0 means "not built", and the empty node `NOTHING` is always present. */
+  /** The nodes of all joint trees. Index 0 means "not built". The index `NOTHING` always holds an empty node. */
   #pool: Int32Array<ArrayBuffer>
   #used = NOTHING + JOINT_HEADER
   /** All branches, indexed by ID. ID 0 is unused, because `#children` uses 0 to mark an empty entry. */
@@ -397,7 +398,7 @@ export class JointTrees {
     }
     const group = this.#groups.group(member)
     // If `next` is 0, the group's decision tree lacks this path, so the node cannot be built yet. But once the group's
-    // call has thrown, that tree never grows again. Add the group's instances one by one in that case.
+    // call has thrown or misused a proxy, that tree never grows again. Add the instances one by one in that case.
     if (next === 0 && !group.hasFailed) return false
     const decision = next === 0 ? group.instances : this.#groups.decision(group, -1 - next)
     if (typeof decision !== "number") return decision.every((below) => this.#enter(joined, below, parent, value))
@@ -434,8 +435,8 @@ export class JointTrees {
     this.#layout.memory.give(this.#bytes)
     this.#bytes = 0
     this.#used = NOTHING + JOINT_HEADER
-    // The decision trees may change again, so bypass the joint trees for a while. The more branches there are to
-    // rebuild, the longer the pause.
+    // The decision trees may change again, so bypass the joint trees for a while. Wait longer if there are more
+    // branches to rebuild.
     this.#cooldown = REST * (this.#branches.length - 1)
     this.#branches.length = 1
     this.#children.keep(() => false)

@@ -23,7 +23,7 @@ export class LookUpTable<Cells extends HeapArray = Int32Array<ArrayBuffer>> {
   readonly fields: ReadonlySet<number>
   /** The cached entries; 0 if unknown. */
   cells: Cells
-  /** The runs of bits that the fields occupy. */
+  /** Says where the fields' bits lie in the state vector. Together, these bits form the index of a cell. */
   readonly runs: Runs
 
   /** @param make - allocates `size` cells. */
