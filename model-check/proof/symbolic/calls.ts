@@ -10,8 +10,8 @@ import { concatenate, partsOf } from "./list.ts"
 import { alternatives, currentTracking, memoized, oneOf } from "./nondeterminism.ts"
 import { extreme } from "./order.ts"
 import { DIVERGENCE, fail, isSymbolic } from "./paths.ts"
-import { refuse } from "./refusal.ts"
-import { ASSIGNMENT_MARK, DEFAULT_MARK, FUNCTION_MARK } from "./rewriter.ts"
+import { Refusal, refuse } from "./refusal.ts"
+import { ASSIGNMENT_MARK, DEFAULT_MARK, EFFECT_MARK, FUNCTION_MARK } from "./rewriter.ts"
 import { arbitrary, isArbitrary, requireKnown, resolved, UNTRACKED } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
@@ -92,7 +92,14 @@ export const call = (callee: unknown, args: Args, self?: unknown): unknown => {
 
 /** With a focus, the guesses inside a call are joined at its end, so that those of several calls do not multiply. */
 const callRewritten = (callee: Function, args: Args, self: unknown): unknown => {
-  const run = (): unknown => Reflect.apply(callee, self, unspread(args))
+  const run = (): unknown => {
+    try {
+      return Reflect.apply(callee, self, unspread(args))
+    } catch (error) {
+      if (error instanceof Refusal && sourceOf(callee).includes(EFFECT_MARK)) error.mayHideEffects = true
+      throw error
+    }
+  }
   if (currentTracking() === undefined) return run()
   const source = sourceOf(callee)
   if (source.includes(DEFAULT_MARK)) refuse("with a focus, a default value that calls a function or assigns", "use ??")
@@ -113,7 +120,12 @@ const callBuiltin = (callee: Function, args: Args, self: unknown): unknown => {
   const given = guarded(callee.name, args.map(resolved))
   return exactOr(
     () => builtin(self, given),
-    (refusal) => Array.isArray(self) ? approximateMethod(self, callee.name, given, refusal) : arbitrary(refusal),
+    (refusal) => {
+      if (Array.isArray(self)) return approximateMethod(self, callee.name, given, refusal)
+      // The callback of `Array.from` must run, or it could hide a side effect.
+      if (callee === Array.from && args[1] !== undefined) callMethod(arbitrary(refusal), "map", [args[1]])
+      return arbitrary(refusal)
+    },
   )
 }
 

@@ -8,7 +8,7 @@ import { argumentList, call, callMethod, replacements, trust, trustAll, unspread
 import { requireSearchable } from "./comparison.ts"
 import { flat, list, map, nameSortOf, partsOf, sampleOf, shuffled, some, subset } from "./list.ts"
 import { operate } from "./operators.ts"
-import { Failure } from "./paths.ts"
+import { deferred, Failure } from "./paths.ts"
 import { placeIn, Refusal } from "./refusal.ts"
 import { ABSENT, guessFor, isArbitrary, isPlainObject, isPrimitive, opaque, type Part, UNTRACKED } from "./value.ts"
 
@@ -32,6 +32,9 @@ export const atReaction = <A>(reaction: unknown, body: () => A): A => {
     throw error
   }
 }
+
+/** Lets rewritten code put off a computation without changing what it sees of local variables. */
+export const lazily = trust(<A>(compute: () => A): () => A => trust(deferred(compute)))
 
 /** `Map.groupBy`. `get` returns a group in an unknown order. */
 const grouped = (items?: unknown, keyOf?: unknown): object => {

@@ -90,6 +90,8 @@ export class Locals {
   readonly captured = new Set<string>()
   /** The `const` declarations that must become `let`. */
   readonly reassigned = new Set<AnyNode>()
+  /** The functions with a change that cannot be translated. */
+  readonly impure = new Set<AnyNode | undefined>()
   readonly #parents = new Map<AnyNode, AnyNode>()
   readonly #bindings = new Map<AnyNode, Map<string, Binding>>()
   readonly #accepted: Array<Binding> = []
@@ -98,6 +100,11 @@ export class Locals {
     this.#visit(program)
     for (const [declaration, bindings] of this.#bindings) {
       for (const binding of bindings.values()) this.#accept(declaration, binding)
+    }
+    for (const node of this.#parents.keys()) {
+      const target = this.changes.has(node) ? undefined : targetOf(node)
+      if (target === undefined || (target.type === "MemberExpression" && isFresh(target.object))) continue
+      this.impure.add(this.ancestors(node).find(isFunction))
     }
   }
 

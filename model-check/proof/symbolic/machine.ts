@@ -7,6 +7,7 @@
  */
 import { type Behaviour, untyped } from "../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
+import { lazily } from "./library.ts"
 import { here } from "./refusal.ts"
 
 export { untyped }
@@ -26,6 +27,7 @@ const declared = (
       return Object.hasOwn(initial, field) ? { ...others, [field]: initial[field] } : others
     }
     const startAgain = start && ((state: object) => start(Object.keys(volatile).reduce(reset, state)))
+    const started = lazily(() => start?.(initial) ?? untyped.next(initial))
     return {
       declaredAt,
       durable,
@@ -36,7 +38,7 @@ const declared = (
       replies,
       // Lazy, so that its decisions fork only the paths that need it.
       get start() {
-        return start?.(initial) ?? untyped.next(initial)
+        return started()
       },
       receive,
       timers,

@@ -23,6 +23,7 @@ import {
   symbolicOf,
   term,
   termOf,
+  UNTRACKED,
 } from "./value.ts"
 
 /** The place in the state that each lazy getter reads. */
@@ -88,10 +89,15 @@ export const dictionary = (parts: ReadonlyArray<Part>): object => {
   return made
 }
 
+/** Whether a field may be absent although its object has the key, because its value is outside the focus. */
+const mayBeAbsent = (record: object, key: string): boolean =>
+  currentTracking()
+    ? isArbitrary(Reflect.get(record, key))
+    : Object.getOwnPropertyDescriptor(record, key)?.value === UNTRACKED
+
 const layersOf = (record: object): ReadonlyArray<Part> => {
   const symbolic = symbolicOf(record)
-  // A field with an arbitrary value may be absent.
-  if (symbolic === undefined && currentTracking() && Object.values(record).some(isArbitrary)) throw untrackedRefusal()
+  if (symbolic === undefined && Object.keys(record).some((key) => mayBeAbsent(record, key))) throw untrackedRefusal()
   return symbolic?.kind === "dictionary"
     ? symbolic.parts
     : Object.keys(record).map((key) => ({ sorts: [], pick: () => [normalKey(key), Reflect.get(record, key)] }))
@@ -179,7 +185,8 @@ export const lookUp = (container: object, given: unknown): unknown => {
 export const hasKey = (record: any, key: any): boolean => {
   const guessed = guessFor(record, key)
   if (guessed !== undefined) return guessed
-  if ((symbolicOf(record) ?? symbolicOf(key) ?? currentTracking()) === undefined) return Object.hasOwn(record, key)
+  const isPlain = (symbolicOf(record) ?? symbolicOf(key) ?? currentTracking()) === undefined
+  if (isPlain && !mayBeAbsent(Object(record), key)) return Object.hasOwn(record, key)
   const value = lookUp(record, key)
   return guessFor(value) ?? value !== ABSENT
 }

@@ -269,6 +269,10 @@ export const deferred = <Args extends ReadonlyArray<unknown>, A>(
     saved.forEach((value, index) => assignments[index].variable.set(value))
   const [captured, createdAt] = [values(), ++deferrals]
   return (...args) => {
+    // A handler's run does not know the definition's variables, which a callback deferred by this one must capture.
+    if (assignments.length > 0 && !run?.assignments.some(({ variable }) => variable === assignments[0].variable)) {
+      for (const { variable } of assignments) assign(variable, variable.get())
+    }
     const [current, outer] = [values(), calledAt]
     // A deferred call made since then may have built this one's argument, so its variables keep their final values.
     const later = assignments.slice(captured.length).filter((assignment) => assignment.calledAt < createdAt)

@@ -50,6 +50,8 @@ export class Refusal extends Error {
   place: Place | undefined
   /** The handler or the statement that was being translated. */
   within: string | undefined
+  /** Whether it has interrupted a function with a side effect, which an arbitrary result would not cover. */
+  mayHideEffects = false
 
   /** @param place - by default the line that is running. */
   constructor(message: string, place?: Place) {

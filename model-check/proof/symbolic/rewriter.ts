@@ -29,6 +29,9 @@ export const FUNCTION_MARK = "/*touchstone:symbolic*/"
 /** Marks the source text of every function that assigns to a variable of a closure. */
 export const ASSIGNMENT_MARK = "/*touchstone:assigns*/"
 
+/** Marks the source text of every function that changes something that other code can see. */
+export const EFFECT_MARK = "/*touchstone:effect*/"
+
 /** Marks a default value that may have side effects. An arbitrary value, which is never `undefined`, would skip it. */
 export const DEFAULT_MARK = "/*touchstone:default*/"
 
@@ -276,6 +279,7 @@ class Rewriter {
       else {
         if ("params" in node && child === node.body) {
           this.#write(FUNCTION_MARK + placeMark(this.#url, node.loc!.start.line))
+          if (this.#locals.impure.has(node)) this.#write(EFFECT_MARK)
         }
         this.#node(child, node.type === "LabeledStatement")
       }

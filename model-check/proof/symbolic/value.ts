@@ -284,7 +284,7 @@ export const orArbitrary = (body: () => unknown): unknown => {
   try {
     return body()
   } catch (error) {
-    if (error instanceof Refusal) return arbitrary(() => error)
+    if (error instanceof Refusal && !error.mayHideEffects) return arbitrary(() => error)
     throw error
   }
 }

@@ -40,7 +40,7 @@ import { fill, HIDDEN, holesOf, instanceOf, split } from "../symbolic/template.t
 import { ABSENT, isPlainObject, requireKnown, symbolicOf, term, termOf, UNTRACKED } from "../symbolic/value.ts"
 import { withWitnesses } from "../symbolic/witness.ts"
 import { Effects } from "./commands.ts"
-import { trackingOf, untrackedMessages } from "./focus.ts"
+import { trackingOf } from "./focus.ts"
 import { type Cell, fieldPath } from "./layout.ts"
 import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
 import { findRole, handlerNames, type Role, SELF } from "./role.ts"
@@ -302,28 +302,24 @@ export class Handlers {
 
   /** With a focus, any untracked message of the Schema may arrive at any time. */
   #untrackedDeliveries(role: Role): ReadonlyArray<Transition> {
-    const { focus } = this.#system
-    if (focus === undefined) return []
-    return role.handles.tags.filter((tag) => !focus.messages.includes(tag)).flatMap((tag) =>
-      untrackedMessages(focus, role.messages.ast, tag).map((template) => {
-        const variables = variablesFor(holesOf(template))
-        const eventOf = (message: unknown) => ({ _tag: "Message", message } as Event)
-        const trigger: Trigger = {
-          variables,
-          occurrence: (values, load) => ({
-            event: eventOf(load(template, variables.map(({ name }) => values[name]))),
-            from: HIDDEN,
-          }),
-        }
-        return this.#transition(role, handlerNames.message(role.name, tag), trigger, (process, before) => {
-          const [message, context] = [
-            instanceOf(template, termsOf(variables)),
-            this.#context(role, { from: UNTRACKED }),
-          ]
-          return { before, event: eventOf(message), reaction: call(process.receive[tag], [before, message, context]) }
-        })
+    return role.handles.messages.map(([tag, template]) => {
+      const variables = variablesFor(holesOf(template))
+      const eventOf = (message: unknown) => ({ _tag: "Message", message } as Event)
+      const trigger: Trigger = {
+        variables,
+        occurrence: (values, load) => ({
+          event: eventOf(load(template, variables.map(({ name }) => values[name]))),
+          from: HIDDEN,
+        }),
+      }
+      return this.#transition(role, handlerNames.message(role.name, tag), trigger, (process, before) => {
+        const [message, context] = [
+          instanceOf(template, termsOf(variables)),
+          this.#context(role, { from: UNTRACKED }),
+        ]
+        return { before, event: eventOf(message), reaction: call(process.receive[tag], [before, message, context]) }
       })
-    )
+    })
   }
 
   #restarts(role: Role): ReadonlyArray<Transition> {

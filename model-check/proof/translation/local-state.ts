@@ -67,10 +67,16 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
     case "record":
     case "sequence":
       return layout.heap.at(cellAt(layout.cell, at))
-    case "struct":
-      return lazyObject(
+    case "struct": {
+      const struct = lazyObject(
         layout.fields.map(([name, field]) => [name, originAt(layout.path, name, at), () => read(space, field, at)]),
       )
+      // An untracked field may be absent. As a plain value it can be recognised without reading the others.
+      for (const [name, { kind }] of layout.fields) {
+        if (kind === "untracked") Object.defineProperty(struct, name, { value: UNTRACKED })
+      }
+      return struct
+    }
     case "list":
       return list(layout.members.map((members) => ({
         ...membersAt(members, at),

@@ -10,7 +10,7 @@ import { sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
 import type { Named } from "../../../src/system/blueprint.ts"
 import type { Ghosts } from "../../../src/system/process/ghost.ts"
 import type { AnyProcess, Fields } from "../../../src/system/process/process.ts"
-import type { ProofSystem } from "../../../src/system/proof/language.ts"
+import type { ProofFocus, ProofSystem } from "../../../src/system/proof/language.ts"
 import { apply, type Formula } from "../logic/formula.ts"
 import { isNameSort, mayBeMember, type NameSort } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"
@@ -19,7 +19,9 @@ import { partsOf } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { attempt, explore, Failure } from "../symbolic/paths.ts"
 import { located, type Place, placeOf, Refusal, refuse } from "../symbolic/refusal.ts"
+import { keyOf, type Template } from "../symbolic/template.ts"
 import { type Part, symbolicOf, termOf } from "../symbolic/value.ts"
+import { untrackedMessages } from "./focus.ts"
 import { onEveryPath } from "./unknowns.ts"
 
 /** The variable for the process that takes a step. */
@@ -37,9 +39,11 @@ type Choice = { readonly value: unknown } | { readonly sort: NameSort }
 
 /** The parts of a process that must not depend on the unknowns. */
 interface Outline {
-  readonly messages: AnyProcess["messages"]
-  /** With a focus, the tags and the timers that it handles. */
-  readonly handles: { readonly tags: ReadonlyArray<string>; readonly timers: ReadonlyArray<string> }
+  /** With a focus, the untracked messages and the timers that it handles. */
+  readonly handles: {
+    readonly messages: ReadonlyArray<readonly [tag: string, template: Template]>
+    readonly timers: ReadonlyArray<string>
+  }
   readonly durable: Fields
   readonly unforced: Fields
   readonly volatile: Fields
@@ -84,10 +88,13 @@ const mapValues = <A, B>(record: { readonly [key: string]: A }, change: (value: 
 
 const outlineOf = (
   { durable, inputs, messages, receive, timers, unforced, volatile }: AnyProcess,
-  hasFocus: boolean,
+  focus: ProofFocus | undefined,
 ): Outline => ({
-  messages,
-  handles: { tags: hasFocus ? Object.keys(receive) : [], timers: hasFocus ? Object.keys(timers) : [] },
+  handles: focus === undefined ? { messages: [], timers: [] } : {
+    messages: Object.keys(receive).filter((tag) => !focus.messages.includes(tag))
+      .flatMap((tag) => untrackedMessages(focus, messages.ast, tag).map((template) => [tag, template] as const)),
+    timers: Object.keys(timers),
+  },
   durable,
   unforced,
   volatile,
@@ -100,7 +107,8 @@ const outlineOf = (
 
 const textOf = ({ durable, handles, inputs, unforced, volatile }: Outline): string =>
   encode([
-    handles,
+    handles.messages.map(([, template]) => keyOf(template)),
+    handles.timers,
     [durable, unforced, volatile].map(Object.keys),
     mapValues(inputs, (parameters) =>
       mapValues(parameters, (choices) =>
@@ -121,7 +129,7 @@ const handlerPlacesOf = (role: string, { inputs, receive, timers }: AnyProcess):
   ])
 }
 
-const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
+const roleOf = (part: Part, ghosts: Ghosts, focus: ProofFocus | undefined): Role => {
   const { extent } = part
   if (extent === undefined) return refuse("a list of processes that is filtered or sorted", "map over any.names")
   const sort = extent === 1
@@ -137,14 +145,14 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
         if (!isOwn) refuse("a process whose name is computed", "use a string, or a name from any.names")
         return located(declarationOf(process), () => {
           if (process.closed !== undefined) refuse("a process that handles closed connections")
-          return { name, process, outline: outlineOf(process, hasFocus) }
+          return { name, process, outline: outlineOf(process, focus) }
         })
       }),
     (_, yes, no) => {
       if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
       // One outline must fit every process of the role, since they share their cells and transitions.
       const isSame = textOf(yes.outline) === textOf(no.outline)
-      return isSame ? yes : refuse("a process whose fields or inputs depend on an unknown")
+      return isSame ? yes : refuse("a process whose fields, inputs or messages depend on an unknown")
     },
   )
   if (sample instanceof Failure) {
@@ -166,7 +174,7 @@ const roleOf = (part: Part, ghosts: Ghosts, hasFocus: boolean): Role => {
 }
 
 export const rolesOf = ({ focus, ghosts = {}, processes }: ProofSystem): ReadonlyArray<Role> => {
-  const roles = partsOf(processes).map((part) => roleOf(part, ghosts, focus !== undefined))
+  const roles = partsOf(processes).map((part) => roleOf(part, ghosts, focus))
   for (const { name, sort } of roles) {
     const isTaken = (other: Role): boolean =>
       other.name === name || (sort === undefined && other.sort !== undefined && mayBeMember(other.sort, name))

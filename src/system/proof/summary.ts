@@ -68,8 +68,10 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
   ].join(" ")
 }
 
-const trustedBy = ({ focus }: ProofSystem): string => {
+const trustedBy = ({ focus, processes }: ProofSystem): string => {
   const pure = focus?.functions?.map(({ name }) => name) ?? []
+  // The prover stops computing a delay at the first construct that is outside the subset.
+  if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
     (pure.length === 0 ? "" : ` Also that these have no side effects: ${listed(pure)}.`)
 }

@@ -312,6 +312,71 @@ describe("a violation that is too deep for the model check", () => {
     expect(await resultFor(deep(isBad, focus))).toMatchObject({ verdict: "not-inductive" })
   })
 
+  /** Processes that count. `flag` is true while they are built, and false when they run. */
+  const counters = ({ claim = "true", options = "", start = "next", up = "(s) => next({ ...s, n: s.n + 1 })" }) => `
+    const durable = { n: Schema.Int, bad: Schema.Boolean, note: Schema.optionalKey(Schema.Int) }
+    const { input, next, process, setTimer } = machine({ durable, messages: Schema.Never, timers: ["t"] })
+    const backoff = (draft) => { const delay = 2 ** (draft.n % 2) > 1 ? 2 : 1; draft.bad = draft.n > 1001; return delay }
+    export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+      const k = any.integer("k", 1), all = any.names("p")
+      let flag = true
+      const processes = all.map((p) => named(p, process({
+        initial: { n: 0, bad: false }, start: ${start}, restart: (s) => next(s, setTimer("t")),
+        inputs: { up: input(${up}) }, timers: { t: (s) => next(s) },
+      })))
+      flag = false
+      const { always } = any.system({ processes, ${options} })
+      return { claim: always("", (v) => all.map((p) => v.state(p)).every((s) => !s.bad && (s.n <= 1001 || ${claim}))) }
+    })`
+  const assigning = (command: string): string =>
+    `(s) => { let bad = false; const f = () => { bad = s.n > 1001 }, c = ${command}; return next({ n: s.n + 1, bad }, c) }`
+  const [untracked, assignment] = ["this use of an untracked value", "an assignment to something"]
+
+  it.each([
+    [{ claim: "'note' in s", options: focus }, untracked],
+    [{ claim: "Object.keys(s).includes('note')", options: focus }, untracked],
+    [{ up: assigning("(Array.from([1], f), [])"), options: focus }, assignment],
+    [{ up: assigning("setTimer('t', f() ?? 1)") }, assignment],
+    [
+      { up: "(s) => { const t = { ...s, n: s.n + 1 }; return next(t, setTimer('t', backoff(t))) }" },
+      "the operator **",
+    ],
+    [{ start: "(s) => next({ ...s, bad: flag && k > 1001 })" }, "not-inductive"],
+    [
+      { up: "((ps) => (s) => next({ n: s.n + 1, bad: s.n > 1001 && ps.length > 0 }))(all.filter(() => flag))" },
+      "not-inductive",
+    ],
+  ])("is not proved away by code that is skipped, put off or outside the focus: %j", async (parts, reason) => {
+    expect(reasonOf(await resultFor(counters(parts)))).toContain(reason)
+  })
+
+  it("is impossible if the skipped code is pure, and the report says what it trusts", async () => {
+    const up =
+      "(s) => next({ ...s, note: Array.from({ length: 2 }, (_, i) => i).length }, setTimer('t', delay(s.n % 2)))"
+    const delay = "const delay = (n) => { let d = [n, 1].sort().length; if (2 ** n > 1) d++; return d }"
+    expect(await resultFor(delay + counters({ claim: "'n' in s", options: focus, up }))).toMatchObject({
+      verdict: "proved",
+      trusted: expect.stringContaining("no side effects: the delays of timers"),
+    })
+  })
+
+  it("is not proved away by giving all processes of a list the untracked messages of the first", async () => {
+    const text = `
+      const node = (M, message) => (p) => {
+        const durable = { n: Schema.Int, bad: Schema.Boolean }
+        const { input, next, process, send } = machine({ durable, messages: Schema.TaggedUnion({ M }) })
+        const inputs = { up: input((s) => next(s, send(p, { _tag: "M", ...message }))) }
+        return process({ initial: { n: 0, bad: false }, inputs, receive: { M: (s, m) => next({ ...s, bad: m.force === true }) } })
+      }
+      const plain = node({}, {}), forced = node({ force: Schema.Boolean }, { force: true })
+      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+        const all = any.names("p"), processes = all.map((p) => named(p, (all.indexOf(p) < 9 ? plain : forced)(p)))
+        const { always } = any.system({ processes, ${focus} })
+        return { claim: always("", (v) => all.every((p) => !v.state(p).bad)) }
+      })`
+    expect(reasonOf(await resultFor(text))).toContain("fields, inputs or messages depend on an unknown")
+  })
+
   it.each(["", focus])("is impossible after a loop that does not end, with the options %j", async (options) => {
     const result = await resultFor(deep(skippedLoop("s.n > s.last"), options))
     expect(result).toMatchObject({ verdict: "proved" })
