@@ -74,8 +74,8 @@ interface AbstractStep {
    */
   readSetVersion: number
   /**
-   * Counts down the misses in `tree` to skip before another result is cached. Misses are skipped only after a long path
-   * was added to the tree, because long paths rarely recur.
+   * How many more misses in `tree` to leave uncached. Caching pauses after a long path is added, because long paths
+   * rarely recur.
    */
   unlearned: number
 }

@@ -2,7 +2,7 @@
  * Step tables: a cache of the steps that are known to satisfy all step predicates.
  *
  * A step predicate's result depends on two things only: the old values of the fields that it reads, and the step's
- * writes to those fields. So steps with the same such writes share a table, and the old values index that table.
+ * writes to those fields. So steps that agree on these writes share a table, which is indexed by the old values.
  *
  * A step that writes none of those fields is looked up too, because it may still violate a predicate.
  *

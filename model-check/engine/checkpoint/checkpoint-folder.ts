@@ -42,7 +42,7 @@ export const LIVENESS_FORMAT = 4
 
 const SAFETY = "safety"
 
-/** The subfolder that keeps the checkpoints of an earlier Touchstone release if the search has to start over. */
+/** If the search has to start over, an earlier release's checkpoints are moved to this subfolder. */
 export const SET_ASIDE = `before-${LATEST_RELEASE}`
 
 /** The subfolder in which a search with liveness properties keeps the checkpoints of its safety phase. */

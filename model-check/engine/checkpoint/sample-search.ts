@@ -70,7 +70,7 @@ export class SampleSearch implements VisitedSet {
   /** Whether some state has a shorter path than the stored one. */
   hasShortcut = false
 
-  /** The sampled states, in the order of `ids`. An entry is cleared once the audit has reached its state. */
+  /** The sampled states, in the order of `ids`. An entry is cleared once its stored step has been taken. */
   readonly #pending: Array<SampledState | undefined>
   readonly #indices = new FingerprintSet(new Memory(), true)
   readonly #names: Array<string> = []

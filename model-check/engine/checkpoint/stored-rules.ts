@@ -10,24 +10,25 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { SearchIdentity } from "../transfer/identity.ts"
 
 /**
- * The key, in a checkpoint's search identity, for the settings of the protocols that ship with Touchstone. Its value is
- * {@link CURRENT}, {@link SEARCHED_AGAIN}, or the `id` of earlier settings. Release 0.6.0 wrote `legacy` for the
- * settings of 0.5.0, and `unconfirmed` if it could not tell which settings a checkpoint had used.
+ * This entry of `search.json` says which settings the built-in protocols had. It holds {@link CURRENT},
+ * {@link SEARCHED_AGAIN}, or the `id` of earlier settings.
+ *
+ * Release 0.6.0 also wrote `legacy` (the settings of 0.5.0) and `unconfirmed` (it could not tell).
  */
 export const RULES = "the profile of the shipped protocols"
 
-/** A value of {@link RULES}: the search has the default settings of the release that wrote the entry. */
+/** Means that the search used the default settings of the release that wrote {@link RULES}. */
 export const CURRENT = "current"
 
 /**
- * A value of {@link RULES}: the search started over with the current settings, instead of resuming the checkpoint of an
- * earlier release. The old files are moved to a subfolder.
+ * Means that the search started over with the current settings. The folder held an earlier release's checkpoint, which
+ * was moved to a subfolder instead of being resumed.
  */
 export const SEARCHED_AGAIN = "current, searched again"
 
 /**
- * The key under which a checkpoint's search identity records the version of Touchstone's built-in protocols. The value
- * names the latest release whose protocol fixes were in effect during the search.
+ * This entry of `search.json` says which fixes the built-in protocols had. It names the latest release whose fixes were
+ * in effect during the search.
  */
 export const RELEASE = "the release of the shipped protocols"
 

@@ -13,8 +13,8 @@ export interface Move {
 }
 
 /**
- * The tolerated ratio of a runner's load to the mean. Some imbalance is cheaper than transfers, since sending a state
- * takes longer than expanding it.
+ * A runner gives states away only if its load exceeds the mean by this factor. Some imbalance is cheaper than
+ * transfers, since sending a state takes longer than expanding it.
  */
 const MAX_IMBALANCE = 1.1
 

@@ -31,7 +31,7 @@ export type CycleCheck = Iterator<undefined, void>
 
 /** The cycle checks of one exploration. */
 export class CycleChecks {
-  /** The next periodic check is due once the state with this ID is expanded. */
+  /** The next periodic check is due once the search has passed the state with this ID. See {@link depth}. */
   next: number
 
   readonly #components: Components

@@ -46,8 +46,8 @@ export const deadMessageObstacle = (model: AnyModel): string | undefined => {
 }
 
 /**
- * Checking whether a step has refuted the removal of a message is expensive. So the next check waits until the number
- * of states has grown by this factor.
+ * Each time the number of states has grown by this factor, the search checks whether a removed message was not dead
+ * after all. The check is too expensive to run more often.
  */
 const REVIEW_GROWTH = 1.125
 

@@ -1,8 +1,8 @@
 /**
  * Samples a few states from some levels, to show which variables grow if a search does not terminate.
  *
- * Within a level, samples come from pages 1, 2, 4 and so on. Each sampled level is 25% deeper than the previous one.
- * The sample therefore stays small, and does not slow the search.
+ * Within a level, samples come from pages 1, 2, 4 and so on. Each sampled level is at least 25% deeper than the
+ * previous one. The sample therefore stays small, and does not slow the search.
  *
  * @module
  */

@@ -2,8 +2,8 @@
  * Creates the *expanders* of cycle checks. The search stores no edges, so a cycle check uses an expander to compute the
  * successors of known states again.
  *
- * An expander borrows the exploration's frontier, transition tables and kernel. The tables and the kernel work only on
- * the frontier's current page. So an expander always copies its states to that page, even if it has its own queue.
+ * An expander borrows the exploration's frontier, transition tables and kernel. These work only on the frontier's
+ * current page, so an expander with its own queue copies its states to that page. Only `isolated` borrows none of them.
  *
  * @module
  */

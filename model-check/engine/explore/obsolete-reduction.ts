@@ -59,8 +59,8 @@ import type { Reducible, Reduction } from "./parts.ts"
 const LOCAL_WRITE = 50
 
 /**
- * A step's write to the local state of a receiver. `after` is the written value. `before` is the value that this write
- * last replaced. Remembering it avoids recording the same edge twice in a row.
+ * A write that sets a receiver's local state to `after`. Many steps share one `LocalWrite`, and each may replace a
+ * different value. `before` remembers the last such value, so that the same edge is not recorded twice in a row.
  */
 interface LocalWrite {
   readonly table: ObsoleteTable
