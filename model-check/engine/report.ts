@@ -262,8 +262,8 @@ export interface SampledAudit {
    * The audit that skipped the calls, and what it left untested:
    * - `purity`: the calls were not repeated;
    * - `order`: they read a value whose insertion order varies, and were not repeated in every order;
-   * - `identity`: they received or wrote an object, and were not repeated with equal objects shared and copied. Or they
-   *   received too many zeros to try `-0` for each;
+   * - `identity`: they were not fully tested for a dependence on object identity or on the sign of a zero. Such calls
+   *   received or wrote an object, or received too many zeros to try `-0` for each;
    * - `aliasing`: they were repeated with all equal objects shared, and with none shared, but not with every mixture.
    */
   readonly audit: "purity" | "order" | "identity" | "aliasing"

@@ -23,8 +23,8 @@ const PAUSED = new Paused()
 /** Two readings of the clock are *quick* if they are less than this many milliseconds apart. */
 const QUICK = 0.02
 /**
- * Reading the clock costs as much as a short call of a user's function. So after this many consecutive readings that
- * are less than `QUICK` apart, most calls skip the deadline check.
+ * After this many quick readings of the clock in a row, most calls of users' functions skip the deadline check. Such
+ * calls are so short that reading the clock costs as much as the call.
  */
 const QUICK_STREAK = 64
 /** When calls are very short, the clock is read less often: this many calls pass between two deadline checks. */

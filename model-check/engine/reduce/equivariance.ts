@@ -9,9 +9,9 @@
  * The steps from `π s` are then the images of those from `s`. By induction every reachable state is in the orbit of an
  * explored one, and satisfies the same properties.
  *
- * Checking transpositions alone is not enough: a function may differ in `π s`, which is never explored.
- *
- * So each result is checked against the results in `π s`. Nothing is sampled. Five techniques reduce the work:
+ * Transpositions generate every `π`, but checking them in `s` is not enough: they would also have to be checked in the
+ * intermediate states, which are never explored. So each result is checked against the results in every `π s`. Nothing
+ * is sampled. Five techniques reduce the work:
  *
  * - *Lazy permutations.* The function reads `π s` through a reader that starts with an empty permutation, and extends
  *   it whenever a name occurs in a field or value. One call covers all completions of the resulting partial
@@ -195,13 +195,13 @@ class Equivariance implements Prover {
       // all of them.
       if (this.#memo.kind(this.#run.node) === PROVED) return
       const { classes: known, isWide } = permutation
-      // Find the groups of interchangeable names, so that permutations within a group can be skipped. Wait until some
-      // choice has many options. After that, regroup whenever the read set has grown.
+      // Find the classes of interchangeable names, so that permutations within a class can be skipped. Wait until some
+      // choice has many options. After that, classify again whenever the read set has grown.
       if (known === undefined ? isWide : this.#size > classifiedAt) {
         const classes = this.#classify(subject)
         this.#noteGrowth()
         classifiedAt = this.#size
-        // Start over if the groups have changed, because the permutations skipped so far relied on the old groups.
+        // Start over if the classes have changed, because the old classes decided which permutations were skipped.
         if (classes.some((first, name) => first !== known?.[name])) {
           permutation.start(classes)
           continue
@@ -330,14 +330,14 @@ class Equivariance implements Prover {
   }
 
   /**
-   * Splits the names into groups of interchangeable names. Swapping two names of one group changes nothing that was
-   * read. A name that occurs in the call gets a group of its own.
+   * Splits the names into classes of interchangeable names. Swapping two names of one class changes nothing that was
+   * read. A name that occurs in the call gets a class of its own.
    */
   #classify({ images: { names: inCall } }: Subject): Int32Array {
     const { items } = this.#reads
     const classes = new Int32Array(this.names.names.length)
     // Repeat until the read set stops growing. `#isAutomorphism` can add reads, and a new read may distinguish two
-    // names that were already put in one group.
+    // names that were already put in one class.
     for (let before = -1; before < items.length;) {
       before = items.length
       this.names.group.forEach((group, name) => {

@@ -120,8 +120,8 @@ export class LazyPermutation {
       const first = classes[names[at]]
       let left = 0
       for (let later = at; later < names.length; later++) if (this.#isOpen(names[later], first)) left++
-      // Map all names that are interchangeable with `first` before any other name. They take ascending images, so each
-      // choice must leave enough higher images for the rest. Another name could use those up.
+      // Map the names of one class consecutively. Each choice leaves enough higher images for the rest of the
+      // class, and a name of another class could take one of those if it were mapped in between.
       for (let later = at, last = UNASSIGNED; left > 0; later++) {
         if (this.#isOpen(names[later], first)) last = this.#chooseImage(names[later], last, --left)
       }
@@ -153,8 +153,8 @@ export class LazyPermutation {
   }
 
   /**
-   * Chooses an unused image greater than `last` for `name`, and returns it. The `left` highest unused images are not
-   * candidates: they are needed for the names that are interchangeable with `name` and still unmapped.
+   * Maps `name` to an unused image, and returns that image. Interchangeable names take ascending images. So the image
+   * must exceed `last`, the previous name's image, and leave enough higher ones for the `left` names still to come.
    */
   #chooseImage(name: number, last: number, left: number): number {
     const options = this.#options

@@ -139,8 +139,8 @@ export class PermutedRun implements StateOverride {
     if (2 * read < this.#shown.length && this.#shown[2 * read] === this.#run) {
       number = this.#shown[2 * read + 1]
     } else if (!isCovered(this.#recorder, this.#layout, this.#queried, read)) {
-      // Read the field, since no pattern query of this run matches it. A matching query would have cached the element
-      // in `#shown` if it were present.
+      // Read the field only if no query of this run matches its element. A query caches its present matches in
+      // `#shown`, so a match that is not cached is absent.
       try {
         number = this.#read(read)
       } catch (cause) {

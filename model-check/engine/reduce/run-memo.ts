@@ -56,8 +56,8 @@ export class RunMemo {
   #nodes: Int32Array<ArrayBuffer>
   #count = 1
   /**
-   * Set once the memo is full, and never reset. The memo knows nothing about the runs that did not fit. If it added one
-   * of them later, it could wrongly mark that run's result as symmetric in all states.
+   * Set once the memo is full, and never reset. A run that did not fit may have missed a `DEPENDENT` mark. If the memo
+   * added that run later, the run could wrongly be marked `PROVED`.
    */
   #isFull = false
 

@@ -54,7 +54,8 @@ export const byOrbit = (set: VisitedSet, facts: FactPermutation): VisitedSet => 
 }
 
 /**
- * Checks that the set of initial states is closed under permutation. Adjacent transpositions generate all permutations.
+ * Checks that the set of initial states is closed under permutation. It suffices to test the swaps of adjacent names,
+ * since these generate all permutations.
  *
  * @param states - all initial states, as vectors.
  * @throws NotSymmetric

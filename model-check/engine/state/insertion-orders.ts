@@ -115,9 +115,7 @@ export class InsertionOrders {
    */
   readonly #signs = new Map<Location, Location>()
   readonly #roots = new Map<string, Location>()
-  /**
-   * The rules that have not taken effect yet, because at least one of their premises (a location) is not known to vary.
-   */
+  /** The rules that have not taken effect yet, because some location in their `premises` is not known to vary. */
   readonly #rules = new Map<string, Rule<Location>>()
   readonly #instances = new Map<string, InstanceConverter>()
   readonly #varying: VaryingLocations

@@ -1,9 +1,9 @@
 /**
  * Finds the locations to which `-0` is written. This matters because a state stores `-0` as `0`.
  *
- * Once `-0` is written to a location, earlier calls must be audited again. The same holds when an insertion order is
- * found to vary, and threads and checkpoints already share the set of those locations. So the write of `-0` is recorded
- * in that set too, as an artificial *companion* location.
+ * A write of `-0` is recorded as if the insertion order varied at an artificial *companion* location. Both findings
+ * require earlier calls to be audited again. And threads and checkpoints already share the locations that vary, so they
+ * learn of the `-0` too.
  *
  * @module
  */

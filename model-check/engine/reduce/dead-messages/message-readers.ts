@@ -86,9 +86,9 @@ export class MessageReaders implements Watcher {
    */
   #watch(parameters: DependentParameters, reader: Reader): void {
     if (!Object.values(parameters).some((domain) => typeof domain === "function" || isEach(domain))) return
-    // Inspect the declarations for parameters that range over a *tainted* set: one that a dead message can change, or
-    // that the reduced model never updates. `bind` below could miss such a parameter, because the set's elements may
-    // never be interned. If a domain is given by a function, assume that it may range over any variable.
+    // A set is *tainted* if a dead message can change it, or if the reduced model never updates it. Its elements may
+    // never be interned, so `bind` below could miss a parameter that ranges over it. Find such parameters from their
+    // declarations instead. If a domain is given by a function, assume that it may range over any variable.
     for (const slot of this.#tainted) {
       const { kind, path: [variable] } = this.#calls.layout.slots[slot]
       const mayRange = Object.values(parameters)
