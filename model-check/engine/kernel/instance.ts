@@ -6,7 +6,7 @@
 import { type Address, Heap } from "../heap.ts"
 import { BINARY } from "./binary.ts"
 
-/** The functions of `assembly/index.ts`. They are described there. */
+/** The functions that `assembly/index.ts` exports. Each is described at its definition in `assembly`. */
 export type Functions = {
   readonly [name in FunctionName]: (search: Address, ...others: ReadonlyArray<number>) => number
 }

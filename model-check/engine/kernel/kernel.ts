@@ -97,8 +97,8 @@ export interface Reduced {
   /** The number of processed successors that remain. They have moved to the start of the batch. */
   readonly remaining: number
   /**
-   * The kinds of steps found so far out of the state at which removal stopped. It is a bit mask of flags such as
-   * `CHANGE`, and includes `RemovalTask.assumed`.
+   * Removal may stop among the successors of one state. This bit mask holds the kinds of that state's steps so far,
+   * such as `CHANGE`. It includes `RemovalTask.assumed`.
    */
   readonly kinds: number
 }

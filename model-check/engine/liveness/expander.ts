@@ -63,8 +63,8 @@ export const NOWHERE = -1
 export const UNKNOWN = -2
 
 /**
- * The offset of the step's batch index in an entry of `#unbatched`. The step itself has no successor in the batch, so
- * it is reported just before the successor at that index.
+ * An entry of `#unbatched` describes a step that has no successor in the batch. At this offset, it holds a batch index:
+ * the step is reported just before the successor at that index.
  */
 const UNBATCHED_INDEX = 0
 /** The offset of the step's source state in an entry of `#unbatched`. */
@@ -168,8 +168,8 @@ export class Expander {
   }
 
   /**
-   * Returns the fairness effect of a step in the batch. A view may have replaced the successor with an equivalent
-   * state. The effect then also says which counters the view renumbered.
+   * Returns the fairness effect of a step in the batch. A view may have renumbered counters in the successor. The
+   * effect then lists those counters, because renumbering an obligation's arguments counts as fulfilling it.
    */
   #effectOf(index: number): number {
     const { frontier: { current, stride }, successors, transitions } = this.#context

@@ -40,8 +40,8 @@ export class ViewedNumbers {
   }
 
   /**
-   * Whether a renumbering changes some counter in `value`. `renumbered` lists the changes by the counters' owner. If
-   * `value` does not name a counter's owner, the changes of all owners apply to that counter.
+   * Whether a renumbering changes some counter in `value`. Each entry of `renumbered` applies to the counters of one
+   * owner. If `value` does not name a counter's owner, every entry applies to that counter.
    */
   isAffected(value: unknown, renumbered: Renumbered): boolean {
     return someNumber(

@@ -10,8 +10,8 @@ import type { InsertionOrders } from "../state/insertion-orders.ts"
 /** The audit's cost is reported only after this many repeated calls, which take about a quarter of a second. */
 const MANY_TRIALS = 2 ** 15
 /**
- * A *trial* is a call that the audit repeats. Like any call of a model function, it takes about as long as this many
- * memoised steps.
+ * One call of a model function takes about as long as this many memoised steps. So does a trial, in which the audit
+ * repeats a call.
  */
 const STEPS_PER_TRIAL = 32
 /** The audit's cost is reported only if it is at least this share of the search's estimated time. */

@@ -32,8 +32,8 @@ const SPARE_CALLS = 2 ** 13
 /** After `FIRST_CALLS`, audit one call in this many. A prime avoids picking the same action instance each time. */
 const INTERVAL = 61
 /**
- * A function that starts to read another slot has probably taken a new branch. So the identity audit runs for the first
- * `FIRST_READS` reads of each slot, even in calls that are not sampled.
+ * The identity audit runs for a function's first `FIRST_READS` reads of each slot, even in calls that are not sampled.
+ * A function that starts to read another slot has probably taken a new branch.
  */
 const FIRST_READS = 8
 
@@ -60,7 +60,7 @@ export class CallAuditor {
 
   readonly #caller: AuditedCaller
   readonly #orders: InsertionOrders
-  /** The IDs of the decision trees that contain a read which a trial made, but the original call did not. */
+  /** The IDs of the decision trees that trials have extended, by making a read that the original call did not make. */
   readonly #extended = new Set<number>()
   /** The values of `callbackCalls()` and `Recorder.objects` when the current call started. */
   #callbacks = 0

@@ -222,7 +222,7 @@ export class CallCache {
   }
 
   /**
-   * Re-evaluates a call on an earlier state, ignoring the time slice. If the function runs, its reads are logged. The
+   * Re-evaluates a call on an earlier state, ignoring the time slice. A direct call may leave its reads unlogged. A
    * run is not counted in `userCalls`, which would otherwise depend on when reports are requested.
    */
   recall(memoized: MemoizedCall, words: Int32Array, base: number): number {

@@ -287,8 +287,8 @@ export class IdentityAudit {
     let [count, hasConstant, patterns] = [0, false, 1]
     for (const [input, { at, value }] of inputs) {
       if (!isObject(value)) continue
-      // Treat an argument as a model constant without looking it up. We know the object that it was copied from, so a
-      // constant found later cannot invalidate its trials.
+      // Treat an argument as a model constant without looking it up. The argument's original object is already known,
+      // so a constant found later cannot invalidate these trials.
       const isArgument = typeof input === "string" && input in given
       for (const { key, object } of this.#occurrencesIn(value, at)) {
         const [earlier, isConstant] = [counts.get(key) ?? 0, isArgument || this.#orders.constants.has(key)]

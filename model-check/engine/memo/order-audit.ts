@@ -38,8 +38,8 @@ import { type AuditedCall, runTrial } from "./trial.ts"
  */
 const SHUFFLE_EVERY = 8
 /**
- * If a call's containers have at most this many combinations of orders, they are tried without first checking which
- * containers the function iterates.
+ * Up to this many combinations of orders, trials reorder all of a call's containers. With more, the audit first finds
+ * out which containers the function iterates, and reorders only those.
  */
 const FEW_ORDERS = 4
 
@@ -63,8 +63,8 @@ interface Spying {
   /** The containers that the function has iterated in at least one trial. */
   readonly iterated: Set<Container>
   /**
-   * The iterated containers whose reversal was already tried while spying, and need not be tried again. Undefined if
-   * that trial was inconclusive.
+   * The iterated containers that the first trial with spies received in reverse order. That order needs no second
+   * trial. Undefined if the first trial was inconclusive.
    */
   readonly reversed: ReadonlyArray<Container> | undefined
 }
@@ -213,8 +213,8 @@ class Trials<K> implements Finder {
     const known = this.found.length
     if (this.#repeat(reversed(containers), iterated) !== this.#call.result) return undefined
     const seen = containers.filter((one) => iterated.has(one))
-    // The reversal must be tried again in two cases: the trial read further containers, which were not being watched,
-    // or it wrote a value in a different insertion order.
+    // The reversed order needs no second trial if this one was conclusive: it read no new container, which would have
+    // had no spy, and it wrote every value in the original insertion order.
     const isFinal = this.found.length === known && this.#targets.size === 0
     // One container's order may decide whether another is iterated. So also look for iterated containers in a run with
     // the original orders.

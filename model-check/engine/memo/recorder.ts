@@ -110,8 +110,8 @@ export class Recorder {
   /** All distinct queries of sets and bags so far. A query's ID is its index here. */
   readonly queries: ReadonlyArray<Query>
   /**
-   * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the step.
-   * Reading an overwritten field is not recorded.
+   * The writes of a step. A function sees them on top of the loaded state (side 0), and so reads the state after the
+   * step. Reading an overwritten field is not recorded.
    */
   written: PendingWrites = NOTHING_WRITTEN
   /** If set, this object supplies the field values in place of the loaded states. No read may bypass it. */

@@ -45,8 +45,8 @@ const GUARANTEED = 120
 const CREDIT = 256
 const CREDIT_PER_CALL = 1 / 64
 /**
- * A *struct* is a tagged object, or one with values of several types. Functions rarely iterate one, so structs get
- * trials only while this much of `CREDIT` is left.
+ * Structs get trials only while at least this much of `CREDIT` is left, because functions rarely iterate them. A
+ * *struct* is a tagged object, or one with values of several types.
  */
 const CREDIT_FOR_STRUCTS = 224
 /** The amount of `CREDIT` that is charged for scanning one call's inputs for plain objects to reorder. */
@@ -69,8 +69,8 @@ export class TrialBudget {
   }
 
   /**
-   * The lowest priority (see `RANKS`) that a container's location needs to get trials now. As the credit runs out,
-   * plain objects stop getting trials: first the kind `struct`, and then `table`.
+   * A location gets trials only if its priority (see `RANKS`) is at least this high. As the credit runs out, plain
+   * objects stop getting trials: first the kind `struct`, and then `table`.
    */
   get minRank(): number {
     if (this.#credit >= CREDIT_FOR_STRUCTS) return RANKS.struct
