@@ -36,8 +36,7 @@ export const FEW_BYTES = 2 ** 20
  * A decision tree path is *full* if it reads the whole state, and so is never reused. A tree is abandoned if it has
  * more than this many full paths, and most states have added one.
  *
- * Refinement checking uses the same limit for its long paths. Beyond it, new paths are added less often
- * (`LEARN_EVERY`).
+ * Refinement checking adds paths less often once it has added this many long ones (`LONG_PATH_SHARE`, `LEARN_EVERY`).
  */
 export const FEW_FULL_PATHS = 1_024
 /** A path of a decision tree is *long* if it has more reads than this. */
@@ -92,8 +91,8 @@ export const MEMOISED_HANDLERS = 2 ** 16
  */
 export const CLUSTER_BITS = 12
 /**
- * A lower limit than `CLUSTER_BITS`, used when an action instance shares no field with the cluster that it joins. Such
- * an instance multiplies the number of table entries to fill.
+ * Replaces `CLUSTER_BITS` when an action instance shares no field with the cluster that it joins. This limit is lower,
+ * because such an instance multiplies the number of table entries to fill.
  */
 export const SMALL_BITS = 8
 /**
@@ -101,7 +100,7 @@ export const SMALL_BITS = 8
  * wait grows with the search, to a quarter of the states expanded so far.
  */
 export const STABLE_MIN = 64
-/** A rebuild of the transition tables waits at most this many states for the decision trees to be stable. */
+/** The wait for stable decision trees (see `STABLE_MIN`) stops growing at this many states. */
 export const STABLE_MAX = 4_096
 /**
  * Forces a rebuild of the transition tables after this many states. A rebuild resets their 32-bit visit counters, which
@@ -177,8 +176,8 @@ export const MAX_FIELD_SETS = 1_024
 export const LOOK_BACK = 8
 
 /**
- * Delays the rebuild of stale joint trees, because their decision trees may change again. A *joint tree* merges the
- * decision trees of many action instances. The delay is this many look-ups for each branch that must be rebuilt.
+ * A *joint tree* merges the decision trees of many action instances, and is discarded when one of them changes. The
+ * rebuild then waits for this many look-ups per discarded branch, because the decision trees may change again.
  */
 export const REST = 1
 /** Caps the total size of the joint trees, in 32-bit words. A joint tree merges many decision trees. */
@@ -513,21 +512,19 @@ export const UNSUSPECTED_PLAIN_BUDGET = 2 ** 11
 /** To infer which names are symmetric, the engine tests pairs of names. It tests at most this many pairs. */
 export const PAIR_BUDGET = 64
 /**
- * The *scout* is a beam search that learns which messages are dead. It keeps each state that adds to that knowledge,
+ * If a message was removed as dead but turns out to be live, the search must start a new round. First, a beam search
+ * called the *scout* learns more about which messages are dead. The scout keeps each state that adds to that knowledge,
  * and one in this many of the other states.
- *
- * The scout runs when a message was removed as dead, but turns out to be live. The search must then start a new round,
- * and the scout lets it learn more first.
  */
 export const SCOUT_SAMPLE = 4
-/** The scout (see `SCOUT_SAMPLE`) stops once the number of states has grown by this factor, plus `SCOUT_STATES`. */
+/** If the scout (see `SCOUT_SAMPLE`) starts with `n` states, it stops at `SCOUT_GROWTH * n + SCOUT_STATES` states. */
 export const SCOUT_GROWTH = 16
 /** The scout (see `SCOUT_SAMPLE`) may find this many states on top of those that `SCOUT_GROWTH` allows. */
 export const SCOUT_STATES = 2 ** 15
 /**
- * The scout (see `SCOUT_SAMPLE`) drops states only while its queue exceeds this fraction of the states of all earlier
- * rounds. With a shorter queue, dropping states could end the scout within a few levels. Each round would then get only
- * a little further than the last.
+ * The scout (see `SCOUT_SAMPLE`) keeps every state while its queue is short. If earlier rounds found `n` states in
+ * total, short means at most `SCOUT_BEAM * n`. Dropping states from a short queue could end the scout within a few
+ * levels. Each round would then get only a little further than the last.
  */
 export const SCOUT_BEAM = 1 / 128
 /**

@@ -180,9 +180,9 @@ export class SharedSet implements VisitedSet {
 }
 
 /**
- * Grows a table by rehashing it in place. An entry at position `p` moves to about `2p` or beyond. So it scans from the
- * end, and each entry lands in the part that is already rehashed. A few entries near the start do not move forward, and
- * are inserted last.
+ * Grows a table by rehashing it in place, from the end to the start. An entry at position `p` moves to about `2p` or
+ * beyond, so it lands in the part that is already rehashed. A few entries near the start do not move forward, and are
+ * inserted last.
  */
 const rehashInPlace = (table: Int32Array, log2: number, larger: number): void => {
   const shift = 32 - larger

@@ -32,7 +32,7 @@ const BREAK_EVEN = 3
 const MAX_GROWTH = 4
 
 /**
- * Once the search has run this many times as long as a thread's start-up, a thread is added whatever the forecast says.
+ * A thread is added despite the forecast once the elapsed time reaches this multiple of the thread's start-up time.
  * Even a useless thread then costs at most a tenth of the time. Start-up includes filling the call cache.
  */
 const PATIENCE = 10

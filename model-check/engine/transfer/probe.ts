@@ -77,8 +77,8 @@ export const probe = (model: AnyModel, { onCall }: SearchOptions, states = PROBE
     })
     search.run(Infinity)
   } catch (error) {
-    // Ignore an error in the model, because the real search will find it too. `ImpureFunction` is the exception: the
-    // real search might miss it, so rethrow it.
+    // Only hash an error in the model, because the real search will find and report it. But rethrow `ImpureFunction`,
+    // which the real search might miss.
     if (!isModelError(error) || error instanceof ImpureFunction) throw error
     failure = error._tag
   }

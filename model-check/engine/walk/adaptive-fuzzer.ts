@@ -6,9 +6,9 @@
  * On a bounded model, calls soon recur. Guided walks are then faster than direct ones, and find more. If terms or logs
  * grow without a bound, most steps are new, and memoising one costs about ten direct steps.
  *
- * A seed always gives the same walks, because the fuzzer counts cache misses instead of reading a clock. A miss is a
- * new action result, not a call, because audits add calls. So `check/order-review.ts` can repeat the same walks with
- * different audits.
+ * A seed always gives the same walks, because the fuzzer counts cache misses instead of reading a clock. Only a new
+ * action result counts as a miss, so the extra calls that audits make do not affect the walks. `check/order-review.ts`
+ * relies on that to repeat the same walks with different audits.
  *
  * @module
  */

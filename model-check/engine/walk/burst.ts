@@ -112,8 +112,8 @@ export class Bursts {
   }
 
   /**
-   * Starts a random burst, which `choice` determines. Returns `undefined` if no step is enabled. All actions are
-   * equally likely to start the burst, however many instances they have.
+   * Starts a random burst, which `choice` determines. Returns `undefined` if no step is enabled. Except for known
+   * faults, all actions are equally likely to start the burst, however many instances they have.
    *
    * @param last - the previous step, or -1.
    * @param former - the previous burst, if known. If only one process ran in that burst, the new burst is more likely

@@ -195,9 +195,9 @@ export class GuidedWalker {
  * Creates a function that makes coverage-guided walks. A walk may continue from a new state that an earlier walk found.
  *
  * @param model - the model; it may be infinite.
- * @param options - `slows` makes single steps rare in every second walk, like a slow process or connection. `bursts`
- * instead runs a step and all its consequences while other messages wait. Both help with many replicas, and are off by
- * default.
+ * @param options - `slows` makes individual steps rare, like a slow process or connection. It affects half of the walks
+ * that continue an earlier one. `bursts` instead runs a step and all its consequences while other messages wait. Both
+ * help with many replicas, and are off by default.
  * @returns a function that makes a walk from `choices`: a swarm seed, and then one integer per step. That also limits
  *   the walk's length, including the steps that it replays. A walk depends on earlier walks, so use its `segments` to
  *   reproduce it. The function throws a ModelError if the model is invalid.
