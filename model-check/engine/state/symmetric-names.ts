@@ -133,8 +133,8 @@ export class SymmetricNames {
       }]
     )
     this.#labels = new Set(labels)
-    // A network partition is stored as the set of names on one side. Permute that side like an ordinary set if the
-    // result is correct. Existing checkpoints hold fingerprints that were computed that way, and they must still match.
+    // A network partition is stored as the set of names on one side. Where it is safe, permute that side like an
+    // ordinary set. Existing checkpoints hold fingerprints that were computed that way, and they must still match.
     const sides = bipartition?.of.slice(1) ?? []
     const isRun = (list: ReadonlyArray<string>) =>
       !list.some((name) => bipartition?.of.includes(name)) ||

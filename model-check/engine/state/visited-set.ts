@@ -1,11 +1,11 @@
 /**
  * The visited set: the states seen so far.
  *
- * It uses open addressing with linear probing, in typed arrays whose sizes are powers of two. The *top* bits of a
- * fingerprint give its position. So the entries keep their order when a table doubles, and the copy is sequential.
+ * It uses open addressing with linear probing, in typed arrays whose sizes are powers of two.
  *
- * The bottleneck is memory latency. The buckets of a whole batch are therefore prefetched before any is probed, so that
- * the cache misses overlap.
+ * In a `FingerprintSet`, the *top* bits of a fingerprint give its position. So the entries keep their order when a
+ * table doubles, and the copy is sequential. The bottleneck is memory latency, so this set prefetches the buckets of a
+ * whole batch before it probes any. The cache misses then overlap.
  *
  * @module
  */

@@ -40,7 +40,7 @@ type Row = ReadonlyArray<Argument>
 /** Most bindings take no set or bag element as an argument, and share this list to save memory. */
 const NO_FIELDS: ReadonlyArray<number> = []
 
-/** No action or property has more bindings than this. */
+/** An action or property is rejected if it starts with more bindings than this. */
 const MAX_BINDINGS = 1_000_000
 
 /** Records the insertion orders in values of a parameter. */

@@ -244,8 +244,8 @@ export class InstanceGroups {
   }
 
   /**
-   * Whether the last call may have read an object from the state. A call without a decision tree may not log its reads,
-   * so the answer is then always true.
+   * Whether the last call may have read an object from the state. It is always true for a direct call, which might not
+   * log its reads.
    */
   #mayHaveReadObject({ direct }: MemoizedCall): boolean {
     const { layout, calls: { recorder: { log } } } = this.#transitions

@@ -7,7 +7,7 @@
  *
  * A node is `[e, a, b, instance₁, outcome₁, … instanceₑ, outcomeₑ, direct₁, … directₐ, branch₁, … branch_b]`. It lists:
  * - `e` instances that are enabled there, each with its outcome;
- * - `a` instances that must always be evaluated directly;
+ * - `a` instances or groups whose decision trees were abandoned, so that they must be evaluated in every state;
  * - `b` *branches*, each for the instances that read the same field next.
  *
  * A group of instances (`instance-groups.ts`) is traversed like a single instance, until its tree either gives an

@@ -154,8 +154,8 @@ export class OutcomeTables {
   }
 
   /**
-   * Brings the tables up to date. If any field has moved, they are rebuilt. Otherwise an action instance is only
-   * removed from its table if that table can no longer tell when the instance is disabled.
+   * Brings the tables up to date. If any field has moved, they are rebuilt. Otherwise each table is kept, but drops an
+   * action instance if it can no longer tell when that instance is disabled.
    */
   revalidate(): void {
     // The tables' keys and masks refer to bit positions in the state vector, so they are invalid once a field moves.

@@ -19,9 +19,9 @@ export class Recent {
   readonly #classOf: ((state: number) => number) | undefined
 
   /**
-   * @param classOf - given if liveness is checked. It maps a state to an ID for the values of its liveness predicates.
-   * A duplicate successor is then dropped only if the parents of both copies have the same such ID and the same depth.
-   * The liveness check must see every other step, even one that leads to a known state.
+   * @param classOf - given if liveness is checked. It maps a state to its *class*, an ID for the values of its liveness
+   * predicates. A duplicate successor is then dropped only if both copies have parents of the same class and depth. The
+   * liveness check must see all remaining steps, even those that lead to a known state.
    */
   constructor(memory: Memory, classOf?: (state: number) => number) {
     assertInvariant((RECENT & (RECENT - 1)) === 0, "the size of the cache is a power of two")

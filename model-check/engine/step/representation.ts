@@ -72,13 +72,13 @@ export class Representation {
   readonly #heldCounters: Array<Counters> = []
   #count = 0
   /**
-   * How much to subtract from the counters of which only the differences matter, in the most recently loaded state.
-   * There is one entry per process, and entry 0 is for shared counters.
+   * If only the differences between counters matter, they are all lowered by the same amount. This holds that amount
+   * for the most recently loaded state. There is one entry per process, and entry 0 is for shared counters.
    */
   readonly #surplus: Float64Array
   /**
-   * Ranks the counters of which only the order matters: lists their distinct values in the most recently loaded state,
-   * sorted. There is one list per process, and list 0 is for shared counters.
+   * If only the order of counters matters, each is replaced by its rank. This lists their distinct values in the most
+   * recently loaded state, sorted. There is one list per process, and list 0 is for shared counters.
    */
   readonly #ordered: ReadonlyArray<Array<number>>
 

@@ -103,8 +103,8 @@ export class Successors implements Batch {
   /** The index in `table.gates.instances` of the next action instance to list. A paused listing resumes there. */
   #gated = 0
   /**
-   * How many action instances may be enabled in the current state, according to their merged decision tree. They are
-   * listed in `table.joint.instances`. It is -1 until that tree has been walked.
+   * How many candidate action instances the joint tree has found for the current state; -1 before the tree is walked.
+   * They are listed in `table.joint.instances`.
    */
   #walked = -1
   /** How many candidate action instances `table.gates.scan` has found for the current state; -1 before the scan. */

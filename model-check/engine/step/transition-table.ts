@@ -68,7 +68,7 @@ export class TransitionTable {
   ungated = 0
   /** Merged decision trees, each of which evaluates many action instances in one traversal. */
   readonly joint: JointTrees
-  /** The ID of the tree in {@link joint} that evaluates the unclustered action instances without a set element. */
+  /** The ID of the {@link joint} tree for the action instances that are neither clustered nor gated. */
   unclustered: number
   /** Caches the outcomes of the unclustered action instances that take a set element, such as a message. */
   readonly outcomes: OutcomeTables

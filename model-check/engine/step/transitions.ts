@@ -79,8 +79,8 @@ export interface CompileOptions extends CallContext {
    */
   readonly prover?: ProverFactory | undefined
   /**
-   * The places in the state whose values have been seen with equal keys but in different insertion orders. The search
-   * adds each such place that it finds.
+   * The locations at which the same keys have been seen in different insertion orders. The search adds each such
+   * location that it finds.
    *
    * @internal
    */

@@ -8,8 +8,8 @@ import { type Diagrams, type Task, ZEROS } from "./diagrams.ts"
 import type { Relation } from "./relation.ts"
 
 /**
- * Counts the members of the set at every node of a diagram, and returns a function that looks up a node's count. That
- * function is valid until the next traversal of any diagram.
+ * Each node of a diagram represents a set. Computes the sizes of all these sets, and returns a function that looks them
+ * up. That function is valid until the next traversal of any diagram.
  */
 function* sizes(diagrams: Diagrams, set: number): Task<(node: number) => bigint> {
   const known: Array<bigint> = []

@@ -295,7 +295,7 @@ export class Reachability {
     const sets = this.#sets
     /**
      * Caps the count of each bag element, so that every round of saturation ends. The key is the element's field. A cap
-     * is doubled whenever a step exceeds it. Until then it has no entry, and `boundOf` gives the default.
+     * is doubled whenever a step exceeds it. Only doubled caps are stored here; `boundOf` supplies the default.
      */
     const bounds = new Map<number, number>()
     const boundOf = (field: number): number => Math.max(bounds.get(field) ?? 1, sets.greatest[field] ?? 0)
@@ -325,7 +325,7 @@ export class Reachability {
       const set = this.#reached = diagrams.union(found, examined)
       if (set !== examined) {
         sets.admit(set)
-        // Examine only the new states. But if the whole set has a smaller diagram, examine the whole set instead.
+        // Examine only the new states, unless postponed properties are retried or the whole set's diagram is no larger.
         added = diagrams.difference(set, examined)
         const isRetried = Number.isInteger(Math.log2(round)) && examiner.retry()
         if (isRetried || diagrams.nodesOf(added).length >= diagrams.nodesOf(set).length) added = set
@@ -349,7 +349,7 @@ export class Reachability {
   }
 
   /**
-   * Searches breadth-first, and stops after the first level that has a violation.
+   * Searches breadth-first, and stops after the first layer that has a violation.
    *
    * @param onlyTraces - true if an earlier pass has already explored and counted the states, so that only traces are
    * missing. The search then ends as soon as every counterexample and witness has its trace.

@@ -165,9 +165,9 @@ export class SymbolicSearch implements Search {
       this.#former = { userCalls: examiner.userCalls, peak: memory.peak }
       const again = this.#reachability = new Reachability(this.#model, this.#options)
       yield* again.run(true)
-      // The second search did not hit the error, so throw the original one, except in two legitimate cases. The search
-      // may have stopped early. Or it may have found a property's counterexample or witness, and so stopped evaluating
-      // that property before the state in which it throws.
+      // The second search did not hit the error. Drop the error if that search stopped early. Also drop a repeatable
+      // error if the search found a counterexample or witness. A decided property is no longer evaluated, so the search
+      // may have skipped the call that threw.
       if (again.totals.stopped === undefined && !(isRepeatable(error) && again.evidence.size > 0)) throw error
     }
   }

@@ -23,9 +23,9 @@ interface Edge {
 }
 
 /**
- * Reverse the order that groups fields by process only if that lowers the steps' top levels by more than this fraction.
- * Lower levels speed up saturation. But a small gain is not worth it, because the original order has its own advantage:
- * each process's local state lies above the fields that are derived from that state.
+ * The order from `byOwner` is reversed only if the gain exceeds this fraction. The gain is the drop in the mean top
+ * level of the steps; lower levels speed up saturation. A small gain is not worth it, because the original order has
+ * its own advantage: each process's local state lies above the fields that are derived from it.
  */
 const WORTH_REVERSING = 0.15
 

@@ -1,6 +1,6 @@
 /**
  * Random walks that fill the decision trees of the actions. One round of symbolic search learns only the steps from the
- * states that it already has. Without walks, it would need a round for almost every level of the state space.
+ * states that it already has. Without walks, it would need a round for almost every breadth-first layer.
  *
  * @module
  */
