@@ -11,7 +11,7 @@ import { isSameInOrder } from "../model/values/insertion-order.ts"
 import { getOrInsert } from "../model/values/lookup.ts"
 import { isObject, isPlain } from "../model/values/plain.ts"
 import { show } from "../model/values/show.ts"
-import { copyOf, hasStandIns, originalOf, type Snapshot } from "../model/values/snapshots.ts"
+import { copyOf, hasStandIns, hidesMutableValue, originalOf, type Snapshot } from "../model/values/snapshots.ts"
 import { type Call, callPurely, hasSameResult, type Method, onCopies, type Outcome } from "./pure-call.ts"
 import type { Answer, NondeterministicObject, SequentialObject } from "./sequential-object.ts"
 
@@ -45,12 +45,13 @@ export const uncopiedIn = (snapshot: Snapshot | undefined): string | undefined =
   const value = snapshot?.uncopied?.[0]
   if (value === undefined) return undefined
   if (typeof value === "function") return "a function"
+  if (attempt(() => hidesMutableValue(value))) return "the value of a symbol-keyed, non-enumerable or extra property"
   if (isPlain(value) || value.constructor === Array) return "a circular or unreadable value"
   return `an instance of ${value.constructor?.name || "an anonymous class"}`
 }
 
 /** Replaces objects within a value, and copies only the containers on the way to them. */
-const replaced = (value: unknown, replace: (part: object) => unknown): unknown => {
+export const replaced = (value: unknown, replace: (part: object) => unknown): unknown => {
   if (!isObject(value)) return value
   const replacement = replace(value)
   if (replacement !== undefined) return replacement
@@ -64,7 +65,7 @@ const replaced = (value: unknown, replace: (part: object) => unknown): unknown =
 }
 
 /** The result of a trial, which may fail without consequence. */
-const attempt = <A>(run: () => A): A | undefined => {
+export const attempt = <A>(run: () => A): A | undefined => {
   try {
     return run()
   } catch {

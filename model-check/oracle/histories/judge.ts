@@ -7,6 +7,7 @@ import { Data } from "effect"
 import { withGuardedObject } from "../../../src/history/guarded-object.ts"
 import { operationSchemasOf, unknownOperation } from "../../../src/history/operation-schemas.ts"
 import type { NondeterministicObject, SequentialObject } from "../../../src/history/sequential-object.ts"
+import { locatingUnencodable } from "../../../src/history/unencodable-record.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { withoutMutations } from "../../../src/model/values/snapshots.ts"
@@ -17,6 +18,7 @@ import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
 import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
 import { searchPartitions } from "./partition-search.ts"
 import {
+  answerOf,
   completedAt,
   inInvocationOrder,
   InvalidHistory,
@@ -75,7 +77,7 @@ export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly li
  * @param object - the sequential specification.
  * @param operations - the recorded operations, in any order.
  * @throws {@link InvalidHistory} if the history is malformed; {@link InvalidLimit}; InvalidDefinition for an unknown
- *   option; {@link MutatedValue}.
+ *   option; UnencodableValue for a value that cannot be compared, such as a `Buffer`; {@link MutatedValue}.
  *
  * @example
  * ```ts
@@ -98,7 +100,13 @@ export const judge = <Operation, Result>(
   object: SequentialObject<any, Operation, Result> | NondeterministicObject<any, Operation, Result>,
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   options: JudgeOptions = {},
-): HistoryVerdict<Operation, Result> & Evidence => withoutMutations(() => judgeHistory(object, operations, options))
+): HistoryVerdict<Operation, Result> & Evidence =>
+  locatingUnencodable(
+    () => withoutMutations(() => judgeHistory(object, operations, options)),
+    () =>
+      operations.filter(({ outcome }) => outcome._tag !== "Failed")
+        .map((recorded) => ({ operation: recorded.operation, result: answerOf(recorded)?.result })),
+  )
 
 const judgeHistory = (
   object: JudgedObject,

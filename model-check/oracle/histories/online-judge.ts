@@ -19,6 +19,7 @@ import { operationSchemasOf, unknownOperation } from "../../../src/history/opera
 import { onCopies } from "../../../src/history/pure-call.ts"
 import type { Answer } from "../../../src/history/sequential-object.ts"
 import { nextStates } from "../../../src/history/transitions.ts"
+import { locatingUnencodable } from "../../../src/history/unencodable-record.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { withCurrentNames } from "../../../src/model/validation/renamed-options.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
@@ -185,6 +186,11 @@ class Frontier {
       seen: new Map(),
     }
     this.#candidates = { configurations: new Map([[keyOf(configuration), configuration]]), open: new Map() }
+  }
+
+  /** The operations that may still take effect. */
+  get pending(): ReadonlyArray<Pending> {
+    return [...this.#candidates.open.values()]
   }
 
   /** @returns whether any configuration survives the event; `undefined` if there are too many configurations. */
@@ -505,9 +511,14 @@ export class OnlineJudge<Operation, Result> {
    * @throws {@link AnswerTooLate} if a result that determines an operation's effect, such as the token of a
    *   `fencedLock`, arrives after more than `maxCandidates` candidates had to be kept for it.
    * @throws {@link MutatedValue} if a field of an instance that the object reads has changed since the invocation.
+   * @throws UnencodableValue if a state or a result holds a value that cannot be compared, such as a `Buffer`.
    */
   record(event: HistoryEvent<Operation, Result>): OnlineVerdict<Operation, Result> {
-    withoutMutations(() => event._tag === "Invoked" ? this.#invoke(event.process, event.operation) : this.#end(event))
+    withoutMutations(() =>
+      event._tag === "Invoked"
+        ? locatingUnencodable(() => this.#invoke(event.process, event.operation), () => [event])
+        : this.#end(event)
+    )
     return this.#verdict
   }
 
@@ -533,7 +544,10 @@ export class OnlineJudge<Operation, Result> {
     const result = event._tag === "Ok" ? this.#recorded(this.#snapshots.of(event.result)) : undefined
     // `withoutQueries` also drops `part`. That was called at the invocation, so a later change cannot affect it.
     if (_tag !== "Failed") watch?.(withoutQueries(this.#object), answerOf(result))
-    const isConsistent = frontier.take({ _tag, operation: open, result })
+    const isConsistent = locatingUnencodable(() => frontier.take({ _tag, operation: open, result }), () => [
+      { operation: open.operation(), result: result?.() },
+      ...frontier.pending.map(({ operation }) => ({ operation: operation() })),
+    ])
     if (frontier.hasReadMutated) this.#note("an object that is compared by identity")
     if (frontier.hasMergedOrders) this.#verdict = { ...this.#verdict, mergedOrders: true }
     if (isConsistent === undefined) this.#verdict = { verdict: "unknown", reached: "memory" }

@@ -8,7 +8,7 @@
  */
 import { isSameInOrder, rebuilt, unchanged } from "./insertion-order.ts"
 import { getOrInsert } from "./lookup.ts"
-import { hasOnlyEnumerableStrings, isPlain } from "./plain.ts"
+import { hasOnlyEnumerableStrings, INSPECT, isPlain } from "./plain.ts"
 
 const CONTAINERS = new Set<unknown>([Array.prototype, Set.prototype, Map.prototype, Date.prototype])
 
@@ -36,7 +36,42 @@ const hasPrivateMembers = (prototype: object | null): boolean =>
 const isConstant = (value: unknown): boolean =>
   !isReference(value) ||
   (Object.isFrozen(value) && isContainer(value) && !hasInternalContents(value) &&
-    Object.values(Object.getOwnPropertyDescriptors(value)).every((part) => "value" in part && isConstant(part.value)))
+    Reflect.ownKeys(value).every((key) => holdsConstant(value, key)))
+
+/** Whether a field holds a constant, or only a method that prints its container or makes a collection read-only. */
+const holdsConstant = (container: object, key: PropertyKey): boolean => {
+  const field = Object.getOwnPropertyDescriptor(container, key)!
+  if (typeof field.value !== "function") return "value" in field && isConstant(field.value)
+  return key === INSPECT || (hasInternalContents(container) && key in Object.getPrototypeOf(container))
+}
+
+/** The keys of a container's *hidden fields*: symbol-keyed, non-enumerable, or beside the contents of a collection. */
+const hiddenKeysOf = (container: object): ReadonlyArray<PropertyKey> => {
+  const isRecord = isPlain(container)
+  if (isRecord && hasOnlyEnumerableStrings(container)) return []
+  const keys = Reflect.ownKeys(container)
+  if (Array.isArray(container)) return keys.slice(keys.lastIndexOf("length") + 1)
+  if (!isRecord) return keys
+  return keys.filter((key) => typeof key === "symbol" || !Object.prototype.propertyIsEnumerable.call(container, key))
+}
+
+/** The hidden keys of the few copies that have any, since listing the keys of every copy would be slow. */
+const copiedHiddenKeys = new WeakMap<object, ReadonlyArray<PropertyKey>>()
+
+/**
+ * Whether a hidden field of a container holds a mutable object, or is a getter. A copy shares these, because such a field
+ * often leads to a whole library's internals.
+ */
+export const hidesMutableValue = (value: object): boolean =>
+  isContainer(value) && !hiddenKeysOf(value).every((key) => holdsConstant(value, key))
+
+const hasSameHiddenFields = (original: object, copy: object): boolean => {
+  const [now, then] = [hiddenKeysOf(original), copiedHiddenKeys.get(copy) ?? []]
+  const valueIn = (container: object, key: PropertyKey): unknown =>
+    Object.getOwnPropertyDescriptor(container, key)!.value
+  return now.length === then.length &&
+    then.every((key, at) => key === now[at] && Object.is(valueIn(original, key), valueIn(copy, key)))
+}
 
 /** The keys and values of a record, an array, a set or a map, in the order in which {@link copyOf} visits them. */
 const contentsOf = (value: object): ReadonlyArray<unknown> => {
@@ -55,12 +90,10 @@ export const copyOf = (value: object, replace: (part: unknown) => unknown): unkn
     return isUnknown ? value : rebuilt(value, unchanged, replace)
   }
   const copy = rebuilt(value, unchanged, replace) as object
-  if (isPlain(value) && hasOnlyEnumerableStrings(value)) return copy
   // Dropping a symbol key or an extra property would make different values equal.
-  const keys = Reflect.ownKeys(value)
-  for (const key of Array.isArray(value) ? keys.slice(keys.lastIndexOf("length") + 1) : keys) {
-    if (!Object.hasOwn(copy, key)) Object.defineProperty(copy, key, Object.getOwnPropertyDescriptor(value, key)!)
-  }
+  const hidden = hiddenKeysOf(value)
+  for (const key of hidden) Object.defineProperty(copy, key, Object.getOwnPropertyDescriptor(value, key)!)
+  if (hidden.length > 0) copiedHiddenKeys.set(copy, hidden)
   return copy
 }
 
@@ -102,7 +135,7 @@ export class Snapshot<A = unknown> {
   readonly copy: A
   /** The objects within the value that could not be copied completely; undefined if there are none. */
   readonly uncopied: ReadonlyArray<object> | undefined
-  /** The snapshots of the objects that a container held, in order. */
+  /** The snapshots of the objects that a container held, in order, or of an instance's plain data. */
   readonly #parts: ReadonlyArray<Snapshot> | undefined
   /** The last result of `value` for a mutated container. It is reused, so that it keeps its identity. */
   #restored: { readonly parts: ReadonlyArray<unknown>; readonly value: A } | undefined
@@ -127,7 +160,9 @@ export class Snapshot<A = unknown> {
    */
   get value(): A {
     if (this.isIntact) return this.original
-    if (this.#parts === undefined) return markStandIn(this.copy, this.original as object)
+    if (this.#parts === undefined || !isContainer(this.copy as object)) {
+      return markStandIn(this.copy, this.original as object)
+    }
     const parts = this.#parts.map(({ value }) => value)
     if (this.#restored?.parts.every((part, at) => part === parts[at]) !== true) {
       let at = 0
@@ -158,6 +193,9 @@ export class Snapshot<A = unknown> {
       return original.length === items.length && original.every((item, at) => Object.is(item, items[at]))
     }
     const parts = this.#parts
+    // Only the parts of an instance know of the hidden fields within it.
+    if (!isContainer(copy)) return isSameInOrder(copy, original) && (parts ?? []).every(({ isIntact }) => isIntact)
+    if (!hasSameHiddenFields(original, copy)) return false
     if (parts === undefined) return isSameInOrder(copy, original)
     const now = contentsOf(original)
     const then = contentsOf(copy)
@@ -178,8 +216,8 @@ const flatCopyOf = (value: { readonly [name: string]: unknown }): object | undef
     if (isReference(copy[key])) return undefined
     fields++
   }
-  // A spread keeps symbol keys, but neither hidden properties nor a null prototype.
-  return value instanceof Object && Object.getOwnPropertyNames(value).length === fields ? copy : undefined
+  // Hidden fields and a null prototype need `copyOf`.
+  return value instanceof Object && hasOnlyEnumerableStrings(value, fields) ? copy : undefined
 }
 
 /**
@@ -232,9 +270,11 @@ export class Snapshots {
       for (const inner of snapshot.uncopied ?? []) (uncopied ??= []).push(inner)
       return snapshot.copy
     })
-    if (isContainer(value)) return new Snapshot(value, copy, parts.length > 0 ? parts : undefined, uncopied)
     // An instance is compared and restored as a whole, through its Schema, which knows nothing of private fields.
-    if (copy === value || hasPrivateMembers(Object.getPrototypeOf(value))) uncopied = [value, ...uncopied ?? []]
-    return new Snapshot(value, copy, undefined, uncopied)
+    const isIncomplete = isContainer(value)
+      ? copiedHiddenKeys.has(copy as object) && hidesMutableValue(value)
+      : copy === value || hasPrivateMembers(Object.getPrototypeOf(value))
+    if (isIncomplete) uncopied = [value, ...uncopied ?? []]
+    return new Snapshot(value, copy, parts.length > 0 ? parts : undefined, uncopied)
   }
 }

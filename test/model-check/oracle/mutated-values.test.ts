@@ -1,5 +1,5 @@
 /** A client may mutate what it has written or read. The history keeps the values that they had at the time. */
-import { Equal, Option, Schema } from "effect"
+import { Chunk, Data, Equal, Hash, HashMap, Option, Schema } from "effect"
 import { inspect } from "node:util"
 import { describe, expect, it } from "vitest"
 import {
@@ -15,7 +15,7 @@ import {
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
 import { explainTrace } from "../../../model-check/oracle/traces/trace-explanation.ts"
 import { simulate } from "../../../model-check/testing/simulation/index.ts"
-import { encode, register, variables } from "../../../src/index.ts"
+import { encode, register, UnencodableValue, variables } from "../../../src/index.ts"
 import { capturedWarnings } from "../../support/warnings.ts"
 
 const carts = register([])
@@ -372,6 +372,88 @@ describe.each(Object.entries(checkers))("%s", (checker, check) => {
     })
     expect([verdict.verdict, calls]).toEqual(["consistent", 0])
   })
+})
+
+describe("a hidden field", () => {
+  const KEY = Symbol("key")
+  const nonEnumerable = (value: unknown) => Object.defineProperty({}, "n", { value, writable: true })
+
+  /** The online verdicts of reading 1 and 2, if the written number changes from 1 to 2 while the write is pending. */
+  const verdicts = (make: () => any, get: (operation: any) => number, mutate: (operation: any) => void) =>
+    [1, 2].map((seen) => {
+      const apply = (state: number, operation: any) =>
+        operation._tag === "Read" ? [state, state] as const : [get(operation), 0] as const
+      return checkers.OnlineJudge({ initial: 0, apply }, (call) => {
+        const operation = make()
+        call(operation, 0, () => mutate(operation))
+        call({ _tag: "Read" }, seen)
+      })
+    })
+
+  it.each<[string, () => unknown, PropertyKey, (operation: any) => any]>([
+    ["a symbol key", () => ({ value: { [KEY]: 1 } }), KEY, ({ value }) => value],
+    ["a symbol key of a tagged operation", () => ({ _tag: "Write", [KEY]: 1 }), KEY, (operation) => operation],
+    ["a symbol key that is added later", () => ({ value: {} }), KEY, ({ value }) => value],
+    ["a symbol key within an Option", () => Option.some({ [KEY]: 1 }), KEY, ({ value }) => value],
+    ["a non-enumerable field", () => ({ value: nonEnumerable(1) }), "n", ({ value }) => value],
+    ["a property of an array", () => ({ value: Object.assign([[]], { n: 1 }) }), "n", ({ value }) => value],
+    ["a property of a map", () => ({ value: Object.assign(new Map(), { n: 1 }) }), "n", ({ value }) => value],
+  ])("is restored: %s", (_, make, key, holder) => {
+    const found = verdicts(make, (operation) => holder(operation)[key] ?? 1, (operation) => holder(operation)[key] = 2)
+    expect(found.map(({ verdict }) => verdict)).toEqual(["consistent", "inconsistent"])
+    expect(found[0]).not.toHaveProperty("uncopied")
+  })
+
+  it.each<[string, () => unknown, PropertyKey]>([
+    ["a symbol key of a tagged operation", () => ({ _tag: "Write", [KEY]: [1] }), KEY],
+    ["a symbol key of a frozen object", () => Object.freeze({ [KEY]: [1] }), KEY],
+    ["a non-enumerable field", () => nonEnumerable([1]), "n"],
+  ])("is named if it holds a mutable object: %s", (_, make, key) => {
+    const named = { uncopied: expect.stringContaining("symbol-keyed") }
+    const found = verdicts(make, (operation) => operation[key][0], (operation) => operation[key][0] = 2)
+    expect(found).toMatchObject([named, named])
+    const history = new HistoryRecorder()
+    history.record({ process: "a", _tag: "Invoked", operation: make() })
+    expect(history.operations).toMatchObject([named])
+  })
+
+  it("does not arise from Effect's caches", () => {
+    const values = [{ n: 1 }, [1], Option.some({}), HashMap.make([{}, 1]), Chunk.append(Chunk.of(1), 2)]
+    expect(kept(values, () => values.forEach((value) => Hash.hash(value)))).toBe(values)
+  })
+})
+
+describe.each(Object.entries(checkers))("%s rejects a value that it cannot compare", (_, check) => {
+  class Point extends Data.Class<{ readonly x: number }> {}
+
+  it.each([Buffer.from("a"), Uint8Array.of(1), new Point({ x: 1 })])("and names the operation with %o", (value) => {
+    const run = () =>
+      check(register(null), (call) => {
+        call({ _tag: "Write", value }, { _tag: "WriteOk" })
+        call({ _tag: "Read" }, { _tag: "ReadOk", value })
+      })
+    expect(run).toThrow(UnencodableValue)
+    expect(run).toThrow(new RegExp(`operation .*"Write".*: an instance of ${value.constructor.name} .* hex string`))
+  })
+
+  it("and names the operation whose result holds it", () => {
+    expect(() => check(register(null), (call) => call({ _tag: "Read" }, { _tag: "ReadOk", value: Buffer.from("a") })))
+      .toThrow(/the result of .*"Read".*: an instance of Buffer/)
+  })
+
+  it("and blames the sequential object for its own", () => {
+    const object = { initial: 0, apply: () => [new URL("file:///a"), 0] as const }
+    expect(() => check(object, (call) => call("get", 0))).toThrow(/of the sequential object: an instance of URL/)
+  })
+})
+
+it("OnlineJudge names a pending operation whose value it cannot compare", () => {
+  const online = new OnlineJudge(register(0))
+  online.record({ process: "a", _tag: "Invoked", operation: { _tag: "Write", value: Buffer.from("a") } })
+  online.record({ process: "b", _tag: "Invoked", operation: { _tag: "Write", value: 1 } })
+  expect(() => online.record({ process: "b", _tag: "Ok", result: { _tag: "WriteOk" } })).toThrow(
+    /operation .*97.*Buffer/,
+  )
 })
 
 it("names a changed instance that is mapped away", async () => {
