@@ -74,7 +74,7 @@ const joinObjects = (one: object, other: object, widens: boolean): unknown => {
       : APART
     if (both === APART && (STRUCTURAL.has(name) || activeTracking().tracksField(name))) return APART
     // A field with an arbitrary value may also be absent.
-    if (!Object.is(both, own) && !isArbitrary(own)) changes[name] = both === APART ? UNTRACKED : both
+    if (both === APART ? !isArbitrary(own) : !Object.is(both, own)) changes[name] = both === APART ? UNTRACKED : both
   }
   return Object.keys(changes).length === 0 ? one : objectLiteral([{}, one, changes])
 }

@@ -3,15 +3,16 @@
  *
  * @module
  */
+import { isGeneratorFunction } from "node:util/types"
 import { approximateMethod, exactOr, joined, TRUSTED_RESULT } from "./approximation.ts"
 import { builtinFor, TAKES_CALLBACK } from "./builtins.ts"
 import { callOnList, rewriteOf } from "./list-methods.ts"
 import { concatenate, partsOf } from "./list.ts"
-import { alternatives, currentTracking, memoized, oneOf } from "./nondeterminism.ts"
+import { activeTracking, alternatives, currentTracking, memoized, oneOf } from "./nondeterminism.ts"
 import { extreme } from "./order.ts"
 import { DIVERGENCE, fail, isSymbolic } from "./paths.ts"
 import { Refusal, refuse } from "./refusal.ts"
-import { ASSIGNMENT_MARK, DEFAULT_MARK, EFFECT_MARK, FUNCTION_MARK } from "./rewriter.ts"
+import { ASSIGNMENT_MARK, CALL_MARK, DEFAULT_MARK, EFFECT_MARK, FALLBACK_MARK, FUNCTION_MARK } from "./rewriter.ts"
 import { arbitrary, isArbitrary, requireKnown, resolved, UNTRACKED } from "./value.ts"
 
 type Args = ReadonlyArray<unknown>
@@ -36,6 +37,11 @@ const sourceOf = (callee: Function): string => Function.prototype.toString.call(
 /** Whether symbolic code can run a function as it is. */
 const isRewritten = (callee: Function): boolean =>
   trusted.has(callee) || (sourceOf(callee).includes(FUNCTION_MARK) && Boolean(trust(callee)))
+
+const mayHaveEffects = (callback: unknown): boolean =>
+  typeof callback === "function"
+    ? !sourceOf(callback).includes(FUNCTION_MARK) || sourceOf(callback).includes(CALL_MARK)
+    : callback !== undefined
 
 const spreads = new WeakMap<object, unknown>()
 
@@ -103,6 +109,13 @@ const callRewritten = (callee: Function, args: Args, self: unknown): unknown => 
   if (currentTracking() === undefined) return run()
   const source = sourceOf(callee)
   if (source.includes(DEFAULT_MARK)) refuse("with a focus, a default value that calls a function or assigns", "use ??")
+  if (source.includes(FALLBACK_MARK) && activeTracking().results.values().some((result) => result === TRUSTED_RESULT)) {
+    refuse("with focus.functions, a default value that is a function with a side effect", "use ??")
+  }
+  // The body of a generator would run only when it is iterated, which is approximated without running it.
+  if (isGeneratorFunction(callee) && mayHaveEffects(callee)) {
+    refuse("a generator that calls or assigns", "return an array")
+  }
   const results = memoized(() => joined(alternatives(run, !source.includes(ASSIGNMENT_MARK))))
   if (results.length === 0) throw DIVERGENCE
   return oneOf(results)
@@ -123,7 +136,7 @@ const callBuiltin = (callee: Function, args: Args, self: unknown): unknown => {
     (refusal) => {
       if (Array.isArray(self)) return approximateMethod(self, callee.name, given, refusal)
       // The callback of `Array.from` must run, or it could hide a side effect.
-      if (callee === Array.from && args[1] !== undefined) callMethod(arbitrary(refusal), "map", [args[1]])
+      if (callee === Array.from && mayHaveEffects(args[1])) callMethod(arbitrary(refusal), "map", [args[1]])
       return arbitrary(refusal)
     },
   )

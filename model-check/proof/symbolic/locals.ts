@@ -54,6 +54,29 @@ export const targetOf = (node: AnyNode): AnyNode | undefined => {
   return node.type === "CallExpression" && MUTATORS.has(methodOf(node) ?? "") ? node.callee : undefined
 }
 
+/** The object that a node changes through a built-in function that has no translation. */
+const objectChangedBy = (node: AnyNode): AnyNode | undefined => {
+  if (node.type !== "CallExpression" || node.callee.type !== "MemberExpression") return undefined
+  const [{ object }, method] = [node.callee, methodOf(node) ?? ""]
+  if (object.type === "Identifier" && (object.name === "Object" || object.name === "Reflect")) {
+    return /^(?:assign$|define|delete|set)/.test(method) ? node.arguments[0] : undefined
+  }
+  return ["splice", "reverse", "fill", "copyWithin", "clear"].includes(method) ? object : undefined
+}
+
+/** Whether a declaration gives a name to a function, or to something that may hold one. */
+const holdsCode = (declaration: AnyNode): boolean => {
+  const value = declaration.type === "VariableDeclarator" && declaration.init ? unwrapped(declaration.init) : undefined
+  if (value === undefined) return isFunction(declaration)
+  return isFunction(value) || /^(?:Identifier|(?:Object|Array|Member|Conditional|Logical)Expression)$/.test(value.type)
+}
+
+/** Whether an identifier is the name of a property, and not a variable. */
+const isKey = (node: AnyNode, parent: AnyNode): boolean =>
+  parent.type === "MemberExpression"
+    ? parent.property === node && !parent.computed
+    : parent.type === "Property" && parent.key === node && !parent.computed && !parent.shorthand
+
 /** The variables that a pattern binds. */
 export const namesIn = (pattern: AnyNode): ReadonlyArray<string> => {
   if (pattern.type === "Identifier") return [pattern.name]
@@ -69,6 +92,7 @@ const declarationIn = (scope: AnyNode, name: string): AnyNode | undefined => {
   if (scope.type === "CatchClause" && scope.param && namesIn(scope.param).includes(name)) return scope.param
   if (scope.type === "SwitchCase") return undefined
   return (scope.type === "SwitchStatement" ? scope.cases.flatMap(childrenOf) : childrenOf(scope))
+    .map((child) => child.type === "ExportNamedDeclaration" ? child.declaration ?? child : child)
     .flatMap((child): ReadonlyArray<AnyNode> => child.type === "VariableDeclaration" ? child.declarations : [child])
     .find((child) =>
       /Declarat(?:ion|or)$/.test(child.type) && "id" in child && child.id && namesIn(child.id).includes(name)
@@ -90,8 +114,6 @@ export class Locals {
   readonly captured = new Set<string>()
   /** The `const` declarations that must become `let`. */
   readonly reassigned = new Set<AnyNode>()
-  /** The functions with a change that cannot be translated. */
-  readonly impure = new Set<AnyNode | undefined>()
   readonly #parents = new Map<AnyNode, AnyNode>()
   readonly #bindings = new Map<AnyNode, Map<string, Binding>>()
   readonly #accepted: Array<Binding> = []
@@ -101,11 +123,41 @@ export class Locals {
     for (const [declaration, bindings] of this.#bindings) {
       for (const binding of bindings.values()) this.#accept(declaration, binding)
     }
-    for (const node of this.#parents.keys()) {
-      const target = this.changes.has(node) ? undefined : targetOf(node)
-      if (target === undefined || (target.type === "MemberExpression" && isFresh(target.object))) continue
-      this.impure.add(this.ancestors(node).find(isFunction))
+  }
+
+  /** Whether code, or a function of this module that it names, changes something that the code has not created. */
+  hasEffect(code: AnyNode): boolean {
+    const reached = new Set([code])
+    // Iteration includes the elements that it adds.
+    for (const current of reached) {
+      for (const node of descendantsOf(current)) {
+        if (!this.changes.has(node) && this.#changesOutside(node, current)) return true
+        const declaration = this.#declarationOf(node)
+        if (declaration && holdsCode(declaration) && !contains(current, declaration)) reached.add(declaration)
+      }
     }
+    return false
+  }
+
+  /** The declaration of a variable that a node uses. */
+  #declarationOf(node: AnyNode): AnyNode | undefined {
+    if (node.type !== "Identifier" || isKey(node, this.#parents.get(node)!)) return undefined
+    return this.ancestors(node).values().map((scope) => declarationIn(scope, node.name)).find(Boolean)
+  }
+
+  #changesOutside(node: AnyNode, code: AnyNode): boolean {
+    const target = targetOf(node)
+    const object = target?.type === "MemberExpression" ? target.object : objectChangedBy(node)
+    const changed = object ?? target
+    if (changed === undefined || (object !== undefined && isFresh(object))) return false
+    const declaration = this.#declarationOf(changed)
+    if (declaration === undefined || !contains(code, declaration)) return true
+    if (object === undefined) return false
+    // The variable is the code's own, but its object may not be.
+    const statement = this.#parents.get(declaration)!
+    return !(statement.type === "VariableDeclaration" && statement.kind === "const" &&
+      declaration.type === "VariableDeclarator" && declaration.id.type === "Identifier" &&
+      isFresh(declaration.init ?? changed))
   }
 
   /** The nodes around a node, innermost first. */
@@ -181,8 +233,7 @@ export class Locals {
       const around = this.ancestors(node)
       const parent = around[0]
       if (parent.type === "VariableDeclarator" && parent.id === node) return false
-      if (parent.type === "MemberExpression" && parent.property === node && !parent.computed) return false
-      if (parent.type === "Property" && parent.key === node && !parent.computed && !parent.shorthand) return false
+      if (isKey(node, parent)) return false
       // A function declaration is hoisted, so it may run before its position.
       return node.start < end ||
         around.slice(0, around.indexOf(scope)).some(({ type }) => type === "FunctionDeclaration")

@@ -29,11 +29,17 @@ export const FUNCTION_MARK = "/*touchstone:symbolic*/"
 /** Marks the source text of every function that assigns to a variable of a closure. */
 export const ASSIGNMENT_MARK = "/*touchstone:assigns*/"
 
-/** Marks the source text of every function that changes something that other code can see. */
+/** Marks the source text of every function that is known to change something that other code can see. */
 export const EFFECT_MARK = "/*touchstone:effect*/"
+
+/** Marks the source text of every function that calls or assigns. One without it has no side effects. */
+export const CALL_MARK = "/*touchstone:calls*/"
 
 /** Marks a default value that may have side effects. An arbitrary value, which is never `undefined`, would skip it. */
 export const DEFAULT_MARK = "/*touchstone:default*/"
+
+/** Marks a default value that names a function with a side effect. A trusted result in its place would hide that. */
+export const FALLBACK_MARK = "/*touchstone:fallback*/"
 
 const RUNTIME = "$touchstone"
 
@@ -247,6 +253,7 @@ class Rewriter {
 
   #node(node: AnyNode, isLabelled = false): void {
     if (node.type === "AssignmentPattern" && mayHaveEffects(node.right)) this.#write(DEFAULT_MARK)
+    if (node.type === "AssignmentPattern" && this.#locals.hasEffect(node.right)) this.#write(FALLBACK_MARK)
     if (this.#changed(node) || this.#jumped(node)) return
     if ((node.type === "ForOfStatement" || node.type === "WhileStatement") && !isLabelled && this.#looped(node)) return
     if (node.type === "VariableDeclarator" && this.#destructured(node)) return
@@ -277,14 +284,21 @@ class Rewriter {
       else if (node.type === "ThrowStatement") this.#guarded(child, "throwing()", () => this.#node(child))
       else if (node.type === "VariableDeclaration" && !isConstant(node)) this.#variable(child, node.kind)
       else {
-        if ("params" in node && child === node.body) {
-          this.#write(FUNCTION_MARK + placeMark(this.#url, node.loc!.start.line))
-          if (this.#locals.impure.has(node)) this.#write(EFFECT_MARK)
-        }
+        if ("params" in node && child === node.body) this.#marks(node)
         this.#node(child, node.type === "LabeledStatement")
       }
     }
     this.#copyTo(node.end)
+  }
+
+  /** Writes the marks of a function. They are also in the source text of the functions around it. */
+  #marks(node: AnyNode): void {
+    this.#write(FUNCTION_MARK + placeMark(this.#url, node.loc!.start.line))
+    if (mayHaveEffects(node)) this.#write(CALL_MARK)
+    // The callback of `forEach` runs only within the function around it, which may own the variables that it changes.
+    if (methodOf(this.#locals.ancestors(node)[0]) !== "forEach" && this.#locals.hasEffect(node)) {
+      this.#write(EFFECT_MARK)
+    }
   }
 
   /** Writes a change of a local variable, and returns whether the node is one. */
@@ -450,11 +464,12 @@ class Rewriter {
 
   #logical(node: LogicalExpression): boolean {
     const { left, operator, right } = node
-    // No proxy is nullish, and an arbitrary value covers the right side, so `??` is only wrong about skipped effects.
-    if (operator === "??" && !mayHaveEffects(right)) return false
+    // No proxy is nullish, and an arbitrary value covers a literal.
+    if (operator === "??" && right.type === "Literal") return false
     const held = `${RUNTIME}.held()`
+    const nullishTest = mayHaveEffects(right) ? "mayBeNullish" : "needsFallback"
     const branches = operator === "||" ? [`${held} : `, right] : [right, ` : ${held}`]
-    this.#replace(node, "pass", `${RUNTIME}.${operator === "??" ? "mayBeNullish" : "test"}(`, left, ") ? ", ...branches)
+    this.#replace(node, "pass", `${RUNTIME}.${operator === "??" ? nullishTest : "test"}(`, left, ") ? ", ...branches)
     return true
   }
 
@@ -547,7 +562,7 @@ class Rewriter {
     this.#write("(")
     for (const [index, argument] of node.arguments.entries()) {
       const isDelay = isTimer && index === 1 && argument.type !== "SpreadElement" && isMovable(argument) &&
-        !descendantsOf(argument).some(targetOf)
+        !descendantsOf(argument).some(targetOf) && !this.#locals.hasEffect(argument)
       if (isDelay) this.#replace(argument, "delay", "() => (", argument, ")")
       else this.#operand(argument)
       this.#write(", ")

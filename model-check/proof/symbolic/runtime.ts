@@ -6,7 +6,7 @@
  */
 import { truth } from "../logic/formula.ts"
 import { INT } from "../logic/vocabulary.ts"
-import { approximateLoop, exactOr, joined, samplesOf } from "./approximation.ts"
+import { approximateLoop, exactOr, joined, samplesOf, TRUSTED_RESULT } from "./approximation.ts"
 import { argumentList, call, callMethod, spread, unspread } from "./calls.ts"
 import { isTruthy } from "./comparison.ts"
 import { effectFunction, effectMethod } from "./effect.ts"
@@ -122,6 +122,8 @@ export const runtime = {
     isNullish(held = value) ||
     (currentTracking() !== undefined &&
       isTruthy(uncertainMethods.has(value) ? UNTRACKED : isArbitrary(value) && value)),
+  /** The test of a `??` without effects. An arbitrary value covers the right side, unless it may be called. */
+  needsFallback: (value: unknown): boolean => isNullish(held = value) || (value === TRUSTED_RESULT && isTruthy(value)),
   isNullish: (value: unknown): boolean => isNullish(held = value),
   operate: (operator: string, one: unknown, other: unknown): unknown =>
     exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other)),

@@ -9,7 +9,7 @@ import { INT } from "../logic/vocabulary.ts"
 import { TRUSTED_RESULT, UNTRACKED_COMMAND } from "../symbolic/approximation.ts"
 import type { Tracking } from "../symbolic/nondeterminism.ts"
 import { refuse } from "../symbolic/refusal.ts"
-import { HIDDEN, type Template } from "../symbolic/template.ts"
+import { HIDDEN, keyOf, type Template } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 
 /** A focus, for symbolic execution. */
@@ -50,20 +50,42 @@ const casesWithTag = (ast: SchemaAST.AST, tag: unknown): ReadonlyArray<SchemaAST
     propertySignatures.every(({ name, type }) => name !== "_tag" || type._tag !== "Literal" || type.literal === tag)
   )
 
-/** The templates of an untracked message. Its tracked integers are holes, so that a handler may store them. */
-export const untrackedMessages = (focus: ProofFocus, ast: SchemaAST.AST, tag: string): ReadonlyArray<Template> => {
-  if (alternativesOf(ast).some((member) => member._tag !== "Objects" || member.indexSignatures.length > 0)) {
+const structsWithTag = (schemas: ReadonlyArray<SchemaAST.AST>, tag: string): ReadonlyArray<SchemaAST.Objects> => {
+  const members = schemas.flatMap(alternativesOf).filter(({ _tag }) => _tag !== "Never")
+  if (members.some((member) => member._tag !== "Objects" || member.indexSignatures.length > 0)) {
     refuse("a focus with this Schema of messages", "use Schema.TaggedUnion")
   }
-  return casesWithTag(ast, tag).map(({ propertySignatures }) => ({
-    kind: "struct",
-    fields: propertySignatures.map(({ name, type }): readonly [string, Template] => [
+  return members.flatMap((member) => casesWithTag(member, tag))
+}
+
+/**
+ * The templates of an untracked message. Its tracked integers are holes, so that a handler may store them.
+ *
+ * @param own - the Schemas of the receiver.
+ * @param all - those of all processes: the network delivers a message of any of them, whatever the receiver declares.
+ */
+export const untrackedMessages = (
+  focus: ProofFocus,
+  own: ReadonlyArray<SchemaAST.AST>,
+  all: ReadonlyArray<SchemaAST.AST>,
+  tag: string,
+): ReadonlyArray<Template> => {
+  const fieldsOf = ({ propertySignatures }: SchemaAST.Objects): ReadonlyArray<readonly [string, Template]> =>
+    propertySignatures.map(({ name, type }) => [
       String(name),
       type === Schema.Int.ast && isTracked(focus, String(name))
         ? { kind: "hole", sort: INT }
         : { kind: "constant", value: name === "_tag" ? tag : HIDDEN },
-    ]),
+    ])
+  const structs = structsWithTag(own, tag)
+  // The tag may mean something else to other processes. An arbitrary field may be absent, but reading it cannot throw.
+  const expected = structs.flatMap(fieldsOf).map(([name]) => [name, { kind: "constant", value: HIDDEN }] as const)
+  const isOwn = (struct: SchemaAST.Objects): boolean => structs.includes(struct)
+  const templates = [...structs, ...structsWithTag(all, tag)].map((struct): Template => ({
+    kind: "struct",
+    fields: [...new Map([...isOwn(struct) ? [] : expected, ...fieldsOf(struct)])],
   }))
+  return [...new Map(templates.map((template) => [keyOf(template), template])).values()]
 }
 
 /** A value with a simple example in the place of each `HIDDEN`, so that the real handlers can run on it. */

@@ -40,7 +40,7 @@ import { fill, HIDDEN, holesOf, instanceOf, split } from "../symbolic/template.t
 import { ABSENT, isPlainObject, requireKnown, symbolicOf, term, termOf, UNTRACKED } from "../symbolic/value.ts"
 import { withWitnesses } from "../symbolic/witness.ts"
 import { Effects } from "./commands.ts"
-import { trackingOf } from "./focus.ts"
+import { trackingOf, untrackedMessages } from "./focus.ts"
 import { type Cell, fieldPath } from "./layout.ts"
 import { cellAt, read, tupleOf, Writes } from "./local-state.ts"
 import { findRole, handlerNames, type Role, SELF } from "./role.ts"
@@ -302,7 +302,11 @@ export class Handlers {
 
   /** With a focus, any untracked message of the Schema may arrive at any time. */
   #untrackedDeliveries(role: Role): ReadonlyArray<Transition> {
-    return role.handles.messages.map(([tag, template]) => {
+    const all = this.#space.roles.flatMap(({ messages }) => messages)
+    const messages = role.handles.tags.flatMap((tag) =>
+      untrackedMessages(this.#system.focus!, role.messages, all, tag).map((template) => [tag, template] as const)
+    )
+    return messages.map(([tag, template]) => {
       const variables = variablesFor(holesOf(template))
       const eventOf = (message: unknown) => ({ _tag: "Message", message } as Event)
       const trigger: Trigger = {

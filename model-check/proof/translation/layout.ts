@@ -34,7 +34,7 @@ export type Layout =
   | { readonly kind: "boolean"; readonly cell: Cell }
   | { readonly kind: "scalar"; readonly cell: Cell }
   | { readonly kind: "record" | "sequence"; readonly cell: Cell; readonly heap: Heap }
-  | { readonly kind: "untracked" }
+  | { readonly kind: "untracked"; readonly mayBeAbsent: boolean }
   | { readonly kind: "struct"; readonly path: string; readonly fields: ReadonlyArray<readonly [string, Layout]> }
   | { readonly kind: "list" | "set"; readonly path: string; readonly members: ReadonlyArray<Relation> }
   | Union
@@ -57,6 +57,8 @@ export interface LayoutContext {
   /** Whether the positions of a list are used. */
   readonly isIndexed: (path: string) => boolean
   readonly focus: ProofFocus | undefined
+  /** Whether every value that is stored in a struct has the struct's Schema, and so its required fields. */
+  readonly isExact: boolean
   /** The templates that were stored in a string or a list so far. */
   readonly stored: (path: string) => ReadonlyArray<Template>
 }
@@ -75,12 +77,20 @@ const isInhabited = (layout: Layout): boolean => {
 
 const isString = ({ _tag }: SchemaAST.AST): boolean => _tag === "String" || _tag === "TemplateLiteral"
 
+const tagOf = ({ propertySignatures }: SchemaAST.Objects): unknown => {
+  const type = propertySignatures.find(({ name }) => name === "_tag")?.type
+  return type?._tag === "Literal" && type.context?.isOptional !== true ? type.literal : undefined
+}
+
 const unionOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Union => {
   const alternatives = alternativesOf(ast)
   const takesStrings = alternatives.some(isString)
+  // A value is stored in the first struct that its tracked fields fit, which only a tag shows to be its own.
+  const tags = alternatives.filter((alternative) => alternative._tag === "Objects").map(tagOf)
+  const isExact = context.isExact && (tags.length < 2 || new Set([...tags, undefined]).size > tags.length)
   const declared = alternatives.filter((alternative) => !isString(alternative)).map((alternative, index) => {
     const own = `${path}.${index}`
-    return [own, layoutOf(alternative, own, context)] as const
+    return [own, layoutOf(alternative, own, { ...context, isExact })] as const
   })
   const strings = (takesStrings ? context.stored(path) : []).map((template): readonly [string, Layout] => {
     const own = `${path}.${keyOf(template)}`
@@ -105,9 +115,12 @@ export const structOf = (
   context: LayoutContext,
 ): Layout => {
   const choices = fields.map(([name, ast]): ReadonlyArray<ReadonlyArray<readonly [string, Layout]>> => {
-    if (!isTracked(context.focus, name)) return [[[name, { kind: "untracked" }]]]
+    const isOptional = ast.context?.isOptional === true
+    if (!isTracked(context.focus, name)) {
+      return [[[name, { kind: "untracked", mayBeAbsent: isOptional || !context.isExact }]]]
+    }
     const present = [[name, layoutOf(ast, fieldPath(path, name), context)] as const]
-    return ast.context?.isOptional === true ? [[], present] : [present]
+    return isOptional ? [[], present] : [present]
   })
   // Optional fields make a union of structs, which share the cells of their fields.
   const structs = product(choices).map((row): Layout => ({ kind: "struct", path, fields: row.flat() }))

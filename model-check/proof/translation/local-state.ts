@@ -71,9 +71,9 @@ export const read = (space: StateSpace, layout: Layout, at: Location): unknown =
       const struct = lazyObject(
         layout.fields.map(([name, field]) => [name, originAt(layout.path, name, at), () => read(space, field, at)]),
       )
-      // An untracked field may be absent. As a plain value it can be recognised without reading the others.
-      for (const [name, { kind }] of layout.fields) {
-        if (kind === "untracked") Object.defineProperty(struct, name, { value: UNTRACKED })
+      // As a plain value, a field that may be absent can be recognised without reading the others.
+      for (const [name, field] of layout.fields) {
+        if (field.kind === "untracked" && field.mayBeAbsent) Object.defineProperty(struct, name, { value: UNTRACKED })
       }
       return struct
     }

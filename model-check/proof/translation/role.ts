@@ -4,12 +4,13 @@
  *
  * @module
  */
+import type { SchemaAST } from "effect"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { enumerate } from "../../../src/model/variables/domain.ts"
 import { sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
 import type { Named } from "../../../src/system/blueprint.ts"
 import type { Ghosts } from "../../../src/system/process/ghost.ts"
-import type { AnyProcess, Fields } from "../../../src/system/process/process.ts"
+import { type AnyProcess, type Fields, fieldsOf } from "../../../src/system/process/process.ts"
 import type { ProofFocus, ProofSystem } from "../../../src/system/proof/language.ts"
 import { apply, type Formula } from "../logic/formula.ts"
 import { isNameSort, mayBeMember, type NameSort } from "../logic/vocabulary.ts"
@@ -19,9 +20,7 @@ import { partsOf } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
 import { attempt, explore, Failure } from "../symbolic/paths.ts"
 import { located, type Place, placeOf, Refusal, refuse } from "../symbolic/refusal.ts"
-import { keyOf, type Template } from "../symbolic/template.ts"
 import { type Part, symbolicOf, termOf } from "../symbolic/value.ts"
-import { untrackedMessages } from "./focus.ts"
 import { onEveryPath } from "./unknowns.ts"
 
 /** The variable for the process that takes a step. */
@@ -39,14 +38,15 @@ type Choice = { readonly value: unknown } | { readonly sort: NameSort }
 
 /** The parts of a process that must not depend on the unknowns. */
 interface Outline {
-  /** With a focus, the untracked messages and the timers that it handles. */
-  readonly handles: {
-    readonly messages: ReadonlyArray<readonly [tag: string, template: Template]>
-    readonly timers: ReadonlyArray<string>
-  }
+  /** The Schemas of the messages of all its processes. */
+  readonly messages: ReadonlyArray<SchemaAST.AST>
+  /** With a focus, the untracked tags and the timers that it handles. */
+  readonly handles: { readonly tags: ReadonlyArray<string>; readonly timers: ReadonlyArray<string> }
   readonly durable: Fields
   readonly unforced: Fields
   readonly volatile: Fields
+  /** Whether the Schemas of the fields are known to be those of every process. */
+  readonly sharesSchemas: boolean
   readonly inputs: { readonly [input: string]: { readonly [parameter: string]: ReadonlyArray<Choice> } }
 }
 
@@ -90,14 +90,15 @@ const outlineOf = (
   { durable, inputs, messages, receive, timers, unforced, volatile }: AnyProcess,
   focus: ProofFocus | undefined,
 ): Outline => ({
-  handles: focus === undefined ? { messages: [], timers: [] } : {
-    messages: Object.keys(receive).filter((tag) => !focus.messages.includes(tag))
-      .flatMap((tag) => untrackedMessages(focus, messages.ast, tag).map((template) => [tag, template] as const)),
+  messages: [messages.ast],
+  handles: focus === undefined ? { tags: [], timers: [] } : {
+    tags: Object.keys(receive).filter((tag) => !focus.messages.includes(tag)),
     timers: Object.keys(timers),
   },
   durable,
   unforced,
   volatile,
+  sharesSchemas: true,
   inputs: mapValues(
     inputs,
     ({ parameters }, input) =>
@@ -107,13 +108,20 @@ const outlineOf = (
 
 const textOf = ({ durable, handles, inputs, unforced, volatile }: Outline): string =>
   encode([
-    handles.messages.map(([, template]) => keyOf(template)),
-    handles.timers,
+    handles,
     [durable, unforced, volatile].map(Object.keys),
     mapValues(inputs, (parameters) =>
       mapValues(parameters, (choices) =>
         choices.map((choice) => "sort" in choice ? choice.sort.name : choice))),
   ])
+
+/** An outline for the processes of two outlines with the same text. */
+const merged = (one: Outline, other: Outline): Outline => ({
+  ...one,
+  messages: [...one.messages, ...other.messages],
+  sharesSchemas: one.sharesSchemas && other.sharesSchemas &&
+    Object.entries(fieldsOf(one)).every(([name, schema]) => schema === fieldsOf(other)[name]),
+})
 
 /** The stand-in for `machine` adds `declaredAt`. */
 const declarationOf = (process: AnyProcess): Place | undefined => Reflect.get(process, "declaredAt")?.()
@@ -151,8 +159,10 @@ const roleOf = (part: Part, ghosts: Ghosts, focus: ProofFocus | undefined): Role
     (_, yes, no) => {
       if (yes instanceof Failure || no instanceof Failure) return yes instanceof Failure ? yes : no
       // One outline must fit every process of the role, since they share their cells and transitions.
-      const isSame = textOf(yes.outline) === textOf(no.outline)
-      return isSame ? yes : refuse("a process whose fields, inputs or messages depend on an unknown")
+      if (sort === undefined && yes.name !== no.name) refuse("a process whose name depends on an unknown")
+      return textOf(yes.outline) === textOf(no.outline)
+        ? { ...yes, outline: merged(yes.outline, no.outline) }
+        : refuse("a process whose fields, inputs or messages depend on an unknown")
     },
   )
   if (sample instanceof Failure) {

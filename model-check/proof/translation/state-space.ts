@@ -92,6 +92,7 @@ export class StateSpace {
         heap: (path, kind) => this.#heap(path, kind),
         isIndexed: (path) => this.#sequences.has(path),
         focus: this.focus,
+        isExact: role.sharesSchemas,
         stored: (path) => [...this.#stored.get(path)?.values() ?? []],
       }
       const fields = Object.entries(fieldsOf(role)).map(([name, { ast }]) => [name, ast] as const)

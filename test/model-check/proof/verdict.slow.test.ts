@@ -314,14 +314,15 @@ describe("a violation that is too deep for the model check", () => {
 
   /** Processes that count. `flag` is true while they are built, and false when they run. */
   const counters = ({ claim = "true", options = "", start = "next", up = "(s) => next({ ...s, n: s.n + 1 })" }) => `
-    const durable = { n: Schema.Int, bad: Schema.Boolean, note: Schema.optionalKey(Schema.Int) }
+    const durable = { n: Schema.Int, bad: Schema.Boolean, note: Schema.optionalKey(Schema.Int), seen: Schema.Int }
     const { input, next, process, setTimer } = machine({ durable, messages: Schema.Never, timers: ["t"] })
+    const mark = (draft) => { draft.bad = draft.n > 1001; return 1 }, hook = () => undefined, hooks = () => ({})
     const backoff = (draft) => { const delay = 2 ** (draft.n % 2) > 1 ? 2 : 1; draft.bad = draft.n > 1001; return delay }
     export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
       const k = any.integer("k", 1), all = any.names("p")
       let flag = true
       const processes = all.map((p) => named(p, process({
-        initial: { n: 0, bad: false }, start: ${start}, restart: (s) => next(s, setTimer("t")),
+        initial: { n: 0, bad: false, seen: 0 }, start: ${start}, restart: (s) => next(s, setTimer("t")),
         inputs: { up: input(${up}) }, timers: { t: (s) => next(s) },
       })))
       flag = false
@@ -329,7 +330,10 @@ describe("a violation that is too deep for the model check", () => {
       return { claim: always("", (v) => all.map((p) => v.state(p)).every((s) => !s.bad && (s.n <= 1001 || ${claim}))) }
     })`
   const assigning = (command: string): string =>
-    `(s) => { let bad = false; const f = () => { bad = s.n > 1001 }, c = ${command}; return next({ n: s.n + 1, bad }, c) }`
+    `(s) => { let bad = false; const f = () => { bad = s.n > 1001 }, c = ${command}; return next({ ...s, n: s.n + 1, bad }, c) }`
+  /** A handler that runs some code on its next state, `t`. */
+  const drafting = (code: string): string => `(s) => { const t = { ...s, n: s.n + 1 }; ${code}; return next(t) }`
+  const trusting = focus.replace("messages", "functions: [hook, hooks], messages")
   const [untracked, assignment] = ["this use of an untracked value", "an assignment to something"]
 
   it.each([
@@ -341,9 +345,19 @@ describe("a violation that is too deep for the model check", () => {
       { up: "(s) => { const t = { ...s, n: s.n + 1 }; return next(t, setTimer('t', backoff(t))) }" },
       "the operator **",
     ],
+    [{ up: drafting("setTimer('t', (2 ** (s.n % 2) > 1 ? 2 : 1) * mark(t))") }, "the operator **"],
+    [{ up: drafting("setTimer('t', Object.assign(t, { bad: s.n > 1001 }).n)") }, "the call of assign"],
+    [{ up: drafting("const o = { get delay() { return mark(t) } }; setTimer('t', [1].join() * o.delay)") }, "join"],
+    [{ up: drafting("function* each() { yield mark(t) }; Array.from(each())"), options: focus }, "a generator"],
+    [{ up: drafting("(hook() ?? mark)(t)"), options: trusting }, assignment],
+    [{ up: drafting("const { f = mark } = hooks(); f(t)"), options: trusting }, "a default value"],
+    [
+      { up: drafting("const { f } = (() => s.seen < 0 ? { f: hook() } : { f: mark })(); f(t)"), options: trusting },
+      untracked,
+    ],
     [{ start: "(s) => next({ ...s, bad: flag && k > 1001 })" }, "not-inductive"],
     [
-      { up: "((ps) => (s) => next({ n: s.n + 1, bad: s.n > 1001 && ps.length > 0 }))(all.filter(() => flag))" },
+      { up: "((ps) => (s) => next({ ...s, n: s.n + 1, bad: s.n > 1001 && ps.length > 0 }))(all.filter(() => flag))" },
       "not-inductive",
     ],
   ])("is not proved away by code that is skipped, put off or outside the focus: %j", async (parts, reason) => {
@@ -352,21 +366,24 @@ describe("a violation that is too deep for the model check", () => {
 
   it("is impossible if the skipped code is pure, and the report says what it trusts", async () => {
     const up =
-      "(s) => next({ ...s, note: Array.from({ length: 2 }, (_, i) => i).length }, setTimer('t', delay(s.n % 2)))"
-    const delay = "const delay = (n) => { let d = [n, 1].sort().length; if (2 ** n > 1) d++; return d }"
-    expect(await resultFor(delay + counters({ claim: "'n' in s", options: focus, up }))).toMatchObject({
+      "(s) => next({ ...s, note: Array.from({ length: 2 }, (_, i) => `slot${i}`).length }, setTimer('t', delay(s.n % 2)))"
+    const delay = "const delay = (n) => { let d = [n, 1].sort().length; [1].forEach((x) => d += x); return d }"
+    expect(await resultFor(delay + counters({ claim: "'n' in s && 'seen' in s", options: focus, up }))).toMatchObject({
       verdict: "proved",
       trusted: expect.stringContaining("no side effects: the delays of timers"),
     })
   })
 
-  it("is not proved away by giving all processes of a list the untracked messages of the first", async () => {
+  it.each([
+    ["m.force === true", "unknown"],
+    ["false", "proved"],
+  ])("is looked for in the untracked messages of all processes of a list: %s", async (isBad, verdict) => {
     const text = `
       const node = (M, message) => (p) => {
         const durable = { n: Schema.Int, bad: Schema.Boolean }
         const { input, next, process, send } = machine({ durable, messages: Schema.TaggedUnion({ M }) })
         const inputs = { up: input((s) => next(s, send(p, { _tag: "M", ...message }))) }
-        return process({ initial: { n: 0, bad: false }, inputs, receive: { M: (s, m) => next({ ...s, bad: m.force === true }) } })
+        return process({ initial: { n: 0, bad: false }, inputs, receive: { M: (s, m) => next({ ...s, bad: ${isBad} }) } })
       }
       const plain = node({}, {}), forced = node({ force: Schema.Boolean }, { force: true })
       export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
@@ -374,7 +391,69 @@ describe("a violation that is too deep for the model check", () => {
         const { always } = any.system({ processes, ${focus} })
         return { claim: always("", (v) => all.every((p) => !v.state(p).bad)) }
       })`
-    expect(reasonOf(await resultFor(text))).toContain("fields, inputs or messages depend on an unknown")
+    expect(await resultFor(text)).toMatchObject({ verdict })
+  })
+
+  it.each([
+    ["{ n: 1, force: true }", "m.force === true", "unknown"],
+    ["{}", "m.n === undefined", "unknown"],
+    ["{}", "false", "proved"],
+  ])("is looked for in an untracked message %s that only its sender declares: %s", async (late, isBad, verdict) => {
+    const text = `
+      const durable = { n: Schema.Int, bad: Schema.Boolean }, initial = { n: 0, bad: false }
+      const declaring = (M) => machine({ durable, messages: Schema.TaggedUnion({ M }) })
+      const A = declaring({ n: Schema.optionalKey(Schema.Int), force: Schema.optionalKey(Schema.Boolean) })
+      const B = declaring({ n: Schema.Int })
+      const up = A.input((s) => A.next({ ...s, n: s.n + 1 }, A.send("b", { _tag: "M", ...s.n > 1001 ? ${late} : { n: 1 } })))
+      const b = B.process({ initial, receive: { M: (s, m) => B.next({ n: 1, bad: ${isBad} }) } })
+      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+        const { always } = any.system({ processes: [named("a", A.process({ initial, inputs: { up } })), named("b", b)], ${focus} })
+        return { claim: always("", (v) => !v.state("b").bad) }
+      })`
+    expect(await resultFor(text)).toMatchObject({ verdict })
+  })
+
+  it.each([
+    ["Schema.Union([tagged('A', { x: Schema.Int }), tagged('B', {})])", "s._tag === 'B' || 'x' in s", "proved"],
+    ["Schema.Union([tagged('A', { x: Schema.Int }), tagged('A', {})])", "'x' in s", "refused"],
+  ])("is not hidden by an untracked field that one variant of %s requires", async (schema, claim, verdict) => {
+    const up = "(s) => next({ n: s.n + 1, last: s.n > 1001 ? { _tag: LATE } : s.last })"
+    const text = `const tagged = Schema.TaggedStruct, LATE = "${verdict === "proved" ? "B" : "A"}"` + single(
+      `durable: { n: Schema.Int, last: ${schema} }`,
+      `initial: { n: 0, last: { _tag: "A", x: 0 } }, inputs: { up: input(${up}) }`,
+      `((s) => ${claim})(s.last) && s.n >= 0`,
+      focus,
+    )
+    expect(await resultFor(text)).toMatchObject({ verdict })
+  })
+
+  it("is not hidden by an untracked field that only the first processes of a list require", async () => {
+    const text = `
+      const node = (note) => {
+        const { input, next, process } = machine({ durable: { n: Schema.Int, note }, messages: Schema.Never })
+        return (initial) => process({ initial, inputs: { up: input((s) => next({ ...s, n: 1 })) } })
+      }
+      const early = node(Schema.Int)({ n: 0, note: 0 }), late = node(Schema.optionalKey(Schema.Int))({ n: 0 })
+      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+        const all = any.names("p"), processes = all.map((p) => named(p, all.indexOf(p) < 9 ? early : late))
+        const { always } = any.system({ processes, ${focus} })
+        return { claim: always("", (v) => all.every((p) => v.state(p).n >= 0 && "note" in v.state(p))) }
+      })`
+    expect(reasonOf(await resultFor(text))).toContain(untracked)
+  })
+
+  it("is not proved away by taking one name of a process for all that it may have", async () => {
+    const text = `
+      const { input, next, process, send } = machine({ durable: { bad: Schema.Boolean }, messages: Schema.TaggedUnion({ M: {} }) })
+      export const deep = proof({ name: "deep", module: import.meta.url }, (any) => {
+        const k = any.integer("k", 1), all = any.names("p")
+        const up = input({ to: all }, (s, { to }) => next(s, send(to, { _tag: "M" })))
+        const node = process({ initial: { bad: false }, inputs: { up }, receive: { M: (_s, _m, { from }) => next({ bad: from === "backup" }) } })
+        const processes = ["main", ...all].map((p) => named(p !== "main" || k < 1000 ? p : "backup", node))
+        const { always } = any.system({ processes, unreachable: { "main receives M": "Nobody sends to it." } })
+        return { claim: always("", (v) => all.every((p) => !v.state(p).bad)) }
+      })`
+    expect(reasonOf(await resultFor(text))).toContain("a process whose name depends on an unknown")
   })
 
   it.each(["", focus])("is impossible after a loop that does not end, with the options %j", async (options) => {
