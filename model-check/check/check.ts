@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Data, Effect, Runtime } from "effect"
+import { Data, Effect, Runtime, Struct } from "effect"
 import { InvalidDefinition, isModelError } from "../../src/model/errors.ts"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import { isThrownByUser, originalError } from "../../src/model/user-code.ts"
@@ -169,11 +169,19 @@ const runViewAudit = Effect.fnUntraced(function*(model: AnyModel, { generated }:
   while (options.signal?.aborted !== true && !(yield* attempt(model, runAuditSlice, report))) yield* Effect.yieldNow
 })
 
-/** Runs a review, and adds its time to the report. If it finds an error, no verdict of the search is reported. */
-const runReview = Effect.fnUntraced(function*(model: AnyModel, review: Generator<void, Report>) {
+/**
+ * Runs a review of a report, and adds its time. If it finds an error, the counts of the search are reported, but none
+ * of its verdicts.
+ */
+const runReview = Effect.fnUntraced(function*(model: AnyModel, report: Report, review: Generator<void, Report>) {
+  const failed = (): Report => ({
+    ...emptyReport(model),
+    ...Struct.pick(report, ["distinct", "generated", "depth", "queue", "userCalls", "collisionProbability"]),
+    ...Struct.pick(report, ["memoryBytes", "peakMemoryBytes", "seconds"]),
+  })
   for (let seconds = 0;;) {
     const start = performance.now()
-    const { done, value } = yield* attempt(model, () => review.next(), () => emptyReport(model))
+    const { done, value } = yield* attempt(model, () => review.next(), failed)
     if (done === true) return { ...value, seconds: value.seconds + seconds }
     seconds += (performance.now() - start) / 1000
     yield* Effect.yieldNow
@@ -209,7 +217,7 @@ const runFollowUps = Effect.fnUntraced(function*(
     )
   const again = explore(false)
   const shortest = yield* withFewestFaults(model, { report, faults: (property) => search.faults(property), again })
-  const reviewed = yield* runReview(model, review.runOnReplaced(model, report, shortest))
+  const reviewed = yield* runReview(model, report, review.runOnReplaced(model, report, shortest))
   return yield* withObligations(model, reviewed, { explore: explore(true), auditAll: options.auditAll === true })
 })
 
@@ -246,7 +254,8 @@ export const startCheck = Effect.fnUntraced(function*(requested: AnyModel, optio
     }
     if (followUp?.isObligation === false) return search.report()
     budget.pause()
-    const report = yield* runReview(model, review.run(model, withGrowth(model, search), options, budget))
+    const found = withGrowth(model, search)
+    const report = yield* runReview(model, found, review.run(model, found, options, budget))
     budget.pause()
     return yield* runFollowUps(model, { budget, isObligation: followUp !== undefined, options, review, search }, report)
   })

@@ -22,6 +22,8 @@ const STATES_PER_SLICE = 8
 
 type Results = ReadonlyArray<PropertyResult>
 
+const isPrivate = ({ opacity }: Suspicion): boolean => opacity === "private"
+
 /** Says that the verdicts are unconfirmed because of these suspicions. */
 const withLimit = (report: Report, suspicions: ReadonlyArray<Suspicion>, states: number): Report =>
   withRemarks(report, ...unauditedOf(suspicions, states).map(unauditedRemark))
@@ -59,8 +61,9 @@ const callBudget = (model: AnyModel, report: Report, audits: Findings, isSuspect
     // A short search stands in for the trials that lacked a late constant.
     return hasLateConstant ? UNSUSPECTED_PLAIN_BUDGET : 0
   }
-  // This search has no view, so it is known to end only if the check has ended without one.
-  const isFinite = report.stopped === undefined && model.numbers === undefined
+  // This search has no view, so it is known to end only if the check has ended without one. And it mistakes each object
+  // from a private field for a new constant.
+  const isFinite = report.stopped === undefined && model.numbers === undefined && !suspicionsIn(audits).some(isPrivate)
   // It runs even without a suspect, since a call may have had too many aliasing patterns to try.
   return isFinite && (isSuspected || hasLateConstant) ? Infinity : PLAIN_BUDGET
 }
@@ -148,13 +151,18 @@ export function* reviewIdentities(
   if (maxCalls === 0 && !skippedIn(audits).some(([, { aliasing, identity }]) => aliasing + identity > 0)) return report
 
   const open = yield* unconfirmedOf(model, decided, suspicions)
-  // An abstract model receives the results of a mapping, whose identities mean nothing.
-  const abstract = suspicions.filter(({ isAbstract }) => isAbstract)
+  // An abstract model receives the results of a mapping, whose identities mean nothing. And a search on plain objects
+  // merges states that differ only in the objects that private fields share.
+  const undecidable = suspicions.filter((one) => one.isAbstract || isPrivate(one))
   // A witness does not end a search, which may still have missed a violation.
-  const confirmed = withLimit(report, report.verdict === "incomplete" ? suspicions : abstract, 0)
+  const confirmed = withLimit(report, report.verdict === "incomplete" ? suspicions : undecidable, 0)
   if (open.length === 0 || maxCalls === 0) return confirmed
 
-  const search = new PlainSearch(model)
+  // With `auditAll`, this search also stands in for the insertion orders that were too many to try. That multiplies its
+  // states, so it must have a limit, and no suspect to decide.
+  const keepsOrder = maxCalls < Infinity && suspicions.length === 0 && audits.some(({ auditsAll }) => auditsAll) &&
+    skippedIn(audits).some(([, { order }]) => order > 0)
+  const search = new PlainSearch(model, keepsOrder)
   if (yield* confirms(search, open, suspicions, { budget, maxCalls })) return confirmed
   if (!search.isComplete) {
     // The states behind a divergence are missing from the check, and too many to confirm its verdicts.
@@ -169,5 +177,5 @@ export function* reviewIdentities(
   if (Object.values(model.properties).every(({ about }) => about !== "behaviours")) {
     for (const [, skipped] of skippedIn(audits)) skipped.identity = skipped.aliasing = 0
   }
-  return withLimit(report, abstract, 0)
+  return withLimit(report, undecidable, 0)
 }

@@ -36,6 +36,11 @@ const describeUnaudited = (unaudited: Unaudited): string => {
         return "the model writes -0, and a limit ended the test of earlier calls for a dependence on the sign of a " +
           "zero; write x + 0 where x may be -0"
       }
+      if (unaudited.opaque !== undefined) {
+        return `the objects inside the class instances in ${unaudited.opaque.join(", ")} cannot be replaced, so ` +
+          `${unaudited.functions.join(", ")} could not be tested for comparing them by reference; keep each object ` +
+          "in a public, writable field that the Schema encodes under the same name"
+      }
       const [subject, remedy] = unaudited.kind === "identity"
         ? ["which objects are the same", "compare an ID, or use isDeepStrictEqual"]
         : ["the sign of a zero", "write x + 0 where x may be -0"]

@@ -250,7 +250,16 @@ export type Unaudited =
    * If `functions` is empty, the model writes `-0`. The calls before that write needed another audit, but a limit ended
    * that audit early.
    */
-  | { readonly kind: "identity" | "negativeZero"; readonly functions: ReadonlyArray<string>; readonly states: number }
+  | {
+    readonly kind: "identity" | "negativeZero"
+    readonly functions: ReadonlyArray<string>
+    readonly states: number
+    /**
+     * Present if the functions could not be tested. They read these variables, which hold class instances whose inner
+     * objects the audit cannot replace.
+     */
+    readonly opaque?: ReadonlyArray<string>
+  }
 
 /**
  * Counts the calls that one audit skipped. A mistake in these calls may have gone unnoticed.

@@ -216,6 +216,8 @@ export class IdentityDependent extends Data.TaggedError("IdentityDependent")<{
   readonly asked: ModelCall
   /** What it tells apart: equal objects, or `-0` and `0`. */
   readonly distinction: "identity" | "negativeZero"
+  /** Set if the equal objects differ in insertion order, and that explains the difference. */
+  readonly dependsOnOrder?: true
   /** The variables and parameters that hold those values. */
   readonly variables: ReadonlyArray<string>
   /** The steps that lead to a state in which it matters. */
@@ -223,6 +225,10 @@ export class IdentityDependent extends Data.TaggedError("IdentityDependent")<{
 }> {
   override get message(): string {
     const variables = this.variables.join(" and ")
+    if (this.dependsOnOrder === true) {
+      return `${describeCall(this.asked)} depends on the insertion order of a Set, Map or object in ${variables}, ` +
+        "but a state records only contents; sort the entries first, or keep them in an array"
+    }
     return this.distinction === "identity"
       ? `${describeCall(this.asked)} compares an object in ${variables} by reference (===, includes, indexOf, or has ` +
         "of a Set or Map), but a state records only contents; compare an ID, or use isDeepStrictEqual"

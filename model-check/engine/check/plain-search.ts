@@ -16,6 +16,7 @@ import type { AnyModel, SystemParts } from "../../../src/model/model.ts"
 import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
+import { objectsIn } from "../../../src/model/values/contents.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
 import type { Slot } from "../../../src/model/variables/slot.ts"
@@ -24,7 +25,6 @@ import type { CallCache } from "../memo/call-cache.ts"
 import type { MemoizedCall } from "../memo/memoized-call.ts"
 import type { Side } from "../memo/recorder.ts"
 import { givenArguments } from "../state/constants.ts"
-import { objectsIn } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { snapshot } from "../state/snapshot.ts"
 import { CompiledModel, type CompiledState } from "../step/compiled-model.ts"
@@ -80,7 +80,8 @@ export class PlainSearch {
   /** The original objects that the running call receives in place of the interned copies. */
   #substitutes: Substitutes | undefined
 
-  constructor(model: AnyModel) {
+  /** @param keepsOrder - whether to distinguish states that differ only in insertion order, too. */
+  constructor(model: AnyModel, keepsOrder = false) {
     // Drop the model's view (its counter abstraction). A view rewrites the counters in each state, which would replace
     // the original objects that this search must keep.
     const { numbers: _, ...unviewed } = model
@@ -89,7 +90,7 @@ export class PlainSearch {
     this.#calls = transitions.calls
     this.#layout = layout
     this.#serialisation = systemPartsOf(model).serialisation
-    this.#values = new PlainValues(layout)
+    this.#values = new PlainValues(layout, keepsOrder)
     this.#predicates = new Predicates(transitions, model)
     this.#labels = labelsOf(this.#calls, model)
     this.#observed = layout.slots.flatMap(({ original }, slot) => {
@@ -403,19 +404,24 @@ export class PlainSearch {
       for (const { field } of this.#calls.recorder.intermediates) needed.set(2 * field, all.get(2 * field))
     }
     const fieldOf = (key: number | string) => typeof key === "number" ? key >> 1 : 0
-    const copied = (copy: (value: unknown, field: number) => unknown) =>
-      this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key))])), {})
+    const copied = (copy: (value: unknown, field: number, key: number | string) => unknown) =>
+      this.#run(call, new Map(Array.from(needed, ([key, value]) => [key, copy(value, fieldOf(key), key)])), {})
+    const fresh = (value: unknown, field: number) => serialised(value, this.#values.locationOf(field))
+    const unsigned = (value: unknown, field: number) => snapshot(fresh(value, field), this.#slotOf(field).instances)
     // Test whether `-0` is the cause: run the call on fresh copies, once with `-0` and once with `0` in its place. The
     // copies share no objects or constants, so only the sign of a zero can change the result.
-    const withSigns = copied((value, field) => serialised(value, this.#values.locationOf(field)))
-    const withoutSigns = copied((value, field) =>
-      snapshot(serialised(value, this.#values.locationOf(field)), this.#slotOf(field).instances)
-    )
+    const [withSigns, withoutSigns] = [copied(fresh), copied(unsigned)]
+    // Fresh copies of the interned values differ from the latter only in insertion order.
+    const reordered = copied((value, field, key) => {
+      if (typeof key === "string" || value === undefined) return unsigned(value, field)
+      return unsigned(this.#layout.content(field, this.#calls.recorder.loaded((key & 1) as Side, field)), field)
+    })
     const names = needed.keys().map((key) => typeof key === "number" ? this.#slotOf(key >> 1).name : `parameter ${key}`)
     return new IdentityDependent({
       asked: call.callee,
       variables: [...new Set(names)],
       distinction: withSigns === withoutSigns ? "identity" : "negativeZero",
+      ...withSigns === withoutSigns && reordered !== withoutSigns && { dependsOnOrder: true },
       trace: this.#traceTo(node),
     })
   }

@@ -4,8 +4,9 @@
  *
  * @module
  */
+import { contentsOf, isInstance, objectsIn } from "../../../src/model/values/contents.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
-import { isInstance, mapParts, objectsIn } from "../state/layer.ts"
+import { layerOf, mapParts, opacityOf } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
@@ -21,11 +22,19 @@ export const serialised = (value: unknown, at: Location): unknown =>
 
 /** The parts of an object, in an order that does not depend on insertion. */
 const sortedParts = (value: object, { owner: { encode } }: Location): ReadonlyArray<unknown> => {
+  const contents = contentsOf(value)
+  if (contents !== undefined) return [contents.data]
   if (isPlain(value)) return Object.keys(value).toSorted().map((key) => value[key])
   if (!(value instanceof Set || value instanceof Map)) return Object.values(value)
   const entries = Array.from(value.entries(), (entry) => ({ entry, key: encode(entry[0]) }))
   const sorted = entries.toSorted((one, other) => one.key < other.key ? -1 : Number(one.key > other.key))
   return sorted.flatMap(({ entry }) => value instanceof Set ? [entry[0]] : entry)
+}
+
+/** The keys of a plain object, `Set` or `Map`, in insertion order. */
+const orderOf = (value: object, { owner: { encode } }: Location): string => {
+  if (isPlain(value)) return encode(Object.keys(value))
+  return value instanceof Set || value instanceof Map ? encode([...value.keys()]) : ""
 }
 
 /** Stores written values, and distinguishes states whose contents are equal but whose aliasing differs. */
@@ -37,8 +46,12 @@ export class PlainValues {
    */
   readonly #constants = new Map<object, number>()
 
-  constructor(layout: Layout) {
+  readonly #keepsOrder: boolean
+
+  /** @param keepsOrder - whether to distinguish states that differ only in insertion order, too. */
+  constructor(layout: Layout, keepsOrder: boolean) {
     this.#layout = layout
+    this.#keepsOrder = keepsOrder
   }
 
   /** The root location of a field's slot. A location tracks the insertion orders seen at one path into the values. */
@@ -59,13 +72,34 @@ export class PlainValues {
       const isConstant = lasting.has(object) && !received.has(object)
       if (isConstant && !this.#constants.has(object)) this.#constants.set(object, this.#constants.size)
     }
+    const isPinned = this.#pinnedIn(written)
     const copies = new Map<object, object>()
     const retain = (value: unknown, at: Location): unknown => {
-      if (!isObject(value) || lasting.has(value) || isInstance(value)) return value
-      if (!copies.has(value)) copies.set(value, mapParts(value, at, retain, { copies: true }))
+      if (!isObject(value) || lasting.has(value) || isPinned(value, at)) return value
+      // An instance is no proxy, so it is rebuilt only around the copies of its parts.
+      if (!copies.has(value)) copies.set(value, mapParts(value, at, retain, { copies: !isInstance(value) }))
       return copies.get(value)
     }
     return new Map(Array.from(written, ([field, value]) => [field, retain(value, this.locationOf(field))]))
+  }
+
+  /**
+   * Returns a test for the objects that must not be copied. An opaque instance cannot be rebuilt around copies of its
+   * inner objects, so it stays as it is, and so does every object that it may hold.
+   */
+  #pinnedIn(written: Values): (object: object, at: Location) => boolean {
+    const [visible, hidden] = [new Set<object>(), new Set<string | undefined>()]
+    for (const [field, value] of written) {
+      const at = this.locationOf(field)
+      for (const object of objectsIn([value])) {
+        const opacity = isInstance(object) && encodingOf(object, at) !== undefined ? opacityOf(object, at) : undefined
+        if (opacity === undefined) continue
+        for (const part of objectsIn([object])) visible.add(part)
+        if (opacity === "fields") continue
+        for (const part of objectsIn(layerOf(object, at).parts)) hidden.add(encodingOf(part, at))
+      }
+    }
+    return (object, at) => visible.has(object) || (hidden.size > 0 && hidden.has(encodingOf(object, at)))
   }
 
   /**
@@ -90,7 +124,8 @@ export class PlainValues {
       if (this.#constants.has(value)) return `c${this.#constants.get(value)};`
       if (seen.has(value)) return `@${seen.get(value)};`
       seen.set(value, seen.size)
-      return `(${sortedParts(value, at).map((part) => describe(part, at)).join("")})`
+      const order = this.#keepsOrder ? orderOf(value, at) : ""
+      return `(${order}${sortedParts(value, at).map((part) => describe(part, at)).join("")})`
     }
     const fields = [...values.keys()].toSorted((one, other) => one - other)
     return fields.map((field) => field + describe(values.get(field), this.locationOf(field))).join()

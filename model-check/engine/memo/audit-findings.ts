@@ -9,16 +9,21 @@ import { AUDITS, type SkippedCalls, type Suspicion, type VaryingLocations } from
 /** The findings of the audits of several searches. */
 export type Findings = ReadonlyArray<VaryingLocations>
 
-/** Lists the suspicions of the identity audit. Each names a function whose result changed in a trial. */
+/** Lists the suspicions of the identity audit. Each names a function whose result changed in a trial, or may have. */
 export const suspicionsIn = (findings: Findings): ReadonlyArray<Suspicion> =>
   findings.flatMap(({ suspicions }) => [...suspicions.values()])
 
 /** Groups suspicions by their cause. `states` is how many states the follow-up search on plain objects has checked. */
 export const unauditedOf = (suspicions: ReadonlyArray<Suspicion>, states: number): ReadonlyArray<Unaudited> =>
-  Array.from(Map.groupBy(suspicions, ({ cause }) => cause), ([kind, some]) => {
-    const functions = [...new Set(some.map(({ kind, name }) => `${kind} ${name}`))].toSorted()
-    return { kind, functions, states }
-  })
+  Array.from(
+    Map.groupBy(suspicions, ({ cause, opacity }) => opacity === undefined ? cause : "opaque"),
+    ([key, some]) => {
+      const functions = [...new Set(some.map(({ kind, name }) => `${kind} ${name}`))].toSorted()
+      if (key !== "opaque") return { kind: key, functions, states }
+      const opaque = [...new Set(some.flatMap(({ variables }) => variables))].toSorted()
+      return { kind: "identity", functions, states, opaque }
+    },
+  )
 
 /** The counts of skipped calls, for each function of each search. */
 export const skippedIn = (findings: Findings): ReadonlyArray<readonly [name: string, SkippedCalls]> =>

@@ -10,7 +10,8 @@
  * The audit also tries the *aliasing patterns* in between, if there are few. In these, only some equal objects are the
  * same object. Where the model has written `-0`, the audit also replaces 0 by `-0`. A changed result is only a
  * *suspicion*, since the model may never reach such a state. A second search, on plain objects, then decides
- * (`check/plain-search.ts`).
+ * (`check/plain-search.ts`). A function is also suspected if it reads an instance whose inner objects no trial can
+ * replace.
  *
  * @module
  */
@@ -21,7 +22,7 @@ import { isObject } from "../../../src/model/values/plain.ts"
 import type { Memory } from "../memory.ts"
 import { type Constants, givenArguments } from "../state/constants.ts"
 import type { InsertionOrders } from "../state/insertion-orders.ts"
-import { mapParts } from "../state/layer.ts"
+import { mapParts, type Opacity, opacityOf } from "../state/layer.ts"
 import type { Layout } from "../state/layout.ts"
 import { Location, ownerOf } from "../state/location.ts"
 import type { SkippedCalls, Suspicion } from "../state/varying-locations.ts"
@@ -68,6 +69,7 @@ interface Input {
 interface Occurrence {
   readonly object: object
   readonly key: string
+  readonly opacity: Opacity | undefined
 }
 
 /** The cache `#occurrences` is cleared once it lists more than this many objects. */
@@ -239,8 +241,21 @@ export class IdentityAudit {
       hasAllPatterns = !variesObjects || this.#tryObjects(inputs, given, attempt)
       hasAllSigns = !this.#orders.hasNegativeZero || this.#trySigns(attempt)
     }
+    if (variesObjects) this.#suspectOpaque(call.callee, inputs.values())
     if (!hasAllPatterns) skipped.aliasing++
     if (!hasAllSigns) skipped.identity++
+  }
+
+  /** Suspects a function that has read an opaque instance, because the trials say nothing about its inner objects. */
+  #suspectOpaque({ kind, name }: ModelCall, inputs: Iterable<Input>): void {
+    for (const { at, value } of inputs) {
+      if (!isObject(value)) continue
+      for (const { opacity } of this.#occurrencesIn(value, at)) {
+        if (opacity === undefined) continue
+        const isAbstract = this.#isAbstract
+        this.#orders.suspect({ cause: "identity", kind, name, variables: [at.name], isAbstract, opacity })
+      }
+    }
   }
 
   /** Varies the identities of the objects in the inputs, and returns whether it has tried every aliasing pattern. */
@@ -307,7 +322,7 @@ export class IdentityAudit {
     if (known !== undefined) return known
     const found: Array<Occurrence> = []
     const visit: Variation = (part, at) => {
-      found.push({ object: part as object, key: at.owner.encode(part) })
+      found.push({ object: part as object, key: at.owner.encode(part), opacity: opacityOf(part as object, at) })
       return mapParts(part as object, at, visit)
     }
     visit(value, at)

@@ -7,11 +7,12 @@
  *
  * @module
  */
+import { isInstance, objectsIn } from "../../../src/model/values/contents.ts"
 import { isImmutable } from "../../../src/model/values/immutable-cache.ts"
 import { key as keyOf } from "./fingerprint.ts"
-import { layerOf, objectsIn } from "./layer.ts"
+import { identityLayerOf } from "./layer.ts"
 import { encodingOf, type Location } from "./location.ts"
-import { holdsInstance } from "./snapshot.ts"
+import { holdsInstance, isDecoded } from "./snapshot.ts"
 
 type Arguments = { readonly [name: string]: unknown }
 
@@ -186,9 +187,11 @@ export class Constants {
       this.#byLocation.set(key, located.set(at, value))
       this.#latest.set(key, value)
     }
-    const { locate, parts } = layerOf(value, at)
+    const { locate, parts } = identityLayerOf(value, at)
+    // An updated instance, such as a `HashMap`, shares parts with the one that the call has read. Both runs write them.
+    const isInner = isInstance(value) ? (part: object) => !isDecoded(part) && isConstant(part) : isConstant
     parts.forEach((part, index) => {
-      if (typeof part === "object" && part !== null) this.#add(part, locate(index), isConstant)
+      if (typeof part === "object" && part !== null) this.#add(part, locate(index), isInner)
     })
   }
 }

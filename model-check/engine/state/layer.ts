@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { contentsOf, isInstance, isScalar, isTransparent, objectsIn } from "../../../src/model/values/contents.ts"
 import { type PlainForm, plainOf, registerPlainData } from "../../../src/model/values/instance.ts"
 import { isObject, isPlain } from "../../../src/model/values/plain.ts"
 import { encodingOf, ITEM, type Location } from "./location.ts"
@@ -69,33 +70,78 @@ export const layerOf = (value: object, location: Location): Layer => {
   return { location, size: 0, parts: [plain], locate: () => location, build }
 }
 
-/** Whether an object is an instance of a class, as opposed to plain data. */
-export const isInstance = (value: object): boolean =>
-  !(isPlain(value) || Array.isArray(value) || value instanceof Set || value instanceof Map || value instanceof Date)
+/** The keys of an instance's plain data under which the instance itself has an object that can be overwritten. */
+const objectFields = (instance: object, plain: object, at: Location): ReadonlyArray<string> =>
+  Object.keys(plain).filter((key) => {
+    const field = Object.getOwnPropertyDescriptor(instance, key)
+    return field?.writable === true && isObject(field.value) && encodingOf(field.value, at) !== undefined
+  })
+
+const pick = (from: object, keys: ReadonlyArray<string>) =>
+  Object.fromEntries(keys.map((key): [string, unknown] => [key, Reflect.get(from, key)]))
 
 /**
  * Splits a class instance into one part per entry of its plain data. ({@link layerOf} returns that data as one part.)
  *
  * The parts keep their object identity. Where the plain data holds a copy of an instance's field, the original field is
  * used as the part. Rebuilding an instance makes copies too, so `build` overwrites them with the given parts.
+ *
+ * @param asEncoded - prefers the encoded form of a field that its Schema transforms. Zeros are located in that form.
  */
-const fieldLayer = (instance: object, at: Location): Layer => {
+const fieldLayer = (instance: object, at: Location, asEncoded: boolean): Layer => {
   const layer = layerOf(instance, at)
   const [plain] = layer.parts
   if (!isPlain(plain)) return layer
-  const shared = Object.keys(plain).filter((key) => {
-    const field: unknown = Object.getOwnPropertyDescriptor(instance, key)?.value
-    return typeof field === "object" && encodingOf(field, at) === at.owner.encode(plain[key])
-  })
-  const fields = (of: object) => Object.fromEntries(shared.map((key) => [key, Reflect.get(of, key)]))
-  const inner = recordLayer({ ...plain, ...fields(instance) }, at.variant(plain))
+  const all = isScalar(instance) ? [] : objectFields(instance, plain, at)
+  const transformed = all.filter((key) => encodingOf(Reflect.get(instance, key), at) !== at.owner.encode(plain[key]))
+  const fields = asEncoded ? all.filter((key) => !transformed.includes(key)) : all
+  const inner = recordLayer({ ...plain, ...pick(instance, fields) }, at.variant(plain))
   const build: Layer["build"] = (parts) => {
     const data = inner.build(parts)
-    const copy = layer.build([data])
-    for (const [key, field] of Object.entries(fields(data))) Reflect.set(copy, key, field)
+    const copy = layer.build([asEncoded ? data : { ...data, ...pick(plain, transformed) }])
+    // A codec may return an existing instance, which must not change.
+    if (copy !== instance) { for (const key of fields) Reflect.set(copy, key, Reflect.get(data, key)) }
     return copy
   }
   return { ...inner, build }
+}
+
+/** Like {@link layerOf}, but the parts of a class instance are the very objects that it holds, where possible. */
+export const identityLayerOf = (value: object, at: Location, asEncoded = false): Layer => {
+  if (!isInstance(value)) return layerOf(value, at)
+  const contents = contentsOf(value)
+  if (contents === undefined) return fieldLayer(value, at, asEncoded)
+  const build: Layer["build"] = ([data]) => {
+    const instance = contents.wrap(data)
+    registerPlainData(instance, data)
+    return instance
+  }
+  return { location: at, size: 0, parts: [contents.data], locate: () => at, build }
+}
+
+/**
+ * Where an instance holds objects that {@link mapParts} cannot replace:
+ * - `fields`: in public fields, which are read-only or which its plain data lists under other names, or not at all;
+ * - `private`: possibly out of sight, so that even the search on plain objects cannot tell which objects are shared.
+ */
+export type Opacity = "fields" | "private"
+
+/** The opacity of a value that can be encoded, ignoring nested instances. Undefined if it has none. */
+export const opacityOf = (value: object, at: Location): Opacity | undefined => {
+  if (!isInstance(value) || contentsOf(value) !== undefined || isTransparent(value)) return undefined
+  const [plain] = layerOf(value, at).parts
+  const replaceable = isPlain(plain) ? objectFields(value, plain, at) : []
+  const others = (of: object) => Object.entries(of).flatMap(([key, part]) => replaceable.includes(key) ? [] : [part])
+  const encoded = plain instanceof Set || plain instanceof Map
+    ? [...plain].flat()
+    : isObject(plain)
+    ? others(plain)
+    : []
+  if (encoded.length > 0 && Reflect.ownKeys(value).length === 0) return "private"
+  const visible = objectsIn(others(value))
+  const keys = new Set(visible.values().map((object) => encodingOf(object, at)))
+  if (encoded.some((part) => isObject(part) && !keys.has(at.owner.encode(part)))) return "private"
+  return visible.size > 0 ? "fields" : undefined
 }
 
 /**
@@ -111,7 +157,7 @@ export const mapParts = (
   replace: (part: unknown, at: Location) => unknown,
   { copies = false, zeros = false } = {},
 ): object => {
-  const { build, locate, parts } = isInstance(value) ? fieldLayer(value, at) : layerOf(value, at)
+  const { build, locate, parts } = identityLayerOf(value, at, zeros)
   const replaced = parts.map((part, index) =>
     isObject(part) || (zeros && part === 0) ? replace(part, locate(index)) : part
   )
@@ -122,21 +168,4 @@ export const mapParts = (
 export const stringsIn = (value: unknown): ReadonlyArray<string> => {
   if (typeof value === "string") return [value]
   return isObject(value) ? Object.values(value).flatMap(stringsIn) : []
-}
-
-/** Collects all objects in the values, at any depth. It leaves out skipped objects, and does not look inside them. */
-export const objectsIn = (values: Iterable<unknown>, isSkipped?: (object: object) => boolean): ReadonlySet<object> => {
-  const found = new Set<object>()
-  const add = (parts: Iterable<unknown>): void => {
-    for (const part of parts) {
-      if (isObject(part) && isSkipped?.(part) !== true) found.add(part)
-    }
-  }
-  add(values)
-  // `found` is also the work list: iterating a `Set` visits the objects that are added during the loop.
-  for (const object of found) {
-    if (object instanceof Map) add(object.keys())
-    add(object instanceof Set || object instanceof Map ? object.values() : Object.values(object))
-  }
-  return found
 }

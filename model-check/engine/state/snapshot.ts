@@ -12,6 +12,7 @@
  *
  * @module
  */
+import { objectsIn } from "../../../src/model/values/contents.ts"
 import { encoder } from "../../../src/model/values/encoding.ts"
 import { isImmutable, markImmutable } from "../../../src/model/values/immutable-cache.ts"
 import { type InstanceConverter, knownInstances, registerPlainData } from "../../../src/model/values/instance.ts"
@@ -29,6 +30,12 @@ const DATE_SETTERS = Object.getOwnPropertyNames(Date.prototype).filter((name) =>
 
 /** Maps each snapshot that holds a class instance to a function that detects mutation. Instances are not frozen. */
 const unchanged = new WeakMap<object, () => boolean>()
+
+/** The objects in the snapshots of instances. They are not snapshots themselves, since a Schema has copied them. */
+const decoded = new WeakSet<object>()
+
+/** Whether an object is part of the snapshot of a class instance. */
+export const isDecoded = (value: object): boolean => decoded.has(value)
 
 /** Defines an own property under any key, including `__proto__`. */
 export const define = (object: object, key: string | number, value: unknown): void => {
@@ -96,6 +103,7 @@ export const snapshot = <A>(value: A, instances: InstanceConverter = knownInstan
     const frozen = snapshot(plain, instances)
     const copied = revive(frozen)
     registerPlainData(copied, frozen)
+    for (const part of objectsIn([copied], isImmutable)) decoded.add(part)
     const encode = encoder(instances)
     const before = encode(copied)
     unchanged.set(copied, () => {

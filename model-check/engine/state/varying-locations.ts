@@ -7,6 +7,7 @@
  * @module
  */
 import type { IdentityDependent, ModelCall } from "../../../src/model/errors.ts"
+import type { Opacity } from "./layer.ts"
 import type { Location } from "./location.ts"
 
 /**
@@ -19,6 +20,8 @@ export interface Suspicion extends Pick<ModelCall, "kind" | "name"> {
   readonly variables: ReadonlyArray<string>
   /** Whether the function belongs to the abstract model of a refinement. */
   readonly isAbstract: boolean
+  /** Set if no result has changed, but `variables` hold instances whose inner objects the audit cannot replace. */
+  readonly opacity?: Opacity
 }
 
 /**

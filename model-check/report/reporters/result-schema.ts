@@ -26,6 +26,7 @@ export const auditFields = {
       kind: Schema.Literals(["identity", "negativeZero"]),
       functions: Schema.Array(Schema.String),
       states: Count,
+      opaque: Schema.optionalKey(Schema.Array(Schema.String)),
     }),
   ]))).annotate({ description: "the audits that covered only a sample; a remark explains each" }),
   sampledAudits: Schema.optionalKey(Schema.Array(Schema.Struct({
