@@ -38,7 +38,7 @@ export const CALL_MARK = "/*touchstone:calls*/"
 /** Marks a default value that may have side effects. An arbitrary value, which is never `undefined`, would skip it. */
 export const DEFAULT_MARK = "/*touchstone:default*/"
 
-/** Marks a default value that names a function with a side effect. A trusted result in its place would hide that. */
+/** Marks a default value that names a function with a side effect. A trusted result in its place would skip it. */
 export const FALLBACK_MARK = "/*touchstone:fallback*/"
 
 const RUNTIME = "$touchstone"

@@ -122,7 +122,10 @@ export const runtime = {
     isNullish(held = value) ||
     (currentTracking() !== undefined &&
       isTruthy(uncertainMethods.has(value) ? UNTRACKED : isArbitrary(value) && value)),
-  /** The test of a `??` without effects. An arbitrary value covers the right side, unless it may be called. */
+  /**
+   * The test of a `??` whose right side has no effects. An arbitrary left side covers the right one. A trusted result
+   * does not: it may be called, and calling the right side may have an effect.
+   */
   needsFallback: (value: unknown): boolean => isNullish(held = value) || (value === TRUSTED_RESULT && isTruthy(value)),
   isNullish: (value: unknown): boolean => isNullish(held = value),
   operate: (operator: string, one: unknown, other: unknown): unknown =>

@@ -62,7 +62,7 @@ const structsWithTag = (schemas: ReadonlyArray<SchemaAST.AST>, tag: string): Rea
  * The templates of an untracked message. Its tracked integers are holes, so that a handler may store them.
  *
  * @param own - the Schemas of the receiver.
- * @param all - those of all processes: the network delivers a message of any of them, whatever the receiver declares.
+ * @param all - the Schemas of all processes. The network delivers any of their messages, whatever the receiver declares.
  */
 export const untrackedMessages = (
   focus: ProofFocus,
@@ -78,7 +78,8 @@ export const untrackedMessages = (
         : { kind: "constant", value: name === "_tag" ? tag : HIDDEN },
     ])
   const structs = structsWithTag(own, tag)
-  // The tag may mean something else to other processes. An arbitrary field may be absent, but reading it cannot throw.
+  // Another process's message may lack fields that the receiver expects. These become arbitrary, which covers their
+  // absence, and lets the handler read their parts without throwing.
   const expected = structs.flatMap(fieldsOf).map(([name]) => [name, { kind: "constant", value: HIDDEN }] as const)
   const isOwn = (struct: SchemaAST.Objects): boolean => structs.includes(struct)
   const templates = [...structs, ...structsWithTag(all, tag)].map((struct): Template => ({

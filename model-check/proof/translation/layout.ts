@@ -85,7 +85,8 @@ const tagOf = ({ propertySignatures }: SchemaAST.Objects): unknown => {
 const unionOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Union => {
   const alternatives = alternativesOf(ast)
   const takesStrings = alternatives.some(isString)
-  // A value is stored in the first struct that its tracked fields fit, which only a tag shows to be its own.
+  // A value is stored in the first struct that its tracked fields fit. That may be the wrong one, with other untracked
+  // fields, unless all structs have distinct tags.
   const tags = alternatives.filter((alternative) => alternative._tag === "Objects").map(tagOf)
   const isExact = context.isExact && (tags.length < 2 || new Set([...tags, undefined]).size > tags.length)
   const declared = alternatives.filter((alternative) => !isString(alternative)).map((alternative, index) => {

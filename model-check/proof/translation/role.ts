@@ -45,7 +45,7 @@ interface Outline {
   readonly durable: Fields
   readonly unforced: Fields
   readonly volatile: Fields
-  /** Whether the Schemas of the fields are known to be those of every process. */
+  /** Whether all its processes are known to have the same Schemas for their fields. */
   readonly sharesSchemas: boolean
   readonly inputs: { readonly [input: string]: { readonly [parameter: string]: ReadonlyArray<Choice> } }
 }

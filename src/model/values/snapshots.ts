@@ -193,7 +193,7 @@ export class Snapshot<A = unknown> {
       return original.length === items.length && original.every((item, at) => Object.is(item, items[at]))
     }
     const parts = this.#parts
-    // Only the parts of an instance know of the hidden fields within it.
+    // `isSameInOrder` ignores the hidden fields within an instance, but the snapshots of its parts compare them.
     if (!isContainer(copy)) return isSameInOrder(copy, original) && (parts ?? []).every(({ isIntact }) => isIntact)
     if (!hasSameHiddenFields(original, copy)) return false
     if (parts === undefined) return isSameInOrder(copy, original)

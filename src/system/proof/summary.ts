@@ -68,12 +68,17 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
   ].join(" ")
 }
 
+/** The prover refuses the side effects that it finds, but does not run a custom iterator or a `toJSON`, for example. */
+const SKIPPED_CODE =
+  "Code that only computes values outside the focus may be skipped, and is assumed to have no side effects."
+
 const trustedBy = ({ focus, processes }: ProofSystem): string => {
   const pure = focus?.functions?.map(({ name }) => name) ?? []
   // The prover stops computing a delay at the first construct that is outside the subset.
   if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
-    (pure.length === 0 ? "" : ` Also that these have no side effects: ${listed(pure)}.`)
+    (pure.length === 0 ? "" : ` Also that these have no side effects: ${listed(pure)}.`) +
+    (focus === undefined ? "" : ` ${SKIPPED_CODE}`)
 }
 
 const notCoveredBy = (system: ProofSystem, restricted: ReadonlyArray<string> | undefined): string => {
