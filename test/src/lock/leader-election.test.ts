@@ -11,6 +11,7 @@ import {
   NoTimeToRenew,
   NoTimeToStepDown,
 } from "../../../src/lock/index.ts"
+import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import * as runtime from "../../../src/runtime/index.ts"
 import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
@@ -205,7 +206,8 @@ describe("leader election by lease", () => {
     () => {
       const remarks = (times: Partial<ElectionLease>) => {
         const system = make(times)
-        return Effect.runSync(check(system.model())).remarks ?? []
+        // The suite audits these handlers; a sampled audit would add a remark of its own.
+        return Effect.runSync(check(orderIndependent(system.model()))).remarks ?? []
       }
       const healthy = { duration: 8, renewDeadline: 5 }
       expect(remarks(healthy)).toEqual([])
