@@ -11,8 +11,8 @@ import type { Layout } from "../state/layout.ts"
 import { encodingOf, type Location } from "../state/location.ts"
 
 /**
- * The original value of each field of a state, if that value is an object or `-0`. For a field of a set or bag, the
- * value is the element.
+ * The objects and negative zeros in a state, by field, exactly as the model's functions wrote them. The field of a set
+ * or bag element maps to that element.
  */
 export type Values = ReadonlyMap<number, unknown>
 

@@ -421,9 +421,9 @@ export class Refinement implements OutcomeMarshaller {
   }
 
   /**
-   * Whether caching this step would be unsound under symmetry reduction. That is so if the mapping or an abstract
-   * action has no decision tree. Only a tree records the extra fields that the symmetry check (`equivariance.ts`)
-   * reads. Without those fields, the cached result would also apply to states in which the function is not symmetric.
+   * Whether caching this step would be unsound under symmetry reduction. The symmetry check (`equivariance.ts`) reads
+   * extra fields, and a cached result is valid only for their current values. Decision trees record these reads, so
+   * the mapping and every abstract action involved must have a tree.
    */
   #lacksProofReads({ allowing, parts }: AbstractStep): boolean {
     return this.#calls.prover !== undefined && (

@@ -15,8 +15,8 @@ import type { Location } from "./location.ts"
 const SIGN = "#sign of "
 
 /**
- * Returns the path of the artificial location that tracks `-0` for a real location. Writing `-0` to the real location
- * marks the artificial one as varying.
+ * Returns the path of a flag that says whether `-0` has been written to a location. The flag is stored as the `varies`
+ * of an extra location, so that it reaches other threads and checkpoints in the same way as a varying insertion order.
  */
 export const signPathOf = ({ path }: Location): Location["path"] => [SIGN + JSON.stringify(path)]
 

@@ -147,9 +147,8 @@ export class Cubes {
         continue
       }
       const field = trees.fieldAt(node)
-      // If the path has already read this field, follow only the branch for the same value. A second read is possible
-      // if a function queries one set twice. When a new element is discovered, the tree adds a read of it for each
-      // query.
+      // A path can read a field twice: if a function makes two queries of one set, each reads a newly discovered element.
+      // The second read must find the same value, so follow only that branch.
       const earlier = guard.find((literal) => literal.field === field)
       if (earlier !== undefined) open.push([trees.next(tree, node, earlier.read), guard.length])
       else {
