@@ -52,7 +52,7 @@ export function* reviewReplacedTraces(
 /**
  * The number of calls that the search on plain objects may make.
  *
- * @param isSuspected - whether a trial has changed a result.
+ * @param isSuspected - whether the identity audit suspects a function.
  */
 const callBudget = (model: AnyModel, report: Report, audits: Findings, isSuspected: boolean): number => {
   const hasLateConstant = audits.some((one) => one.hasLateConstant)
@@ -159,7 +159,7 @@ export function* reviewIdentities(
   if (open.length === 0 || maxCalls === 0) return confirmed
 
   // With `auditAll`, this search also stands in for the insertion orders that were too many to try. That multiplies its
-  // states, so it must have a limit, and no suspect to decide.
+  // states, so it is done only if the search has a limit and there is no suspect to decide.
   const keepsOrder = maxCalls < Infinity && suspicions.length === 0 && audits.some(({ auditsAll }) => auditsAll) &&
     skippedIn(audits).some(([, { order }]) => order > 0)
   const search = new PlainSearch(model, keepsOrder)

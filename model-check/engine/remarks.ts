@@ -37,9 +37,9 @@ const describeUnaudited = (unaudited: Unaudited): string => {
           "zero; write x + 0 where x may be -0"
       }
       if (unaudited.opaque !== undefined) {
-        return `the objects inside the class instances in ${unaudited.opaque.join(", ")} cannot be replaced, so ` +
-          `${unaudited.functions.join(", ")} could not be tested for comparing them by reference; keep each object ` +
-          "in a public, writable field that the Schema encodes under the same name"
+        return `the class instances in ${unaudited.opaque.join(", ")} may hold objects that the audit cannot ` +
+          `replace, so ${unaudited.functions.join(", ")} could not be tested for comparisons by reference; use ` +
+          "public, writable fields that the Schema encodes under the same names"
       }
       const [subject, remedy] = unaudited.kind === "identity"
         ? ["which objects are the same", "compare an ID, or use isDeepStrictEqual"]

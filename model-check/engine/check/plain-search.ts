@@ -411,7 +411,7 @@ export class PlainSearch {
     // Test whether `-0` is the cause: run the call on fresh copies, once with `-0` and once with `0` in its place. The
     // copies share no objects or constants, so only the sign of a zero can change the result.
     const [withSigns, withoutSigns] = [copied(fresh), copied(unsigned)]
-    // Fresh copies of the interned values differ from the latter only in insertion order.
+    // Test whether insertion order is the cause: copies of the interned values differ from `unsigned` only in that.
     const reordered = copied((value, field, key) => {
       if (typeof key === "string" || value === undefined) return unsigned(value, field)
       return unsigned(this.#layout.content(field, this.#calls.recorder.loaded((key & 1) as Side, field)), field)

@@ -76,7 +76,7 @@ export class PlainValues {
     const copies = new Map<object, object>()
     const retain = (value: unknown, at: Location): unknown => {
       if (!isObject(value) || lasting.has(value) || isPinned(value, at)) return value
-      // An instance is no proxy, so it is rebuilt only around the copies of its parts.
+      // Plain data may be a proxy, so it is always copied. An instance is rebuilt only if one of its parts was copied.
       if (!copies.has(value)) copies.set(value, mapParts(value, at, retain, { copies: !isInstance(value) }))
       return copies.get(value)
     }

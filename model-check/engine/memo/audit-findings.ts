@@ -9,7 +9,7 @@ import { AUDITS, type SkippedCalls, type Suspicion, type VaryingLocations } from
 /** The findings of the audits of several searches. */
 export type Findings = ReadonlyArray<VaryingLocations>
 
-/** Lists the suspicions of the identity audit. Each names a function whose result changed in a trial, or may have. */
+/** Lists the suspicions of the identity audit. Each names a function that failed a trial, or cannot be tested. */
 export const suspicionsIn = (findings: Findings): ReadonlyArray<Suspicion> =>
   findings.flatMap(({ suspicions }) => [...suspicions.values()])
 

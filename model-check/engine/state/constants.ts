@@ -21,7 +21,8 @@ export const givenArguments = new WeakMap<Arguments, Arguments>()
 
 /**
  * Each table of constants has at most this many entries. A model has few constants, but the objects in initial states
- * count as constants, and a caller may supply many initial states.
+ * count as constants, and a caller may supply many initial states. A value that finds the table full may be a constant
+ * that the audit lacks, so it is reported like a constant that was found too late.
  */
 const MAX_ENTRIES = 4_096
 
@@ -52,7 +53,10 @@ export class Constants {
    * call that the identity audit has sampled. Undefined while no writes are scanned.
    */
   watching: "initial" | "call" | undefined
-  /** Set if the current call has revealed a constant too late: calls that read an equal value were already audited. */
+  /**
+   * Set if the current call has revealed a constant too late, so that calls that read an equal value were already
+   * audited. Also set if the call's own audit may have lacked a constant.
+   */
   isLate = false
 
   readonly #onLate: () => void
@@ -76,6 +80,8 @@ export class Constants {
   #runs = 0
   /** Counts the objects in initial states that were registered as constants. */
   #initial = 0
+  /** Whether an object in an initial state was not registered, because there were too many. */
+  #lacksInitial = false
 
   /** @param onLate - called when a constant is found too late: calls on an equal value have already been audited. */
   constructor(onLate: () => void) {
@@ -111,7 +117,7 @@ export class Constants {
     if (this.watching === "initial") {
       // Initial states may use only half of `MAX_ENTRIES`, to leave room for real constants. Trace validation would
       // otherwise use all entries, because it compiles each logged state as an initial state.
-      if (this.#initial > MAX_ENTRIES / 2) return
+      if (this.#initial > MAX_ENTRIES / 2) return void (this.#lacksInitial ||= !isSnapshot(value))
       this.#initial += objectsIn([value], isSnapshot).size
       return this.#add(value, at, () => true)
     }
@@ -133,6 +139,9 @@ export class Constants {
    */
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
+    if (this.#hasNoRoomFor(key)) this.markLate()
+    // Only count the call: a search on plain objects is slow on so many initial states.
+    else if (!isKnown && this.#lacksInitial) this.isLate = true
     if (!this.#sought.has(key)) {
       if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
       if (!isKnown && this.#merged?.found.has(hashOf(key))) this.markLate()
@@ -173,10 +182,18 @@ export class Constants {
     return constant !== undefined && encodingOf(constant, at) === key ? constant : undefined
   }
 
+  #hasNoRoomFor(key: string): boolean {
+    return this.#latest.size >= MAX_ENTRIES && !this.#latest.has(key)
+  }
+
   #add(value: object, at: Location, isConstant: (object: object) => boolean): void {
-    if (isSnapshot(value) || this.#latest.size >= MAX_ENTRIES) return
+    if (isSnapshot(value)) return
     if (isConstant(value)) {
       const key = at.owner.encode(value)
+      if (this.#hasNoRoomFor(key)) {
+        if (this.watching === "call") this.markLate()
+        return
+      }
       const located = this.#byLocation.get(key) ?? new Map<Location, object>()
       const found = located.get(at) ?? this.#latest.get(key)
       // Check whether the identity audit has already looked up this value. Once `#sought` is full, look-ups are no

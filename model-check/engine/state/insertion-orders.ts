@@ -228,8 +228,8 @@ export class InsertionOrders {
 
   /** Records a finding of the identity audit. */
   suspect(suspicion: Suspicion): void {
-    const { cause, isAbstract, kind, name, opacity } = suspicion
-    const key = JSON.stringify([cause, isAbstract, kind, name, opacity])
+    const { cause, isAbstract, kind, name, opacity, variables } = suspicion
+    const key = JSON.stringify([cause, isAbstract, kind, name, opacity && [opacity, variables]])
     if (!this.#varying.suspicions.has(key)) this.#varying.suspicions.set(key, suspicion)
   }
 

@@ -121,7 +121,7 @@ export const identityLayerOf = (value: object, at: Location, asEncoded = false):
 
 /**
  * Where an instance holds objects that {@link mapParts} cannot replace:
- * - `fields`: in public fields, which are read-only or which its plain data lists under other names, or not at all;
+ * - `fields`: in public fields that are read-only, or that its Schema renames or omits;
  * - `private`: possibly out of sight, so that even the search on plain objects cannot tell which objects are shared.
  */
 export type Opacity = "fields" | "private"

@@ -41,7 +41,7 @@ export type SkippedCalls = { [audit in (typeof AUDITS)[number]]: number }
 export class VaryingLocations {
   readonly paths: Array<Location["path"]>
   readonly onMissed: (calls: MissedCalls) => void
-  /** The functions that the identity audit suspects. Only the first finding per function and cause is kept. */
+  /** The suspects of the identity audit: the first finding per function and cause, and one per opaque variable. */
   readonly suspicions = new Map<string, Suspicion>()
   /**
    * Whether the identity audit found one of the model's constant objects too late. Calls that read an equal value had

@@ -292,7 +292,7 @@ export class Oracle {
     this.#search.clearVisited()
     if (this.#compiled.layout.memory.exceeded) {
       this.#compiled = this.#compile()
-      this.#symmetry = new TraceSymmetry(this.#compiled)
+      this.#symmetry = new TraceSymmetry(this.#compiled, this.#symmetry.findings)
     }
     events.retained.flat().forEach((expected) => this.#admit(expected))
     this.#search = this.#searchOf(events)

@@ -32,10 +32,11 @@ export class TraceSymmetry {
   /** The names that had to be treated as distinct although they are declared or appear symmetric, and why. */
   asymmetry: string | undefined
 
-  constructor(compiled: CompiledModel) {
+  /** @param earlier - the findings for the compilations that this one replaces. */
+  constructor(compiled: CompiledModel, earlier: ReadonlyArray<VaryingLocations> = []) {
     const { alike = [], symmetric = [] } = compiled.model
     this.#compiled = compiled
-    this.findings = [compiled.layout.orders.findings]
+    this.findings = [...earlier, compiled.layout.orders.findings]
     this.#declared = [...symmetric, ...alike]
   }
 

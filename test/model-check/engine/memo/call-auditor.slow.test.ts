@@ -141,6 +141,28 @@ describe("the sample", () => {
     expect(checked(late, { auditAll: true })).not.toHaveProperty("sampledAudits")
   })
 
+  it("is backed by a search on plain objects once the table of constants is full", () => {
+    const { action, always, model } = variables({ pool: Schema.Array(Job), job: Schema.NullOr(Job) })
+    const crowded = model({
+      name: "many constants",
+      initial: { pool: range(1, 4_100).map((size) => ({ size })), job: null },
+      actions: { finish: action(() => ({ job: DONE })) },
+      properties: { running: always(({ job }) => job !== DONE) },
+    })
+    expect(() => checked(crowded)).toThrow(failingWith("IdentityDependent"))
+  })
+
+  it("counts as incomplete if the initial states hold too many objects to remember", () => {
+    const { action, always, model } = variables({ pool: Schema.Array(Job), job: Job })
+    const crowded = model({
+      name: "many initial objects",
+      initial: { pool: range(1, 2_100).map((size) => ({ size })), job: DONE },
+      actions: { wait: action(() => ({})) },
+      properties: { running: always(({ job }) => job !== DONE) },
+    })
+    expect(auditsOf(checked(crowded))).toEqual(["identity"])
+  })
+
   it("includes all calls of a small model, even if its order varies", () => {
     const { action, always, model } = variables({ n: Schema.Int, job: Job, waiting: Schema.ReadonlySet(Schema.String) })
     const small = model({
@@ -264,6 +286,17 @@ describe("trace validation", () => {
       unlogged: 0,
     })
     expect(oracle.sampledAudits).toMatchObject([{ audit: "purity" }, { audit: "identity", functions: ["action tick"] }])
+  })
+
+  it("keeps its counts after it has reached its memory limit", () => {
+    const { action, model } = variables({ n: Schema.Int })
+    const counter = model({ name: "counter", initial: { n: 0 }, actions: { tick: action(({ n }) => ({ n: n + 1 })) } })
+    const oracle = new Oracle(counter, { bytes: 2 ** 20 })
+    expect(oracle.judge(range(1, 60_000).map(() => ({ action: "tick" })))).toMatchObject({ reached: "memory" })
+    const { sampledAudits } = oracle
+    expect(sampledAudits).toMatchObject([{ audit: "purity" }])
+    expect(oracle.judge([{ action: "tick" }]).verdict).toBe("consistent")
+    expect(oracle.sampledAudits).toEqual(sampledAudits)
   })
 
   it("audits every call with auditAll", () => {

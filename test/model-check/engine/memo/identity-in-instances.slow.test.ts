@@ -117,7 +117,7 @@ describe.each(Object.entries(
     renamed: [modelsOf(declared(Renamed), (job) => new Renamed(job), ({ held }) => held), /^holds$/],
     private: [
       modelsOf(declared(Private), (job) => new Private(job), ({ held }) => held),
-      /^holds; .* in box cannot be/,
+      /^holds; .* in box may hold objects/,
     ],
   } as const,
 ))("an object in a %s field", (_, [{ broken, byContents, correct, traced }, outcome]) => {
@@ -127,6 +127,13 @@ describe.each(Object.entries(
     expect(outcomeOf(byContents)).toMatch(outcome)
     expect(suspectsOf(traced)).toEqual([{ kind: "identity", functions: ["action redo"], states: 0, opaque: ["box"] }])
   })
+})
+
+it("names every opaque variable that a function reads", () => {
+  const { action, model } = variables({ a: declared(Private), b: declared(Private) })
+  const initial = { a: new Private({ id: 0 }), b: new Private({ id: 1 }) }
+  const swapping = model({ name: "swap", initial, actions: { swap: action(({ a, b }) => ({ a: b, b: a })) } })
+  expect(new Oracle(swapping).judge([{ action: "swap" }]).unaudited).toMatchObject([{ opaque: ["a", "b"] }])
 })
 
 describe("a HashMap that steps update", () => {
