@@ -16,8 +16,9 @@ const GUIDES = globSync("docs/*.md", { cwd: root }).toSorted()
 const OTHER_NAMES = new Set(
   Object.values({
     javascript: "abs AsyncLocalStorage enum EventEmitter hasOwn if import isDeepStrictEqual null ServerResponse switch",
-    standard: "groupBy requestTimeout toSpliced",
-    effect: "HashMap isMaxLength ManagedRuntime Match Option Queue Schema Semaphore tags",
+    standard: "groupBy requestTimeout toSpliced while",
+    effect:
+      "BigDecimal Class Data Duration Exit HashMap HashSet isMaxLength ManagedRuntime Match Option Queue Schema Semaphore tags",
     vitest: "beforeAll expect globalSetup onTestFinished setupFiles",
     databases: "connectionPool max_prepared_transactions mod_revision multi pg pg_terminate_backend Pool",
     servers: "deadlock_timeout ioredis pg_sleep Redis setval",

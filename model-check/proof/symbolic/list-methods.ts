@@ -88,6 +88,7 @@ const REWRITES: { readonly [method: string]: string } = {
   reduce: "use Math.max(...list), filter(…).length, flatMap, or toSorted((a, b) => a.key - b.key)[0]",
   forEach: "use for…of",
   findIndex: "use find or some",
+  splice: "use slice or filter",
   ...Object.fromEntries(Array.from(MUTATORS, (method) => [method, COPY_FIRST])),
 }
 

@@ -77,7 +77,7 @@ const trustedBy = ({ focus, processes }: ProofSystem): string => {
   // The prover stops computing a delay at the first construct that is outside the subset.
   if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
-    (pure.length === 0 ? "" : ` Also that these have no side effects: ${listed(pure)}.`) +
+    (pure.length === 0 ? "" : ` Also that these do not throw, and have no side effects: ${listed(pure)}.`) +
     (focus === undefined ? "" : ` ${SKIPPED_CODE}`)
 }
 

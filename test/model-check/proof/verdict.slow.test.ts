@@ -370,7 +370,9 @@ describe("a violation that is too deep for the model check", () => {
     const delay = "const delay = (n) => { let d = [n, 1].sort().length; [1].forEach((x) => d += x); return d }"
     expect(await resultFor(delay + counters({ claim: "'n' in s && 'seen' in s", options: focus, up }))).toMatchObject({
       verdict: "proved",
-      trusted: expect.stringMatching(/no side effects: the delays of timers.*outside the focus.*no side effects/),
+      trusted: expect.stringMatching(
+        /do not throw.*no side effects: the delays of timers.*outside the focus.*no side effects/,
+      ),
     })
   })
 
