@@ -206,7 +206,7 @@ describe("leader election by lease", () => {
     () => {
       const remarks = (times: Partial<ElectionLease>) => {
         const system = make(times)
-        // The suite audits these handlers; a sampled audit would add a remark of its own.
+        // `insertion-order.slow.test.ts` audits these handlers; a sampled audit would add a remark of its own.
         return Effect.runSync(check(orderIndependent(system.model()))).remarks ?? []
       }
       const healthy = { duration: 8, renewDeadline: 5 }
