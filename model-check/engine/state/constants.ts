@@ -140,7 +140,7 @@ export class Constants {
   has(key: string): boolean {
     const isKnown = this.#latest.has(key)
     if (this.#hasNoRoomFor(key)) this.markLate()
-    // Only count the call: a search on plain objects is slow on so many initial states.
+    // Only count the call: with thousands of initial objects, a search on plain objects would be slow.
     else if (!isKnown && this.#lacksInitial) this.isLate = true
     if (!this.#sought.has(key)) {
       if (this.#sought.size < MAX_ENTRIES) this.#sought.add(key)
