@@ -19,7 +19,7 @@ import { mix, type SequenceHash } from "./hash.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
 import { RealTime } from "./real-time.ts"
-import type { OpenCall, OpenConnection } from "./remote/connection.ts"
+import type { OpenCall, OpenConnection, ServerClocks } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
 import type { Scenario } from "./scenario.ts"
 import type { SimulatedFault } from "./simulated-fault.ts"
@@ -39,6 +39,8 @@ export interface Session {
   readonly loop: EventLoop
   readonly assumptions: Assumptions
   readonly warnings: Warnings
+  readonly clocks: ServerClocks
+  readonly cleanups: Array<() => Promise<void>>
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -113,6 +115,10 @@ export class Execution implements Controller {
 
   get scenario(): Actor {
     return this.population.scenario
+  }
+
+  get clocks(): ServerClocks {
+    return this.session.clocks
   }
 
   get simulation(): object {
@@ -293,6 +299,10 @@ export class Execution implements Controller {
   abort(error: SimulationError): SimulationError {
     this.session.error ??= error
     return error
+  }
+
+  afterSimulation(cleanup: () => Promise<void>): void {
+    this.session.cleanups.push(cleanup)
   }
 
   teardown(cleanup: () => unknown): void {

@@ -12,6 +12,7 @@ import type { SimulatedViolation } from "./ending.ts"
 import { EventLoop } from "./event-loop.ts"
 import type { Execution, Session } from "./execution.ts"
 import { FAULTS, settingsOf, type SimulationOptions } from "./options.ts"
+import type { ServerClocks } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { count, diagramOf, scheduleLines } from "./report.ts"
 import type { Scenario } from "./scenario.ts"
@@ -79,6 +80,8 @@ export interface Findings {
   readonly result: SimulationResult
   /** The executions that ran to their end without a violation. */
   readonly passed: number
+  /** How the execution that has a violation used virtual time. */
+  readonly time?: { readonly hasPassed: boolean; readonly isRead: boolean }
 }
 
 const SEARCHES = { exhaustive: searchExhaustively, random: searchRandomly, swarm: searchSwarm }
@@ -138,6 +141,7 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   return {
     result: { verdict: "violated", ...coverageOf(progress, warnings), violation, replay, report, schedule, diagram },
     passed: 0,
+    time: { hasPassed: execution.now > 0, isRead: execution.agenda.mayHaveLease },
   }
 }
 
@@ -249,6 +253,26 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   return { result, passed }
 }
 
+/**
+ * Two clocks that are years apart can cause a violation, or hide one. So if stored SQL has stayed real, the search is
+ * repeated with all SQL on the real clock, which is right as long as the scenario does not use virtual time.
+ */
+const onOneClock = async (search: (clocks: ServerClocks) => Promise<Findings>): Promise<Findings> => {
+  const clocks: ServerClocks = { isReal: false }
+  // A replay token may be from the second search.
+  const mixed = await search(clocks).catch((error) => clocks.mixedBy === undefined ? Promise.reject(error) : undefined)
+  if (clocks.mixedBy === undefined) return mixed!
+  const real = await search({ ...clocks, isReal: true })
+  const isDoubtful = real.time ? real.time.hasPassed || real.time.isRead : mixed?.time?.hasPassed
+  if (!isDoubtful) return real
+  throw invalid(
+    `there is no verdict, because ${clocks.mixedBy} uses the real clock, and the scenario uses virtual time. Connect ` +
+      "as the owner of a default, function or view, remove another definition from the test database, and pass a Date " +
+      "for a value.\n" +
+      `If the clock is not the cause, this is a violation:\n${(real.time ? real : mixed!).result.report}`,
+  )
+}
+
 /** @param signal - stops the search after the current execution. */
 export const explore = async (
   scenario: Scenario,
@@ -260,18 +284,27 @@ export const explore = async (
   if (enclosing !== undefined) throw enclosing.environment.abort(invalid("a simulation cannot run inside another"))
   const settings = settingsOf(options)
   const replay = options.replay === undefined ? undefined : parseToken(options.replay)
-  const session: Session = {
-    scenario,
-    settings: { ...settings, ...replay?.model },
-    loop: new EventLoop(),
-    assumptions: new Assumptions(settings),
-    warnings: new Warnings(),
-  }
-  const findings = await underControl(
-    session.loop,
-    () => replay ? replayed(session, replay) : searched(session, signal),
-  )
-  if (session.error !== undefined) throw session.error
+  const findings = await onOneClock(async (clocks) => {
+    const session: Session = {
+      scenario,
+      settings: { ...settings, ...replay?.model },
+      loop: new EventLoop(),
+      assumptions: new Assumptions(settings),
+      warnings: new Warnings(),
+      clocks,
+      cleanups: [],
+    }
+    try {
+      const found = await underControl(
+        session.loop,
+        () => replay ? replayed(session, replay) : searched(session, signal),
+      )
+      if (session.error !== undefined) throw session.error
+      return found
+    } finally {
+      for (const cleanup of session.cleanups) await cleanup()
+    }
+  })
   return { ...findings, result: { ...findings.result, report: legible(findings.result.report) } }
 }
 

@@ -9,18 +9,28 @@ import type { Connection } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { clockUsesOf, embeddedIn } from "./clock-uses.ts"
 import { warnOfRealClock } from "./clock.ts"
-import type { Pool } from "./driver.ts"
+import { type Pool, rowsOf } from "./driver.ts"
 import type { Server } from "./server.ts"
 import { isName, isTableFromQuery, listAt, outlineOf, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
+import { withoutRedirected } from "./stored-sql.ts"
 
 /** SQL that the server runs when a statement names a table, view, type or function. */
-interface Definition {
-  readonly kind: "default" | "trigger" | "constraint" | "function" | "view" | "rule" | "policy" | "setting"
+export interface Definition {
+  readonly kind:
+    | "default"
+    | "trigger"
+    | "constraint"
+    | "function"
+    | "view"
+    | "rule"
+    | "policy"
+    | "setting"
+    | "reference"
   /** The name that a statement mentions. */
   readonly owner: string
   /** The column of a default; otherwise the definition's own name. */
   readonly name: string
-  readonly source: string
+  readonly source: string | null
 }
 
 /**
@@ -65,12 +75,17 @@ const DEFINITIONS = `
       case when prosrc = '' then pg_get_functiondef(pg_proc.oid) else prosrc end)
     from pg_proc join pg_language on pg_language.oid = prolang
     where pg_proc.oid >= 16384 and lanname not in ('c', 'internal')
+  union all select 'reference', tables.relname, others.relname, null
+    from pg_constraint, lateral (values (conrelid, confrelid), (confrelid, conrelid)) as ends(near, far)
+    join tables on tables.oid = near join tables others on others.oid = far
   union all select 'setting', '', name, name from pg_settings
     where name in ('idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')
       and setting <> '0'
   order by 1, 2, 3`
 
 const WRITES = new Set(["insert", "update", "delete", "merge", "truncate", "copy"])
+
+const WHOLE_ROW = /^(?:(?:row_)?to_jsonb?|jsonb?_agg)$/
 
 const hasKeyword = (tokens: Tokens, isWanted: (keyword: string) => boolean): boolean =>
   tokens.some((_, index) => isWanted(syntaxAt(tokens, index)))
@@ -105,30 +120,70 @@ const describe = ({ kind, name, owner }: Definition): string => {
   return kind === "function" || kind === "view" ? `the ${kind} ${owner}` : `the ${kind} ${name} on ${owner}`
 }
 
-/** Describes each use of the clock in a definition that these statements may have run, also through others. */
-const storedClockUses = async (pool: Pool, statements: Iterable<Tokens>): Promise<ReadonlyArray<string>> => {
-  // The user's type parsers do not apply.
-  const results = await pool.query({ text: DEFINITIONS, types: { getTypeParser: () => String } })
-  const unused = new Set<Definition>([results].flat().at(-1)!.rows)
-  const uses = new Set<string>()
-  const queue = [...statements].flatMap(executedBy)
+/** Reads the catalog. */
+export const definitionsOf = (pool: Pool): Promise<ReadonlyArray<Definition>> => rowsOf(pool, DEFINITIONS)
+
+const bodyOf = (source: string | null): ReadonlyArray<Tokens> =>
+  statementsOf(source ?? "").flatMap((inner) => [inner, ...embeddedIn(inner)])
+
+const namesIn = (statements: ReadonlyArray<Tokens>): ReadonlyArray<string> =>
+  statements.flat().filter(isName).map(({ value }) => value)
+
+/** The names of all that these statements may run or lock. */
+export const namesReachedBy = (
+  statements: ReadonlyArray<Tokens>,
+  definitions: ReadonlyArray<Definition>,
+): ReadonlySet<string> => {
+  const byOwner = Map.groupBy(definitions, ({ owner }) => owner)
+  const names = new Set(namesIn(statements.flatMap(executedBy)))
+  const locked = new Set<string>()
+  for (const owner of names) {
+    for (const { kind, name, source } of byOwner.get(owner) ?? []) {
+      if (kind === "reference") locked.add(name)
+      else for (const inner of namesIn(bodyOf(source))) names.add(inner)
+    }
+  }
+  return names.union(locked)
+}
+
+/** The definitions that these statements may run, also through others, and whether anything may read their result. */
+const runBy = (statements: ReadonlyArray<Tokens>, definitions: ReadonlyArray<Definition>) => {
+  const unused = new Set(definitions.filter(({ kind }) => kind !== "reference"))
+  const used: Array<Definition> = []
+  const queue = statements.flatMap(executedBy)
   for (const tokens of queue) {
     for (const definition of unused) {
       if (!runs(tokens, definition)) continue
       unused.delete(definition)
-      const body = statementsOf(definition.source ?? "").flatMap((inner) => [inner, ...embeddedIn(inner)])
-      for (const { name } of body.flatMap(clockUsesOf)) uses.add(`${name} in ${describe(definition)}`)
-      queue.push(...body)
+      used.push(definition)
+      queue.push(...bodyOf(definition.source))
     }
   }
-  return [...uses]
+  const reads = (tokens: Tokens, column: string): boolean =>
+    tokens.some(({ value }, index) =>
+      value === column || WHOLE_ROW.test(value) || (value === "*" && syntaxAt(tokens, index - 1) !== "(")
+    )
+  return used.map((definition) => ({
+    definition,
+    isRead: definition.kind !== "default" || queue.some((tokens) => reads(tokens, definition.name)),
+  }))
 }
+
+/** Whether these statements may act on a time that a definition reads. */
+export const readsStoredClock = (statements: ReadonlyArray<Tokens>, definitions: ReadonlyArray<Definition>): boolean =>
+  runBy(statements, definitions)
+    .some(({ definition, isRead }) => isRead && bodyOf(definition.source).flatMap(clockUsesOf).length > 0)
+
+const ADVICE = "Only the defaults, functions and views that the pool's role owns can be virtual."
 
 /** For each simulation and pool, the queries that have been checked. */
 const checked = new WeakMap<object, Map<Pool, Set<string>>>()
 
 /** Warns of the stored uses of the clock. It reads the catalog only after an execution that has sent a new query. */
-export const checkCatalog = async ({ network, remote }: Connection, { pool, queries }: Server): Promise<void> => {
+export const checkCatalog = async (
+  { network, remote }: Connection,
+  { isVirtual, pool, queries }: Server,
+): Promise<void> => {
   const pools = checked.get(network.simulation) ?? new Map<Pool, Set<string>>()
   const known = pools.get(pool) ?? new Set<string>()
   checked.set(network.simulation, pools.set(pool, known))
@@ -136,8 +191,19 @@ export const checkCatalog = async ({ network, remote }: Connection, { pool, quer
   if (texts.length === 0) return
   for (const text of texts) known.add(text)
   try {
-    for (const use of await outside(() => storedClockUses(pool, texts.flatMap((text) => queries.get(text)!)))) {
-      warnOfRealClock(network, remote, use, "Only a query's own now() is virtual; compute the value there.")
+    for (
+      const { definition, isRead } of runBy(
+        [...queries.values()].flat(),
+        await outside(() => definitionsOf(pool)),
+      )
+    ) {
+      const source = definition.source ?? ""
+      for (const { name, reading } of bodyOf(isVirtual ? withoutRedirected(source) : source).flatMap(clockUsesOf)) {
+        if (isVirtual && !isRead) continue
+        const use = `${name} in ${describe(definition)}`
+        warnOfRealClock(network, remote, use, ADVICE)
+        if (isVirtual && (reading !== undefined || name === "moddatetime()")) network.clocks.mixedBy ??= use
+      }
     }
   } catch (error) {
     network.warn({

@@ -50,6 +50,10 @@ const SPECIAL_VALUE = /^\s*(?:now(?:\(\))?|(?:today|tomorrow|yesterday)(?:\s+\d+
 export const isSpecialValue = (value: unknown): value is string =>
   typeof value === "string" && SPECIAL_VALUE.test(value)
 
+/** An SQL condition: whether a reading calls the server's own function. */
+export const isBuiltIn = ({ unqualified }: Reading): string =>
+  unqualified === undefined ? "true" : `'${unqualified}()'::regprocedure = 'pg_catalog.${unqualified}()'::regprocedure`
+
 /** A keyword such as `CURRENT_TIMESTAMP`, which may have a precision. */
 const keywordAt = (tokens: Tokens, index: number, type: string): ClockUse | undefined => {
   const { end, start, value } = tokens[index]

@@ -1,16 +1,17 @@
 /**
  * Virtual time for PostgreSQL. Before a query is sent, each expression that reads the clock gets the virtual time as a
- * constant. This needs no privilege, and creates nothing on the server. Definitions are sent unchanged, since they
- * would store the constant.
+ * constant. This needs no privilege, and creates nothing on the server. Definitions would store the constant, so they
+ * read the time from settings of the session.
  *
  * @module
  */
 import type { Actor } from "../actor.ts"
-import { wallClock } from "../control/clocks.ts"
+import { EPOCH, wallClock } from "../control/clocks.ts"
 import type { Network } from "../remote/connection.ts"
-import { clockUsesOf, embeddedIn, isSpecialValue, type Reading } from "./clock-uses.ts"
+import { clockUsesOf, embeddedIn, isBuiltIn, isSpecialValue, type Reading } from "./clock-uses.ts"
 import type { QueryConfig } from "./driver.ts"
 import { isTableFromQuery, outlineOf, syntaxAt, type Tokens } from "./sql.ts"
+import { type Edit, edited, editsOfDefinition } from "./stored-sql.ts"
 
 /** Statements whose expressions are evaluated, and not stored. */
 const EVALUATED = /^(?:\(|select|insert|update|delete|merge|with|values|call|execute|explain|declare) /
@@ -48,12 +49,9 @@ const nextInstant = (network: Network): Instant => {
  * A `CASE` takes its column name from its `ELSE`, and a `CAST` is allowed wherever a function call is, so the result
  * has the name and type that it would have had.
  */
-const substitute = (original: string, { type, unqualified }: Reading, timestamp: string): string => {
-  const isBuiltIn = unqualified === undefined
-    ? "true"
-    : `'${unqualified}()'::regprocedure = 'pg_catalog.${unqualified}()'::regprocedure`
-  return ` cast(case when ${isBuiltIn} then timestamptz '${timestamp}'::${type} else ${original} end as ${type}) `
-}
+const substitute = (original: string, reading: Reading, timestamp: string): string =>
+  ` cast(case when ${isBuiltIn(reading)} then timestamptz '${timestamp}'::${reading.type} else ${original} end ` +
+  `as ${reading.type}) `
 
 /** Reports that a use of the clock is not virtual. */
 export const warnOfRealClock = (network: Network, { name }: Actor, use: string, advice: string): void =>
@@ -62,6 +60,18 @@ export const warnOfRealClock = (network: Network, { name }: Actor, use: string, 
     target: name,
     message: `${use} uses the real clock of ${name}, which does not follow virtual time. ${advice}`,
   })
+
+const literalOf = ({ tick, time }: Instant): string =>
+  new Date(EPOCH + time).toISOString().replace("Z", `${String(tick).padStart(3, "0")}+00`)
+
+/** A query on virtual time. */
+export interface TimedQuery {
+  readonly config: QueryConfig
+  /** Whether it defines something that reads the settings. */
+  readonly redirects: boolean
+  /** The statements that give stored SQL its time. Unlike `select`, `set` takes no snapshot. */
+  readonly settings: (readsClock: boolean) => string
+}
 
 /** The clock of one session. */
 export class SessionClock {
@@ -79,29 +89,36 @@ export class SessionClock {
   }
 
   /** The query to send for one that arrives now. Warns of each use of the clock that stays real. */
-  start(config: QueryConfig, statements: ReadonlyArray<Tokens>, isInTransaction: boolean): QueryConfig {
+  start(config: QueryConfig, statements: ReadonlyArray<Tokens>, isInTransaction: boolean): TimedQuery {
     const { text = "", values } = config
     for (const value of Array.isArray(values) ? values.filter(isSpecialValue) : []) {
       warnOfRealClock(this.#network, this.#remote, `The parameter '${value}'`, "If it is a time, pass a Date.")
     }
     let arrival: Instant | undefined
     const now = (): Instant => arrival ??= nextInstant(this.#network)
-    let [rewritten, copied] = ["", 0]
+    const edits: Array<Edit> = []
+    let redirects = false
     this.#evaluation = undefined
     if (!isInTransaction) this.#transaction = undefined
+    const transaction = this.#transaction
     for (const tokens of statements) {
       const outline = outlineOf(tokens)
       if (BEGINS.test(outline)) this.#transaction ??= now()
       if (ENDS.test(outline)) this.#transaction = / and chain /.test(outline) ? now() : undefined
-      for (const reading of this.#readingsOf(tokens, outline)) {
+      const redirections = this.#isVirtual ? editsOfDefinition(text, tokens) : []
+      edits.push(...redirections)
+      redirects ||= redirections.length > 0
+      for (const reading of this.#readingsOf(tokens, outline, redirections)) {
         const { end, instant, start } = reading
         const timestamp = this.#format(instant === "transaction" ? this.#transaction ?? now() : now())
-        rewritten += text.slice(copied, start) + substitute(text.slice(start, end), reading, timestamp)
-        copied = end
+        edits.push({ start, end, text: substitute(text.slice(start, end), reading, timestamp) })
         if (instant === "evaluation") this.#evaluation = now()
       }
     }
-    return copied === 0 ? config : { ...config, text: rewritten + text.slice(copied) }
+    const settings = (readsClock: boolean): string =>
+      `set touchstone.transaction_time = '${literalOf(transaction ?? now())}'; ` +
+      `set touchstone.statement_time = '${readsClock ? this.#format(now()) : literalOf(now())}'`
+    return { config: edits.length === 0 ? config : { ...config, text: edited(text, edits) }, redirects, settings }
   }
 
   /** A constant cannot follow the clock while its query waits for a lock. */
@@ -117,15 +134,19 @@ export class SessionClock {
   }
 
   /** The expressions that get a virtual value. */
-  #readingsOf(tokens: Tokens, outline: string): ReadonlyArray<Reading> {
+  #readingsOf(tokens: Tokens, outline: string, redirections: ReadonlyArray<Edit>): ReadonlyArray<Reading> {
     const isEvaluated = EVALUATED.test(outline) || isTableFromQuery(outline)
     if (!isEvaluated && DEFINITION.test(outline) && !UNLISTED.test(outline)) return []
     const command = syntaxAt(tokens, 0)
     const uses = (command === "do" ? embeddedIn(tokens) : [tokens]).flatMap(clockUsesOf)
     return uses.flatMap(({ name, reading }) => {
       if (isEvaluated && reading !== undefined && this.#isVirtual) return [reading]
+      if (redirections.some(({ start }) => start === reading?.start)) return []
       const use = isEvaluated ? name : `${name} in a ${command.toUpperCase()} statement`
-      const advice = !this.#isVirtual
+      const { isReal, mixedBy } = this.#network.clocks
+      const advice = isReal
+        ? `All SQL uses it, because ${mixedBy} cannot be virtual.`
+        : !this.#isVirtual
         ? "Remove { virtualTime: false }, or pass the time as a parameter."
         : "Timers in the client and now() in a plain query are virtual."
       warnOfRealClock(this.#network, this.#remote, use, advice)
@@ -134,8 +155,8 @@ export class SessionClock {
   }
 
   /** Only this counts as reading the clock, which lets delays grow until they outlast a lease. */
-  #format({ tick, time }: Instant): string {
-    const date = new Date(wallClock(this.#remote) - this.#network.now + time)
-    return date.toISOString().replace("Z", `${String(tick).padStart(3, "0")}+00`)
+  #format(instant: Instant): string {
+    wallClock(this.#remote)
+    return literalOf(instant)
   }
 }

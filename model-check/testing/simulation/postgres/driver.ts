@@ -70,6 +70,20 @@ export const isPool = (value: unknown): value is Pool => {
   return typeof Client === "function" && typeof connect === "function" && typeof options === "object"
 }
 
+/** The database of a client, after `pg` has applied its connection string and the environment. */
+export const addressOf = (client: object): string => {
+  const { database, host, port } = Object(client)
+  return `${host === "localhost" ? "127.0.0.1" : host}:${port}/${database}`
+}
+
+/** The rows of a query's last statement, as text. The user's type parsers do not apply. */
+export const rowsOf = async <Row>(
+  client: Pick<Pool, "query">,
+  text: string,
+  values?: ReadonlyArray<unknown>,
+): Promise<ReadonlyArray<Row>> =>
+  [await client.query({ text, values, types: { getTypeParser: () => String } })].flat().at(-1)!.rows
+
 /** A new pool with the options of another, and some changes. */
 export const poolLike = (pool: Pool, changes: object): Pool => {
   // A subclass may take other arguments, and its methods have already run on the user's pool.

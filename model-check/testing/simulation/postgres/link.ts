@@ -9,7 +9,7 @@ import { type Connection, connectionLost, type OpenCall } from "../remote/connec
 import { shown } from "../remote/payload.ts"
 import { invalid } from "../simulation-error.ts"
 import { SessionClock } from "./clock.ts"
-import type { QueryConfig } from "./driver.ts"
+import type { PoolClient, QueryConfig } from "./driver.ts"
 import type { Server } from "./server.ts"
 import { CLEAN, holdsAnything, type Outcome, type Session, type SessionState } from "./session.ts"
 import { type Carrier, type Query, Statement } from "./statement.ts"
@@ -22,7 +22,6 @@ const VERSION_QUERY = /^select version\(\);?$/i
 export interface Endpoint {
   readonly connection: Connection
   readonly server: Server
-  readonly virtualTime: boolean
   readonly shared: boolean
   /** The faults that can affect an attempt to connect. */
   readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
@@ -56,12 +55,12 @@ export class Link implements Carrier {
   #closesAfterStatement = false
 
   constructor(endpoint: Endpoint, receiver: Receiver) {
-    const { connection, server, virtualTime } = endpoint
+    const { connection, server } = endpoint
     this.connection = connection
     this.session = server.open()
     this.#endpoint = endpoint
     this.#receiver = receiver
-    this.#clock = new SessionClock(connection.network, connection.remote, virtualTime)
+    this.#clock = new SessionClock(connection.network, connection.remote, server.isVirtual)
   }
 
   /** Calls back with the id of the backend, unless the attempt is lost. */
@@ -132,8 +131,9 @@ export class Link implements Carrier {
     const { connection: { network, remote }, session } = this
     network.didIo(remote, "runs a statement")
     const statements = this.#endpoint.server.parse(config.text ?? "")
-    const rewritten = this.#clock.start(config, statements, session.state.status !== "I")
-    return session.query(rewritten, statements, startTimer).then((outcome) => {
+    const timed = this.#clock.start(config, statements, session.state.status !== "I")
+    const setClock = (client: PoolClient) => this.#endpoint.server.setClock(client, config.text ?? "", timed)
+    return session.query(timed.config, statements, setClock, startTimer).then((outcome) => {
       this.#clock.finish()
       onOutcome(outcome)
     }, (error) => this.#abort(error))

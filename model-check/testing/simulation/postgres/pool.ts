@@ -33,7 +33,7 @@ export interface PostgresOptions {
   readonly volatile?: boolean
   /**
    * Whether `now()`, `CURRENT_TIMESTAMP` and the like follow the simulation's clock. The default is `true`. The result
-   * has a `realClock` warning for each use of the clock that stays real, such as a column default.
+   * has a `realClock` warning for each use of the clock that stays real, such as a constraint.
    */
   readonly virtualTime?: boolean
   /**
@@ -115,7 +115,7 @@ export const interceptPool = (
   // If the setup has used the pool already, its idle timers are virtual, and would close real sockets in a step.
   for (const { timeoutId } of pool._idle ?? []) if (timeoutId instanceof VirtualTimer) clearTimeout(timeoutId)
 
-  const server = new Server(pool)
+  const server = new Server(pool, network, virtualTime && !network.isLegacy && !network.clocks.isReal)
   const remote = remoteNamed(name)
   remote.isReal = true
   const options = { ordered: false, volatile, blocked: () => Statement.areBlocked(network, server) }
@@ -132,7 +132,6 @@ export const interceptPool = (
     connection,
     server,
     shared,
-    virtualTime: virtualTime && !network.isLegacy,
     connectFaults: { lost: lost > 0, late: late > 0 && Boolean(pool.options.connectionTimeoutMillis) },
   })
 

@@ -4,9 +4,12 @@
  * @module
  */
 import { outside } from "../actor.ts"
+import type { Network } from "../remote/connection.ts"
+import type { TimedQuery } from "./clock.ts"
 import { type Pool, type PoolClient, poolLike } from "./driver.ts"
 import { Session, type Wait } from "./session.ts"
-import { statementsOf, type Tokens } from "./sql.ts"
+import { statementsOf, syntaxAt, type Tokens } from "./sql.ts"
+import { StoredClock } from "./stored-clock.ts"
 
 const ignore = (): void => {}
 
@@ -27,14 +30,41 @@ const realPoolOf = (pool: Pool): Pool => {
 /** Opens the sessions of one execution, and watches their waits for locks. */
 export class Server {
   readonly pool: Pool
+  readonly isVirtual: boolean
   /** The statements of each query that has arrived. */
   readonly queries = new Map<string, ReadonlyArray<Tokens>>()
   readonly #sessions: Array<Session> = []
   /** The sessions whose statement has no result yet. */
   readonly #busy = new Set<Session>()
+  readonly #network: Network
+  readonly #stored: StoredClock | undefined
+  /** The setup may define things through any client, and a process through its statements. */
+  #mayHaveChanged = true
+  #needsSettings = false
 
-  constructor(pool: Pool) {
+  constructor(pool: Pool, network: Network, isVirtual: boolean) {
     this.pool = outside(() => realPoolOf(pool))
+    this.isVirtual = isVirtual
+    this.#network = network
+    this.#stored = isVirtual ? outside(() => StoredClock.of(network, this.pool)) : undefined
+  }
+
+  /** Gives the virtual time to the stored SQL that a session's next query may run. */
+  async setClock(client: PoolClient, text: string, { redirects, settings }: TimedQuery): Promise<void> {
+    const stored = this.#stored
+    if (stored === undefined) return
+    const statements = this.parse(text)
+    // An open transaction may have locked a table, and hides what it has defined.
+    if (this.#mayHaveChanged && this.#sessions.every(({ state }) => state.status === "I")) {
+      await stored.refresh().catch(ignore)
+      this.#mayHaveChanged = !this.#network.isScheduling
+    }
+    this.#mayHaveChanged ||= statements.some((tokens) => /^(?:create|alter|do|call)$/.test(syntaxAt(tokens, 0)))
+    if (redirects) await stored.join()
+    const needs = await stored.prepare(text, statements).catch(() => ({ settings: true, readsClock: true }))
+    this.#needsSettings ||= redirects || needs.settings
+    // This fails in an aborted transaction, where nothing is evaluated.
+    if (this.#needsSettings) await client.query(settings(needs.readsClock)).catch(ignore)
   }
 
   open(): Session {

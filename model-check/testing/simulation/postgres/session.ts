@@ -107,12 +107,14 @@ export class Session {
   query(
     config: QueryConfig,
     statements: ReadonlyArray<Tokens>,
+    prepare: (client: PoolClient) => Promise<void>,
     startTimer?: (timeout: Timeout) => void,
   ): Promise<Outcome> {
     this.#busy.add(this)
     this.#cancellation = undefined
     this.#mayHaveLock ||= statements.some(mayLock)
     return this.#run(async (client) => {
+      await prepare(client)
       const timeout = await this.#timeouts.before(client, config)
       if (timeout !== undefined) startTimer?.(timeout)
       return this.#send(client, config)

@@ -30,7 +30,15 @@ const outcomesOf = (
   const scenario = isolatedScenario(program, (current) => logs = current)
   const settings = settingsOf({ faults: program.faults, isolated })
   const loop = new EventLoop()
-  const session = { scenario, settings, loop, assumptions: new Assumptions(settings), warnings: new Warnings() }
+  const session = {
+    scenario,
+    settings,
+    loop,
+    assumptions: new Assumptions(settings),
+    warnings: new Warnings(),
+    clocks: { isReal: false },
+    cleanups: [],
+  }
   const progress = new Progress(session, undefined)
   return underControl(loop, async () => {
     const outcomes = new Set<string>()
