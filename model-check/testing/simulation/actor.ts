@@ -57,6 +57,8 @@ interface EventFields {
   readonly stack?: string | undefined
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
+  /** The package whose timer this is, if the execution does not wait for it for that reason. */
+  readonly housekeeper?: string | undefined
   /** Present for a late message, and for the end of a pause or downtime. */
   held?: Delay | undefined
   /** The fault injected into a message between nodes, for the report. */
@@ -130,8 +132,8 @@ export interface Environment {
 }
 
 /** Whether a pending event keeps its execution alive. */
-export const keepsAlive = ({ actor, isBackground, timer }: PendingEvent): boolean =>
-  !isBackground && !(actor.isDaemon && timer !== undefined)
+export const keepsAlive = ({ actor, housekeeper, isBackground, timer }: PendingEvent): boolean =>
+  !isBackground && housekeeper === undefined && !(actor.isDaemon && timer !== undefined)
 
 /** The actor whose code an event runs. */
 export const receiverOf = ({ actor, kind, message }: PendingEvent): Actor => kind === "request" ? message.remote : actor

@@ -5,9 +5,11 @@
  */
 import { type Actor, keepsAlive } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
+import { declaredIn } from "./control/addresses.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { isError } from "./remote/reflection.ts"
+import { members } from "./seam/load.ts"
 import { atPlace } from "./source-place.ts"
 import type { Trace } from "./trace.ts"
 import type { Population } from "./world.ts"
@@ -18,6 +20,7 @@ interface Stopped {
   readonly openCalls: ReadonlySet<OpenCall>
   readonly trace: Trace | undefined
   readonly step: number
+  readonly isIsolated: boolean
 }
 
 interface Waiting {
@@ -63,6 +66,19 @@ export const whyStale = ({ openCalls, population }: Stopped): string | undefined
   )
   return stale && `${stale.remote.name} kept its memory in a crash, and then never responded to ` +
       `${stale.request.message.label()}; reset that memory with the option restart of world.fetch`
+}
+
+/** Likewise for a process without a connection, whose pool may have lent its last one to a process that has crashed. */
+export const whyStarved = (execution: Stopped): string | undefined => {
+  const lines = [...declaredIn.get(execution)?.values() ?? []].flatMap((server) => server.lines)
+  const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !members.has(holder))?.holder
+  if (crashed === undefined) return undefined
+  const starved = waitingIn(execution).find(({ actor }) =>
+    (!execution.isIsolated || actor.history === crashed.history) &&
+    !lines.some(({ holder, isOpen }) => isOpen && holder === actor)
+  )
+  return starved && `${starved.actor.label} may wait for a connection that ${crashed.name} held when it crashed; ` +
+      "create the pool in a module, and load that with world.load"
 }
 
 /** Explains why an execution was still alive at `maxSteps`. */

@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { declaredIn } from "./control/addresses.ts"
 import { expectStragglers } from "./control/stragglers.ts"
-import { thrown, waitingIn, whyCut, whyStale } from "./diagnosis.ts"
+import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import type { Idleness } from "./idleness.ts"
@@ -42,7 +43,7 @@ const reportDeadlock = async (execution: Execution, idleness: Idleness | undefin
     for (let waited = 0; waited < GRACE;) waited += await session.loop.sleep(GRACE)
     const woken = waiting.find(({ actor }) =>
       actor.hasEnded || [...agenda.events, ...arrivals].some((event) =>
-        event.actor === actor && !event.isBackground
+        event.actor === actor && !event.isBackground && !event.housekeeper
       )
     ) ?? (execution.hasFailed ? waiting[0] : undefined)
     if (woken !== undefined) {
@@ -88,6 +89,17 @@ const checkHistories = (execution: Execution): string | undefined => {
   return undefined
 }
 
+/** Names the packages whose timers would have kept Node alive, since one of them may have had work left. */
+const noteHousekeeping = (execution: Execution): void => {
+  const names = execution.agenda.events.flatMap(({ housekeeper, isBackground }) =>
+    isBackground ? [] : housekeeper ?? []
+  )
+  for (const name of new Set(names)) {
+    execution.assume(`Executions end without waiting for the timers of ${name}; a process that sleeps lets them fire.`)
+    execution.trace?.note(undefined, `the execution ends without waiting for a timer of ${name}`)
+  }
+}
+
 /** Runs all phases before the teardown. */
 const runPhases = async (execution: Execution): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
@@ -102,11 +114,12 @@ const runPhases = async (execution: Execution): Promise<Ending> => {
   let stop: Stop
   while ((stop = await loop.repeat(() => scheduler.next())) === "server") await realTime.servers(openCalls)
   const isStuck = stop === "deadlock" || stop === "idle"
-  const staleness = isStuck ? whyStale(execution) : undefined
+  const staleness = isStuck ? whyStale(execution) ?? whyStarved(execution) : undefined
   if (isStuck && staleness === undefined) {
     await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
   }
   if (stop === "abandoned") return { type: "abandoned" }
+  if (stop === "finished") noteHousekeeping(execution)
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
@@ -125,10 +138,12 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
   if (execution.deferTasks(({ kind }) => kind === "remote")) {
     await realTime.unscheduled("a remote", scenario, () => {}).catch(() => {})
   }
+  // A real pool's `end` waits for the connections that crashed or unfinished processes hold.
+  const mayHang = declaredIn.has(execution)
   for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
     const cleanup = next
     const outcome = await realTime
-      .unscheduled("a teardown", scenario, async () => performed(execution, "a teardown", await cleanup()))
+      .unscheduled("a teardown", scenario, async () => performed(execution, "a teardown", await cleanup()), mayHang)
       .catch((error: unknown) => ({ error }))
     if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
   }

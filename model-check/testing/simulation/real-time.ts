@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, PendingTimer } from "./actor.ts"
+import { type Actor, keepsAlive, type PendingEvent, type PendingTimer } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
 import type { EventLoop } from "./event-loop.ts"
 import type { Settings } from "./options.ts"
@@ -28,6 +28,9 @@ const POLL = 2
 const CALLBACKS = 100_000
 
 const isInProgress = ({ connection, nested }: OpenCall): boolean => connection.remote.isReal && nested === 0
+
+const isOwnTimer = (event: PendingEvent): boolean =>
+  event.kind === "timer" && event.actor.kind !== "process" && keepsAlive(event)
 
 const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> => {
   for (const { connection } of calls) if (!await connection.options.blocked!()) return false
@@ -92,8 +95,12 @@ export class RealTime {
     return next !== undefined
   }
 
-  /** Runs the setup or the final check. There is no outcome if the execution fails meanwhile. */
-  async unscheduled(what: string, actor: Actor, code: () => unknown): Promise<Outcome | undefined> {
+  /**
+   * Runs the setup or the final check. There is no outcome if the execution fails meanwhile.
+   *
+   * @param mayHang - gives up, without an outcome, once the code waits for neither I/O nor a timer.
+   */
+  async unscheduled(what: string, actor: Actor, code: () => unknown, mayHang = false): Promise<Outcome | undefined> {
     let outcome: Outcome | undefined
     const settle = (settled: Outcome): void => {
       outcome = settled
@@ -108,6 +115,7 @@ export class RealTime {
       await this.#drained()
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
+      if (mayHang && !this.hasIo && !this.#agenda.events.some(isOwnTimer)) return undefined
       const remaining = timer === undefined ? Infinity : timer.timer.due - this.#agenda.now - idle
       if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
         idle = 0

@@ -15,6 +15,7 @@ import type { RedisOptions } from "./redis/client.ts"
 import type { RemoteOptions } from "./remote/connection.ts"
 import type { FetchHandler } from "./remote/http-handler.ts"
 import type { ArbitraryLike } from "./sample.ts"
+import type { ServerOptions } from "./seam/server.ts"
 import type { SimulatedFault } from "./simulated-fault.ts"
 
 /**
@@ -100,6 +101,19 @@ export interface World {
    * (Redis 7 or later), where keys expire in virtual time. Each process gets a connection of its own.
    */
   readonly redis: <Client extends object>(client: Client, options?: RedisOptions) => Client
+  /**
+   * Declares the address of a real PostgreSQL or Redis server. Every socket that the execution opens to it from now on
+   * stays in memory, and each request on it is a scheduled call, whatever the client. Create the clients in the
+   * scenario, or load them with `load`.
+   *
+   * @param url - a `postgres://` or `redis://` URL, with the password if the server needs one.
+   */
+  readonly server: (url: string | URL, options?: ServerOptions) => void
+  /**
+   * Evaluates a module afresh, with all modules of the project that it imports, and returns its exports. Each call starts
+   * a new program. The processes that use the same one crash together.
+   */
+  readonly load: <Exports = any>(url: string | URL) => Promise<Exports>
   /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
   /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */

@@ -12,11 +12,13 @@ const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
 
 /** Enough frames to get through the simulation and a library to the user's code. */
 const FRAMES = 40
+/** Enough to get through the simulation. */
+const NEAR_FRAMES = 10
 
 /** The current stack, deep enough to reach the user's code. V8 formats it only when it is read, which is slow. */
-export const captureLazily = (): { readonly stack?: string } => {
+export const captureLazily = (frames: number = FRAMES): { readonly stack?: string } => {
   const limit = Error.stackTraceLimit
-  Error.stackTraceLimit = FRAMES
+  Error.stackTraceLimit = frames
   const error = new Error()
   Error.stackTraceLimit = limit
   return error
@@ -38,6 +40,15 @@ export const placesIn = (stack: string): Array<string> => {
   const frames = parseStack(sourceMapped(stack)).filter(({ path }) => !path.startsWith(OWN_FOLDER))
   const own = frames.filter((frame) => !isInPackage(frame))
   return (own.length > 0 ? own : frames).map(({ line, path }) => `${relative(process.cwd(), path)}:${line}`)
+}
+
+/** Whether a stack has a frame in the user's own code. */
+export const isInProject = (stack: string): boolean => placesIn(stack)[0]?.includes("node_modules") === false
+
+/** The name of the package whose code has called the simulation, unless that is the user's own. */
+export const callingPackage = (): string | undefined => {
+  const caller = parseStack(captureLazily(NEAR_FRAMES).stack ?? "").find(({ path }) => !path.startsWith(OWN_FOLDER))
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(caller?.path.replaceAll("\\", "/") ?? "")?.[1]
 }
 
 /** The innermost of these places. */

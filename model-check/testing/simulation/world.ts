@@ -23,6 +23,8 @@ import type { Network } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { Service, type ServiceTraits } from "./remote/service.ts"
 import type { ProcessOptions, World } from "./scenario.ts"
+import { loadProgram, type Role } from "./seam/load.ts"
+import { declareServer } from "./seam/server.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
 import { steeringOf } from "./steering.ts"
 
@@ -174,6 +176,12 @@ export class Population {
         interceptRedis(this.#network, (name) => this.#remoteNamed(name), client, options)
         return client
       }),
+    server: (url, options = {}) =>
+      this.#validated(() => {
+        checkTypes("server", options, { name: "string", volatile: "boolean" })
+        declareServer(this.#network, (name) => this.#remoteNamed(name), url, options)
+      }),
+    load: (url) => loadProgram(this.#network, (actor) => this.#roleOf(actor), url),
     record: (object) =>
       this.#validated(() => {
         if (typeof object !== "object" || !isJudgedObject(object)) {
@@ -262,7 +270,8 @@ export class Population {
     const { events } = this.#network.agenda
     return this.processes.filter((actor) =>
       !actor.isReliable && (actor.status === "running" ||
-        (actor.status === "returned" && events.some((event) => event.actor === actor && !event.isBackground)))
+        (actor.status === "returned" &&
+          events.some((event) => event.actor === actor && !event.isBackground && !event.housekeeper)))
     ).concat(this.cluster.running, ...this.services.values().map(({ crashable }) => crashable))
   }
 
@@ -277,6 +286,11 @@ export class Population {
   /** The place of a new remote or service. In the plain schedule they come last, in the order of their creation. */
   get #nextPlace(): Pick<Actor, "history" | "order"> {
     return { history: this.shared, order: this.scenario.order + 1 + this.remotes.size + this.services.size }
+  }
+
+  #roleOf(actor: Actor): ReturnType<Role> {
+    if (!this.processes.includes(actor)) return undefined
+    return actor.isReliable || actor.restarts > 0 || this.#definitions[actor.order].probe ? "must run" : "crashes"
   }
 
   #remoteNamed(name: string): Actor {

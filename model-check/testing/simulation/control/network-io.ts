@@ -11,9 +11,11 @@ import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import dns from "node:dns"
 import http2 from "node:http2"
 import { Server, Socket } from "node:net"
+import tls from "node:tls"
 import { MessagePort } from "node:worker_threads"
 import { outside } from "../actor.ts"
 import { Origins, portOf } from "../remote/origins.ts"
+import { inMemory, serverAt } from "./addresses.ts"
 import { bindingOf, type Interception } from "./interception.ts"
 import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
 
@@ -82,7 +84,15 @@ type Guard = (holder: object, key: string, describe: (self: any, args: Array<any
 
 const guardSockets = (interception: Interception, guard: Guard): void => {
   interception.guard(Socket.prototype, "connect", (actor, args, original, socket: Socket) => {
-    const error = refusalOf(actor, connecting(optionsOf(args)))
+    const options = optionsOf(args)
+    const server = serverAt(actor, options.host, options.port)
+    if (server !== undefined) {
+      const listener = args.flat().at(-1)
+      inMemory.add(socket)
+      server.accept(socket, actor)
+      return typeof listener === "function" ? socket.once("connect", listener) : socket
+    }
+    const error = refusalOf(actor, connecting(options))
     if (error === undefined) {
       const { environment, service } = actor
       // A handler may start to connect before it turns out that its I/O must be refused.
@@ -100,7 +110,10 @@ const guardSockets = (interception: Interception, guard: Guard): void => {
     guard(
       Socket.prototype,
       key,
-      (socket: Socket) => unconnected.has(socket) || (key === "end" && !socket.writable) ? undefined : writing(socket),
+      (socket: Socket) =>
+        unconnected.has(socket) || inMemory.has(socket) || (key === "end" && !socket.writable)
+          ? undefined
+          : writing(socket),
     )
   }
   // A client may close its connection after a refused write, and then fail that request a second time, as pg's pool
@@ -117,6 +130,17 @@ const guardSockets = (interception: Interception, guard: Guard): void => {
   guard(session, "request", ({ socket }) => writing(socket))
   for (const key of ["write", "end"]) guard(stream, key, (self) => self.session && writing(self.session.socket))
 }
+
+/** A connection in memory is not encrypted, but tells its client that it is. */
+const skipEncryption = (interception: Interception): void =>
+  interception.substitute(tls, "connect", (actor, args, original) => {
+    const { host, port, socket: given }: ConnectOptions & { readonly socket?: Socket } = optionsOf(args)
+    if (given ? !inMemory.has(given) : !serverAt(actor, host, port)) return original(...args)
+    const socket = given ?? new Socket().connect(Number(port), host ?? "localhost")
+    if (typeof args.at(-1) === "function") socket.once("secureConnect", args.at(-1))
+    actor.environment.defer(actor, () => socket.resume().emit("secureConnect"))
+    return Object.assign(socket, { encrypted: true, authorized: true })
+  })
 
 /** A socket does not tell that it carries HTTP. Once the default handler has claimed the origin, the guards refuse it. */
 const guardUndici = (interception: Interception, guard: Guard): void => {
@@ -147,6 +171,7 @@ export const guardNetwork = (interception: Interception): void => {
       return key === "lookup" ? new Promise(() => {}) : self
     })
   guardSockets(interception, guard)
+  skipEncryption(interception)
   guardUndici(interception, guard)
   guard(Server.prototype, "listen", () => LISTENING)
   guard(dgram.Socket.prototype, "bind", () => LISTENING)

@@ -6,6 +6,7 @@
 import timers from "node:timers"
 import timersPromises from "node:timers/promises"
 import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
+import { housekeeperOf } from "./addresses.ts"
 import type { Interception } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
 
@@ -21,15 +22,17 @@ export class VirtualTimer {
   readonly #delay: number | undefined
   readonly #repeats: boolean
   readonly #stack: string | undefined
+  readonly #housekeeper: string | undefined
   #event: PendingEvent | undefined
   #hasRef = true
   #isClosed = false
 
-  constructor(actor: Actor, callback: () => void, delay: number | undefined, repeats = false) {
+  constructor(actor: Actor, callback: () => void, delay: number | undefined, repeats = false, housekeeper?: string) {
     this.#actor = actor
     this.#callback = inCurrentContext(callback)
     this.#delay = delay
     this.#repeats = repeats
+    this.#housekeeper = housekeeper
     this.#stack = actor.environment.stack()
     this.refresh()
   }
@@ -58,6 +61,7 @@ export class VirtualTimer {
       serial: actor.nextSerial(),
       stack: this.#stack,
       isBackground: !this.#hasRef,
+      housekeeper: this.#housekeeper,
       run: () => this.#fire(),
       describe: () => `${actor.name}: ${delay === undefined ? "immediate" : `timer of ${delay} ms`} fires`,
       ...delay === undefined
@@ -177,6 +181,7 @@ export const interceptTimers = (interception: Interception): void => {
           () => callback.apply(timer, rest),
           delay,
           name === "Interval",
+          housekeeperOf(actor.environment, delay ?? 0),
         )
         return timer
       })

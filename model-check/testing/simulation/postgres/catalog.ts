@@ -9,7 +9,7 @@ import type { Connection } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { clockUsesOf, embeddedIn } from "./clock-uses.ts"
 import { warnOfRealClock } from "./clock.ts"
-import { type Pool, rowsOf } from "./driver.ts"
+import { type RealPool, rowsOf } from "./driver.ts"
 import type { Server } from "./server.ts"
 import { isName, isTableFromQuery, listAt, outlineOf, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 import { withoutRedirected } from "./stored-sql.ts"
@@ -121,7 +121,7 @@ const describe = ({ kind, name, owner }: Definition): string => {
 }
 
 /** Reads the catalog. */
-export const definitionsOf = (pool: Pool): Promise<ReadonlyArray<Definition>> => rowsOf(pool, DEFINITIONS)
+export const definitionsOf = (pool: RealPool): Promise<ReadonlyArray<Definition>> => rowsOf(pool, DEFINITIONS)
 
 const bodyOf = (source: string | null): ReadonlyArray<Tokens> =>
   statementsOf(source ?? "").flatMap((inner) => [inner, ...embeddedIn(inner)])
@@ -177,14 +177,14 @@ export const readsStoredClock = (statements: ReadonlyArray<Tokens>, definitions:
 const ADVICE = "Only the defaults, functions and views that the pool's role owns can be virtual."
 
 /** For each simulation and pool, the queries that have been checked. */
-const checked = new WeakMap<object, Map<Pool, Set<string>>>()
+const checked = new WeakMap<object, Map<RealPool, Set<string>>>()
 
 /** Warns of the stored uses of the clock. It reads the catalog only after an execution that has sent a new query. */
 export const checkCatalog = async (
   { network, remote }: Connection,
   { isVirtual, pool, queries }: Server,
 ): Promise<void> => {
-  const pools = checked.get(network.simulation) ?? new Map<Pool, Set<string>>()
+  const pools = checked.get(network.simulation) ?? new Map<RealPool, Set<string>>()
   const known = pools.get(pool) ?? new Set<string>()
   checked.set(network.simulation, pools.set(pool, known))
   const texts = [...queries.keys().filter((text) => !known.has(text))]

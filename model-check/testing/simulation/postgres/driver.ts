@@ -64,6 +64,9 @@ export interface Pool extends EventEmitter {
   end(callback?: Callback): unknown
 }
 
+/** The source of real connections. */
+export type RealPool = Pick<Pool, "connect" | "query">
+
 /** Whether a value is a pool of `pg`, of any copy of the package. */
 export const isPool = (value: unknown): value is Pool => {
   const { Client, connect, options } = Object(value)
@@ -92,4 +95,10 @@ export const poolLike = (pool: Pool, changes: object): Pool => {
   // The password is not enumerable.
   const options = Object.getOwnPropertyNames(pool.options).map((key) => [key, Reflect.get(pool.options, key)])
   return new prototype.constructor({ ...Object.fromEntries(options), Client: pool.Client, ...changes })
+}
+
+/** The role and the database of a pool. */
+export const loginOf = (pool: Pool): string => {
+  const client = new pool.Client(pool.options)
+  return `${Reflect.get(client, "user")}@${addressOf(client)}`
 }

@@ -5,7 +5,7 @@
  * @module
  */
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
-import { type Actor, currentActor } from "../actor.ts"
+import { type Actor, currentActor, outside } from "../actor.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
 import { checkNotIsolated, type Controller } from "../controller.ts"
@@ -13,8 +13,8 @@ import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { checkCatalog } from "./catalog.ts"
 import { handles, simulatedClient } from "./client.ts"
-import { isPool, type Pool, poolLike, type PostgresPool } from "./driver.ts"
-import { Server } from "./server.ts"
+import { isPool, loginOf, type Pool, poolLike, type PostgresPool } from "./driver.ts"
+import { realPoolOf, Server } from "./server.ts"
 import { share } from "./shared-pool.ts"
 import { Statement } from "./statement.ts"
 
@@ -115,7 +115,12 @@ export const interceptPool = (
   // If the setup has used the pool already, its idle timers are virtual, and would close real sockets in a step.
   for (const { timeoutId } of pool._idle ?? []) if (timeoutId instanceof VirtualTimer) clearTimeout(timeoutId)
 
-  const server = new Server(pool, network, virtualTime && !network.isLegacy && !network.clocks.isReal)
+  const server = new Server(
+    outside(() => realPoolOf(pool)),
+    outside(() => loginOf(pool)),
+    network,
+    virtualTime && !network.isLegacy && !network.clocks.isReal,
+  )
   const remote = remoteNamed(name)
   remote.isReal = true
   const options = { ordered: false, volatile, blocked: () => Statement.areBlocked(network, server) }

@@ -6,7 +6,7 @@
 import { outside } from "../actor.ts"
 import type { Network } from "../remote/connection.ts"
 import type { TimedQuery } from "./clock.ts"
-import { type Pool, type PoolClient, poolLike } from "./driver.ts"
+import { type Pool, type PoolClient, poolLike, type RealPool } from "./driver.ts"
 import { Session, type Wait } from "./session.ts"
 import { statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 import { StoredClock } from "./stored-clock.ts"
@@ -16,7 +16,7 @@ const ignore = (): void => {}
 const realPools = new WeakMap<Pool, Pool>()
 
 /** Connecting takes longer than most executions, so they share real connections, which close when they are idle. */
-const realPoolOf = (pool: Pool): Pool => {
+export const realPoolOf = (pool: Pool): Pool => {
   if (!realPools.has(pool)) {
     // The user's limits, timeouts and hooks apply to the simulated connections.
     const unset = { connectionTimeoutMillis: 0, query_timeout: 0, onConnect: undefined, verify: undefined }
@@ -29,7 +29,7 @@ const realPoolOf = (pool: Pool): Pool => {
 
 /** Opens the sessions of one execution, and watches their waits for locks. */
 export class Server {
-  readonly pool: Pool
+  readonly pool: RealPool
   readonly isVirtual: boolean
   /** The statements of each query that has arrived. */
   readonly queries = new Map<string, ReadonlyArray<Tokens>>()
@@ -42,11 +42,11 @@ export class Server {
   #mayHaveChanged = true
   #needsSettings = false
 
-  constructor(pool: Pool, network: Network, isVirtual: boolean) {
-    this.pool = outside(() => realPoolOf(pool))
+  constructor(pool: RealPool, login: string, network: Network, isVirtual: boolean) {
+    this.pool = pool
     this.isVirtual = isVirtual
     this.#network = network
-    this.#stored = isVirtual ? outside(() => StoredClock.of(network, this.pool)) : undefined
+    this.#stored = isVirtual ? outside(() => StoredClock.of(network, pool, login)) : undefined
   }
 
   /** Gives the virtual time to the stored SQL that a session's next query may run. */

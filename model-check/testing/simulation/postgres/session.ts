@@ -4,7 +4,7 @@
  * @module
  */
 import { outside } from "../actor.ts"
-import type { Pool, PoolClient, QueryConfig, QueryResult } from "./driver.ts"
+import type { PoolClient, QueryConfig, QueryResult, RealPool } from "./driver.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"
 import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
 
@@ -75,7 +75,7 @@ export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
   state: SessionState = CLEAN
-  readonly #pool: Pool
+  readonly #pool: RealPool
   readonly #busy: Set<Session>
   readonly #timeouts = new Timeouts()
   #client: PoolClient | undefined
@@ -85,7 +85,7 @@ export class Session {
   #mayHaveLock = false
 
   /** @param busy - contains the session while it runs a statement. */
-  constructor(pool: Pool, busy: Set<Session>) {
+  constructor(pool: RealPool, busy: Set<Session>) {
     this.#pool = pool
     this.#busy = busy
   }

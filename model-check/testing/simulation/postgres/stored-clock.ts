@@ -7,7 +7,7 @@
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import type { Network, ServerClocks } from "../remote/connection.ts"
 import { type Definition, definitionsOf, namesReachedBy, readsStoredClock } from "./catalog.ts"
-import { addressOf, type Pool, type PoolClient, rowsOf } from "./driver.ts"
+import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 import { redirected, restored } from "./stored-sql.ts"
 
@@ -107,7 +107,7 @@ const clocks = new WeakMap<object, Map<string, StoredClock>>()
 
 /** The stored definitions of one database, during one simulation. */
 export class StoredClock {
-  readonly #pool: Pool
+  readonly #pool: RealPool
   readonly #clocks: ServerClocks
   readonly #needs = new Map<string, Needs>()
   readonly #refused = new Set<string>()
@@ -115,16 +115,15 @@ export class StoredClock {
   #version: string | undefined
   #presence: PoolClient | undefined
 
-  private constructor(pool: Pool, used: ServerClocks) {
+  private constructor(pool: RealPool, used: ServerClocks) {
     this.#clocks = used
     this.#pool = pool
   }
 
   /** A scenario may create a new pool in each execution. */
-  static of(network: Network, pool: Pool): StoredClock {
+  static of(network: Network, pool: RealPool, login: string): StoredClock {
     if (!clocks.has(network.simulation)) clocks.set(network.simulation, new Map())
-    const client = new pool.Client(pool.options)
-    return getOrInsert(clocks.get(network.simulation)!, `${Reflect.get(client, "user")}@${addressOf(client)}`, () => {
+    return getOrInsert(clocks.get(network.simulation)!, login, () => {
       const clock = new StoredClock(pool, network.clocks)
       network.afterSimulation(() => clock.#leave())
       return clock

@@ -16,6 +16,7 @@ import { ioredis } from "./ioredis.ts"
 import { nodeRedis, nodeRedis4 } from "./node-redis.ts"
 import { ClientPort, type Target } from "./port.ts"
 import { isEval, isEvalSha, Scripts } from "./scripts.ts"
+import type { ClockObserver } from "./server.ts"
 import { SpareWires } from "./spare-wires.ts"
 
 /**
@@ -58,7 +59,7 @@ const connections = new WeakMap<object, { readonly wire: Wire; readonly spares: 
 const backends = new WeakMap<Network, Backend>()
 
 /** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
-const backendOf = (network: Network, remote: Actor): Backend => {
+export const backendOf = (network: Network, remote: Actor): Backend => {
   if (backends.has(network)) return backends.get(network)!
   const backend = new Backend(network)
   backends.set(network, backend)
@@ -75,6 +76,24 @@ const backendOf = (network: Network, remote: Actor): Backend => {
     return backend.close().finally(() => backend.cleanups.forEach((cleanup) => cleanup()))
   })
   return backend
+}
+
+/** Reports how the commands of an actor use the clock of a server. */
+export const clockObserver = (network: Controller, name: string, actor: Actor): ClockObserver => {
+  const warn = (message: string): void => network.warn({ kind: "realClock", target: name, message })
+  return {
+    usedClock: () => {
+      network.readClock(actor)
+      // Even a TTL that the setup has set must be able to end during a delay.
+      network.agenda.isClockRead = true
+    },
+    usedRealClock: (command) => warn(`${command} uses the real clock of ${name}, not virtual time`),
+    usedForeignKey: (key) =>
+      warn(
+        `the key ${key} of ${name} expires on the real clock, since this execution has not set its TTL; delete or ` +
+          "set the key in the setup, after world.redis",
+      ),
+  }
 }
 
 /** Makes the commands of a client calls of a remote, until the execution ends. */
@@ -106,7 +125,6 @@ export const interceptRedis = (
   const remote = remoteNamed(name)
   remote.isReal = true
   const backend = backendOf(network, remote)
-  const warn = (message: string): void => network.warn({ kind: "realClock", target: name, message })
   const target: Target = {
     network,
     remote,
@@ -117,19 +135,7 @@ export const interceptRedis = (
     spares,
     isShared: shared,
     resends: resend,
-    observerFor: (actor) => ({
-      usedClock: () => {
-        network.readClock(actor)
-        // Even a TTL that the setup has set must be able to end during a delay.
-        network.agenda.isClockRead = true
-      },
-      usedRealClock: (command) => warn(`${command} uses the real clock of ${name}, not virtual time`),
-      usedForeignKey: (key) =>
-        warn(
-          `the key ${key} of ${name} expires on the real clock, since this execution has not set its TTL; delete or ` +
-            "set the key in the setup, after world.redis",
-        ),
-    }),
+    observerFor: (actor) => clockObserver(network, name, actor),
     // A duplicate has no real connection, so it is never restored.
     adopt: (duplicate) => {
       const own = driver.clientOf(duplicate)

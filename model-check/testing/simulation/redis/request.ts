@@ -18,7 +18,7 @@ import type { Session } from "./session.ts"
 /** A command, and the promise of its caller. */
 export interface Pending {
   readonly command: Command
-  readonly result: PromiseWithResolvers<unknown>
+  readonly result: Omit<PromiseWithResolvers<unknown>, "promise">
 }
 
 /** As in TCP, no request arrives after an earlier one on the same socket was lost. */
@@ -73,8 +73,9 @@ export class Request extends Call implements Waiter {
     backend: Backend,
     channel: Channel,
     onLoss: (batch: ReadonlyArray<Pending>, error: Error) => void,
+    stack?: string,
   ) {
-    super(connection, caller)
+    super(connection, caller, stack)
     this.name = connection.remote.name
     this.#backend = backend
     this.#channel = channel
@@ -103,7 +104,7 @@ export class Request extends Call implements Waiter {
     if (isEval(command)) args[0] = this.#backend.scripts.add(String(args[0])).slice(0, 8)
     const prefix = this.#batch.push(pending) === 1 ? `${this.name}: ` : "; "
     const describe = (): string => prefix + shortened([name, ...args.map(word)].join(" "), WIDTH)
-    this.carry(name, args.map((arg) => arg.toString("latin1")), describe)
+    this.carry(name, args.map((arg) => this.comparable(arg.toString("latin1"))), describe)
   }
 
   async retry(now: number): Promise<boolean> {
@@ -117,6 +118,11 @@ export class Request extends Call implements Waiter {
     this.connection.network.touchShared()
     this.#isDisconnected = true
     if (this.#backend.waiters.has(this)) this.#finish([new Error("Connection is closed.")], false)
+  }
+
+  /** The part of an argument or a reply that must be the same in all executions. */
+  protected comparable(value: unknown): unknown {
+    return value
   }
 
   protected perform(): void {
@@ -183,7 +189,9 @@ export class Request extends Call implements Waiter {
     this.complete({
       isError: error !== undefined,
       failure: isFromServer ? error && { error } : undefined,
-      content: replies.map((reply, index) => INTROSPECTION.has(nameOf(batch[index].command)) ? null : readable(reply)),
+      content: replies.map((reply, index) =>
+        INTROSPECTION.has(nameOf(batch[index].command)) ? null : this.comparable(readable(reply))
+      ),
       describe: () => replies.slice(isTransaction ? -1 : 0).map((reply) => shown(readable(reply))).join("; "),
       deliver: () => settle(batch, replies),
     })

@@ -1,0 +1,98 @@
+/**
+ * The messages of PostgreSQL's protocol, version 3.
+ *
+ * @module
+ */
+
+/** A message without its length. The first message of a client has no type. */
+export interface Message {
+  readonly type: string
+  readonly body: Buffer
+  /** Whether the simulation has added it, so that the client must not see the response. */
+  readonly isHidden?: boolean
+}
+
+const int32 = (value: number): Buffer => Buffer.of(value >>> 24, value >>> 16, value >>> 8, value)
+
+/** A message of strings, 32-bit integers and bytes. */
+export const message = (type: string, ...parts: ReadonlyArray<string | number | Buffer>): Message => ({
+  type,
+  body: Buffer.concat(parts.map((part) => {
+    if (typeof part === "string") return Buffer.from(`${part}\0`)
+    return typeof part === "number" ? int32(part) : part
+  })),
+})
+
+/** Marks a message as the simulation's own. */
+export const hidden = (own: Message): Message => ({ ...own, isHidden: true })
+
+/** The bytes of some messages. */
+export const encode = (messages: ReadonlyArray<Message>): Buffer =>
+  Buffer.concat(messages.flatMap(({ body, type }) => [Buffer.from(type), int32(body.length + 4), body]))
+
+/** Splits a stream into messages. */
+export class Framer {
+  #rest: Buffer = Buffer.alloc(0)
+
+  split(bytes: Buffer): Array<Message> {
+    const messages: Array<Message> = []
+    for (this.#rest = Buffer.concat([this.#rest, bytes]); this.#rest.length >= 5;) {
+      // A message without a type is short, so its length starts with a zero.
+      const start = Number(this.#rest[0] !== 0)
+      const end = start + Math.max(4, this.#rest.readInt32BE(start))
+      if (end > this.#rest.length) break
+      messages.push({ type: this.#rest.toString("latin1", 0, start), body: this.#rest.subarray(start + 4, end) })
+      this.#rest = this.#rest.subarray(end)
+    }
+    return messages
+  }
+}
+
+/** Reads the fields of a message in order. */
+export class Fields {
+  rest: Buffer
+
+  constructor(body: Buffer) {
+    this.rest = body
+  }
+
+  readonly bytes = (length: number): Buffer => {
+    const bytes = this.rest.subarray(0, length)
+    this.rest = this.rest.subarray(length)
+    return bytes
+  }
+
+  readonly int16 = (): number => this.bytes(2).readUInt16BE()
+  readonly int32 = (): number => this.bytes(4).readInt32BE()
+  readonly string = (): string => this.bytes(this.rest.indexOf(0) + 1).toString().slice(0, -1)
+  readonly list = <A>(read: () => A): Array<A> => Array.from({ length: this.int16() }, read)
+
+  readonly value = (): Buffer | null => {
+    const length = this.int32()
+    return length < 0 ? null : this.bytes(length)
+  }
+}
+
+const INTEGERS = new Set([20, 21, 23])
+const TEXTS = new Set([19, 25, 114, 1042, 1043])
+
+/** A value for reports and for comparing executions. Other binary values may be generated, as timestamps are. */
+export const readable = (value: Buffer | null, type: number, format = 0): unknown => {
+  if (value === null) return null
+  if (!INTEGERS.has(type)) return format === 0 || TEXTS.has(type) ? value.toString() : `(${value.length} bytes)`
+  return Number(format === 0 ? value : BigInt.asIntN(value.length * 8, BigInt(`0x0${value.toString("hex")}`)))
+}
+
+const fieldsOf = ({ body }: Message): Array<string> => body.toString().split("\0").filter(Boolean)
+
+/** The error of an `ErrorResponse`. */
+export const errorOf = (response: Message): Error => {
+  const { C: code, M: text } = Object.fromEntries(fieldsOf(response).map((field) => [field[0], field.slice(1)]))
+  return Object.assign(new Error(text), { name: "error", code })
+}
+
+/** An `ErrorResponse` with another code and text. The simulation cancels a statement to stage a deadlock or timeout. */
+export const withError = (response: Message, error: Error): Message => {
+  const others = fieldsOf(response).filter((field) => !/^[CM]/.test(field))
+  return message("E", ...others, `C${Object(error).code}`, `M${error.message}`, "")
+}
