@@ -135,7 +135,7 @@ export const outboxService = (
       commit: due(input({ order: orders }, (state, { order }) => {
         const transaction = state.open.find((open) => isSameValue(open.order, order))
         if (transaction === undefined) return ignore
-        const open = state.open.filter((other) => other !== transaction)
+        const open = state.open.filter(({ id }) => id !== transaction.id)
         const row = tryCallback(
           "eventOf",
           () => ({ id: transaction.id, event: returnedJson("eventOf", eventOf(order)), isSent: false }),
