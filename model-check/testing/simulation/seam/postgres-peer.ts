@@ -165,7 +165,6 @@ class PostgresPeer implements Peer {
       connection: line.connection({ blocked: () => Statement.areBlocked(network, server) }),
       server,
       shared: false,
-      virtualTime: true,
       connectFaults: line.host.faults,
     }, {
       onOutcome: (outcome) => this.#link === link && this.#answer(outcome),
@@ -287,7 +286,7 @@ class PostgresPeer implements Peer {
 }
 
 /** Returns the function that accepts the connections of one execution. */
-export const postgresPeers = ({ network, remote }: Host): (line: Line) => Peer => {
+export const postgresPeers = ({ network, remote, url }: Host): (line: Line) => Peer => {
   const servers = new Map<WirePool, Server>()
   const serverOf: Shared["serverOf"] = (pool, line) =>
     getOrInsert(servers, pool, () => {
