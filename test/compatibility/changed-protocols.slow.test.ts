@@ -103,7 +103,7 @@ it.each(rowsOf("counts.jsonl"))("a checkpoint of $name resumes, twice", async ({
   const folder = copyOf(name)
   await checked(holding[name], { maxDepth: maxDepth - 1, checkpoint: { folder } })
   const { distinct, generated } = await checked(holding[name], { maxDepth, checkpoint: { folder } })
-  expect(readdirSync(folder)).not.toContain("before-0.7.0")
+  expect(readdirSync(folder)).not.toContain("before-0.11.0")
   expect({ distinct, generated }).toEqual(counts)
 })
 

@@ -10,8 +10,8 @@ import { type AnyProcess, ignore } from "./process.ts"
 
 /**
  * The options that give processes the settings of a release. An option that the program has passed keeps its value.
- * So does a chosen profile, unless `overridesProfile` is set: the process gets what that profile meant in 0.6.0, the
- * first release that had profiles.
+ * So does a chosen profile, unless `overridesProfile` is set: the process gets what that profile meant in the
+ * release, or in 0.6.0, the first one that had profiles.
  */
 export const optionsIn =
   (release: Release, overridesProfile: boolean): OptionsFor => ({ given, of, profile, rules }) => {

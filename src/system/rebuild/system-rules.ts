@@ -4,7 +4,13 @@
  * @module
  */
 import { Array } from "effect"
-import { type Correction, type EarlierSettings, type ProcessRules, RELEASES } from "../../model/shipped-rules.ts"
+import {
+  type Correction,
+  type EarlierSettings,
+  hadDefaultProfiles,
+  type ProcessRules,
+  RELEASES,
+} from "../../model/shipped-rules.ts"
 import type { Processes } from "../blueprint.ts"
 import { earlierProcess, isUnchanged, optionsIn } from "../process/earlier-process.ts"
 import { type CorrectedStep, CORRECTIONS, type Feature } from "../rules/corrections.ts"
@@ -58,7 +64,7 @@ export const earlierProcessesOf = (processes: Processes): ReadonlyArray<EarlierP
   const settings = settingsIn(processes)
   const seen = new Set([JSON.stringify(settings.map(() => undefined))])
   return [false, true].flatMap((overridesProfile) =>
-    RELEASES.flatMap((release) => {
+    RELEASES.filter((release) => !overridesProfile || hadDefaultProfiles(release)).flatMap((release) => {
       const optionsFor = optionsIn(release, overridesProfile)
       const key = JSON.stringify(settings.map(optionsFor))
       if (seen.has(key)) return []
