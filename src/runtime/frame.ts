@@ -25,6 +25,8 @@ export const invalidName = (name: unknown): string | undefined => {
     : `the name of an instance, ${JSON.stringify(name)}, has half of a surrogate pair; do not cut it inside a character`
 }
 
+const Probe = Schema.Tuple([Count, Count])
+
 const Frame = Schema.Union([
   Schema.TaggedStruct("Message", {
     instance: Schema.String,
@@ -32,6 +34,8 @@ const Frame = Schema.Union([
     number: Count,
     /** All earlier messages were acknowledged, even if the receiver has since lost that record. */
     since: Count,
+    /** The messages between that one and this were superseded. */
+    follows: Schema.optionalKey(Count),
     message: Schema.Unknown,
     stamp: Schema.optionalKey(Stamp),
   }),
@@ -40,6 +44,10 @@ const Frame = Schema.Union([
     epoch: Count,
     number: Count,
     of: Schema.optionalKey(Count),
+    /** Requests an `echo`. Such a frame has the epoch 0, so releases up to 0.10.0 ignore it. */
+    probe: Schema.optionalKey(Probe),
+    /** The probe that this answers, or `null`. Releases up to 0.10.0 omit it. */
+    echo: Schema.optionalKey(Schema.NullOr(Probe)),
     stamp: Schema.optionalKey(Stamp),
   }),
   /** The answer to a frame whose stamp was rejected. It concerns only that `run`. */

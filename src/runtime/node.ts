@@ -17,6 +17,7 @@ import { rulesOf } from "../system/rebuild/system-rules.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { type Callbacks, callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
+import { monitoredBy } from "./detector.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
 import type { Stamp } from "./incarnation.ts"
 import { Instances } from "./instances.ts"
@@ -142,7 +143,7 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     maxInstances,
     tolerance,
     journal,
-    channels: new Channels(definition, name, journal, transport, yield* notesOf("taken"), stamps),
+    channels: new Channels(definition, name, journal, transport, yield* notesOf("taken"), stamps, isTraced),
     ended: new Set((yield* notesOf("ended")).map(([instance]) => instance)),
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
@@ -150,7 +151,8 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   }
   const callbacks = yield* callbacksOf(name)
   const alarms = yield* FiberMap.make<string>()
-  const world = worldOf(parts, () => instances, { alarms, callbacks, clock, environment, timing })
+  const monitored = monitoredBy(definition, runnable, peers)
+  const world = worldOf(parts, () => instances, { alarms, callbacks, clock, environment, monitored, timing })
   const instances: Instances = yield* attempt<InvalidDefinition>()(() =>
     new Instances(definition, name, environment.inputs, world)
   )
