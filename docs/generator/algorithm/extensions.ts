@@ -103,6 +103,7 @@ const MULTI_PAXOS: ReadonlyArray<Extension> = [
     title: "Acknowledged heartbeats",
     about: "A leader retransmits only what a peer reports missing, and only once per round trip.",
     members: [
+      "heartbeats.ts",
       "Heartbeat",
       "HeartbeatAck",
       "leader.ts:Chosen",

@@ -5,7 +5,6 @@
  */
 import type { MachineRole } from "../../system/composition/role.ts"
 import { fitting } from "../../system/process/message-size.ts"
-import { ignore } from "../../system/process/process.ts"
 import type { SlotVote } from "./message.ts"
 import { server, type State } from "./state.ts"
 
@@ -24,12 +23,10 @@ export const withVotes = (votes: ReadonlyArray<SlotVote>, more: ReadonlyArray<Sl
 /**
  * The acceptor role of a server.
  *
- * @param sendsNacks - whether it sends a nack to a leader whose ballot is too low.
  * @param batchBytes - the size limit of the votes in one message.
  */
-export const acceptor = (sendsNacks: boolean, batchBytes: number): MachineRole<typeof server> => {
-  const nack = (state: State, from: string) =>
-    sendsNacks ? next(state, send(from, { _tag: "Preempted", ballot: state.promised })) : ignore
+export const acceptor = (batchBytes: number): MachineRole<typeof server> => {
+  const nack = (state: State, from: string) => next(state, send(from, { _tag: "Preempted", ballot: state.promised }))
 
   return {
     receive: {

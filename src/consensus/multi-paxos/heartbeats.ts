@@ -2,9 +2,8 @@
  * The heartbeats of Multi-Paxos, which the papers leave out. They keep followers from starting an election, and
  * retransmit whatever may have been lost.
  *
- * A plain heartbeat repeats everything to every peer. An *acknowledged* heartbeat sends a subset of the same messages,
- * and only to the peers that respond. Its cost does not grow with the log, and a server that can send but not receive
- * delays no election.
+ * Heartbeats are *acknowledged*: only a peer that responds gets a keep-alive, and the entries that it lacks. Their cost
+ * therefore does not grow with the log, and a server that can send but not receive delays no election.
  *
  * On a slow link, many heartbeats queue behind one batch. If each acknowledgement caused a retransmission, the queue
  * would grow faster than it drains. *Paced* retransmission prevents this congestion collapse, as the alternating bit
@@ -20,13 +19,13 @@ import { ignore } from "../../system/process/process.ts"
 import type { LogMessage, Mark } from "./message.ts"
 import { type Commands, server, type State } from "./state.ts"
 
-const { broadcast, next, send, setTimer } = server
+const { next, send, setTimer } = server
 
 /** A leader or a candidate. */
 type Sender = Exclude<State["role"], { readonly _tag: "Follower" }>
 
 /** The latest `Prepare` to a peer. */
-const prepareFor = (role: Sender, peer: string): typeof LogMessage.cases.Prepare.Type => {
+export const prepareFor = (role: Sender, peer: string): typeof LogMessage.cases.Prepare.Type => {
   const resumed = role._tag === "Candidate" ? role.reportedBelow?.[peer] : undefined
   return { _tag: "Prepare", ballot: role.ballot, slot: resumed ?? role.slot }
 }
@@ -46,10 +45,8 @@ const flip = ({ flipped: before = [], ...role }: Sender, peer: string): Sender =
 }
 
 /** The rules for sending and acknowledging heartbeats. */
-export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, isPaced, peers }: {
+export const heartbeats = ({ batchBytes, peers }: {
   readonly peers: ReadonlyArray<string>
-  readonly acknowledgedHeartbeats: boolean
-  readonly isPaced: boolean
   readonly batchBytes: number
 }): MachineRole<typeof server> => {
   /** A batch of the proposals and a batch of the chosen entries that a peer lacked when it received a heartbeat. */
@@ -72,32 +69,14 @@ export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, isPaced, peers 
 
   return {
     timers: {
-      /**
-       * As a leader or candidate, broadcast `Prepare`, and set the timer again. As the leader, also broadcast every
-       * open `Accept`, and `Chosen` for the whole log.
-       *
-       * @extension acknowledged-heartbeats - Broadcast only `Heartbeat` instead.
-       */
+      /** As a leader or candidate, broadcast `Heartbeat`, and set the timer again. */
       heartbeat: (state) => {
         const { log, role } = state
         if (role._tag === "Follower") return ignore
-        if (acknowledgedHeartbeats) {
-          return next(
-            state,
-            setTimer("heartbeat"),
-            peers.map((peer) =>
-              send(peer, { _tag: "Heartbeat", chosen: log.length, ...isPaced && { mark: markFor(role, peer) } })
-            ),
-          )
-        }
-        const { ballot } = role
-        const repeated = [setTimer("heartbeat"), ...peers.map((peer) => send(peer, prepareFor(role, peer)))]
-        if (role._tag === "Candidate") return next(state, repeated)
         return next(
           state,
-          repeated,
-          role.proposals.flatMap(({ entry, slot }) => broadcast(peers, { _tag: "Accept", ballot, slot, entry })),
-          log.flatMap((entry, slot) => broadcast(peers, { _tag: "Chosen", slot, entry })),
+          setTimer("heartbeat"),
+          peers.map((peer) => send(peer, { _tag: "Heartbeat", chosen: log.length, mark: markFor(role, peer) })),
         )
       },
     },
@@ -121,6 +100,7 @@ export const heartbeats = ({ acknowledgedHeartbeats, batchBytes, isPaced, peers 
         const { role } = state
         if (role._tag === "Follower") return ignore
         const prepare = prepareFor(role, from)
+        // A peer of an earlier release echoes no mark.
         if (ack.mark === undefined) return next(state, send(from, prepare), lostEntries(state, from, ack))
         const keepAlive = send(from, { ...prepare, keepAlive: true })
         // The heartbeat preceded the last retransmission, which may still be in flight.

@@ -20,16 +20,12 @@ import { server, type State, type Step } from "./state.ts"
 const { broadcast, cancelTimer, next, send, setTimer } = server
 
 /** The follower, candidate and leader roles of a server. */
-export const leader = ({ isPaced, keepsBallot, object, quorums, rounds, self }: {
+export const leader = ({ object, quorums, rounds, self }: {
   readonly self: string
   readonly quorums: QuorumSystem
   readonly object: SequentialObject<any, any, any>
   /** The maximum number of candidacies. */
   readonly rounds: number
-  /** Whether a candidate keeps its ballot until it is preempted. */
-  readonly keepsBallot: boolean
-  /** Whether retransmission is paced. */
-  readonly isPaced: boolean
 }): MachineRole<typeof server> => {
   const peers = quorums.members.filter((name) => name !== self)
 
@@ -100,11 +96,8 @@ export const leader = ({ isPaced, keepsBallot, object, quorums, rounds, self }: 
     receive: {
       Prepare: followIfCurrent,
       Accept: followIfCurrent,
-      /**
-       * As a follower with paced retransmission, reset the timer `election`. On a slow link, the leader's keep-alives
-       * queue behind these entries.
-       */
-      Chosen: (state) => isPaced && state.role._tag === "Follower" ? resetElectionTimer(state) : ignore,
+      /** As a follower, reset the timer `election`. On a slow link, the leader's keep-alives queue behind these entries. */
+      Chosen: (state) => state.role._tag === "Follower" ? resetElectionTimer(state) : ignore,
       /** As a leader or candidate, if `ballot > promised`, set `promised` to it, and become a follower. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
@@ -173,13 +166,11 @@ export const leader = ({ isPaced, keepsBallot, object, quorums, rounds, self }: 
     timers: {
       /**
        * Become the candidate of this server's lowest ballot above `promised`, promise it, broadcast `Prepare`, and set
-       * both timers.
-       *
-       * @extension acknowledged-heartbeats - If servers send nacks, a candidate only resets this timer.
+       * both timers. A server that is a candidate already keeps its ballot, and only resets this timer.
        */
       election: (state) => {
         // A candidate that cannot receive would otherwise preempt the leader on every timeout.
-        if (keepsBallot && state.role._tag === "Candidate") return resetElectionTimer(state)
+        if (state.role._tag === "Candidate") return resetElectionTimer(state)
         const rank = quorums.members.indexOf(self)
         // The lowest of its own ballots that exceeds its promise.
         const round = Math.ceil((state.promised + 1 - rank) / quorums.members.length)
