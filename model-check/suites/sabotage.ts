@@ -215,6 +215,14 @@ export const afterEachStep = (then: (state: any) => Reaction<any>) => (process: 
   return changed(process, { receive: andAfterIt, timers: andAfterIt, inputs: andAfterIt })
 }
 
+/** A process whose predecessor of the same name has left a message in flight, and so will get the response to it. */
+export const afterPredecessorSent = (
+  to: string,
+  message: { readonly _tag: string; readonly [field: string]: unknown },
+): Change => ({
+  start: (original) => andThen(original(), (state) => next(state, send(to, message))),
+})
+
 /** A process that may hold its lock forever. */
 export const neverReleasing = (process: AnyProcess): AnyProcess => ({
   ...process,

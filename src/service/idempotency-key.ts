@@ -24,6 +24,8 @@
  * | it stores the key in the same transaction as the effect | a crash between the two repeats the effect | `sabotage-key-forgotten` |
  * | it compares the request with the stored one | a client receives the confirmation of a different order | `sabotage-not-compared` |
  * | keys are scoped to the client | a client receives another client's result | `sabotage-keys-not-scoped` |
+ * | a client ignores responses for other keys | after a restart, it takes the result of its previous order | `sabotage-any-key-accepted` |
+ * | a new request does not restart the work on an earlier one | under steady load, nothing completes | `sabotage-work-postponed` |
  * | a crash releases the claim, like a session-level lock | the key stays in progress forever | `sabotage-claim-outlives-crash` |
  * | an operation that throws gets a result too, `OperationFailed` | its client retries forever | `sabotage-failure-unanswered` |
  * | a key lives at least {@link minKeyLifetime} | it expires before the last retry, which takes effect again | `forgotten-too-soon` |
@@ -50,7 +52,7 @@ import type { SequentialObject } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { withCurrentNames } from "../model/validation/renamed-options.ts"
 import { groupBy } from "../model/validation/runtime-support.ts"
-import { encode } from "../model/values/encoding.ts"
+import { encode, isSameValue } from "../model/values/encoding.ts"
 import { names, range } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
@@ -61,6 +63,8 @@ import { backOff } from "../system/process/back-off.ts"
 import { andThen, type Context, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { type Ticks, wholeTicks } from "../system/process/ticks.ts"
+import { withSettings } from "../system/process/with-settings.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
 import { system } from "../system/system.ts"
 import { isPerClient, type KeyScope } from "./key-scope.ts"
 
@@ -212,13 +216,13 @@ export const keyedService = (
     )
   }
 
-  return process({
+  const handlers = process({
     initial: { object: object.initial, done: [], working: [] },
     receive: {
       /**
        * Look the key up in `working` and the unexpired part of `done`, by default per client. If it is new, claim it
-       * and set `work`; with `immediate`, execute immediately. If it belongs to another request, respond `KeyReused`.
-       * Otherwise respond `Completed` with the stored result, or `InProgress`.
+       * and, if idle, set `work`; with `immediate`, execute immediately. If it belongs to another request, respond
+       * `KeyReused`. Otherwise respond `Completed` with the stored result, or `InProgress`.
        */
       KeyedRequest: (state, { key, request }, context) => {
         const { from } = context
@@ -229,9 +233,9 @@ export const keyedService = (
           const claim = { key, request, client: from }
           return immediate
             ? perform(state, claim, context)
-            : next({ ...state, working: [...state.working, claim] }, setTimer("work"))
+            : next({ ...state, working: [...state.working, claim] }, state.working.length === 0 ? setTimer("work") : [])
         }
-        if (encode(known.request) !== encode(request)) return next(state, send(from, { _tag: "KeyReused", key }))
+        if (!isSameValue(known.request, request)) return next(state, send(from, { _tag: "KeyReused", key }))
         return next(
           state,
           send(
@@ -257,6 +261,7 @@ export const keyedService = (
     },
     observed: ["object"],
   })
+  return immediate ? handlers : withSettings(handlers, resolveSettings("keyedService"))
 }
 
 const client = machine({
@@ -337,13 +342,13 @@ export const keyedClient = (
       attempt < maxAttempts ? setTimer("retry", wait(attempt)) : [],
     )
   }
-  /** Unless it has a final response, store this one. Any but `InProgress` is final, and cancels `retry`. */
+  /** Store a response for its key, unless it has a final one. Any but `InProgress` is final, and cancels `retry`. */
   const onResponse = (state: State, answer: KeyedAnswer) => {
-    if (isAnswered(state)) return ignore
+    if (isAnswered(state) || answer.key !== key) return ignore
     const updated = { ...state, answer }
     return next(updated, isAnswered(updated) ? cancelTimer("retry") : [])
   }
-  return process({
+  const handlers = process({
     initial: { attempts: 0, answer: null },
     start: sendRequest,
     receive: { Completed: onResponse, InProgress: onResponse, KeyReused: onResponse },
@@ -351,6 +356,7 @@ export const keyedClient = (
     exhausted: (state) => !isAnswered(state) && state.attempts >= maxAttempts,
     observed: ["answer"],
   })
+  return withSettings(handlers, resolveSettings("keyedClient"))
 }
 
 /**

@@ -16,6 +16,7 @@
  * |---|---|---|
  * | the orchestrator's log is durable | after a crash, the saga stays partly executed | `sabotage-log-forgotten` |
  * | the orchestrator retries | after one lost message, the saga stays partly executed | `sabotage-asks-once` |
+ * | the orchestrator ignores responses for other sagas | it takes a step of its predecessor's saga for its own | `sabotage-any-saga-accepted` |
  * | every executed step is compensated | the saga is reported as undone, but a step remains in effect | `sabotage-never-undone` |
  * | compensations are idempotent | the customer is refunded twice | `sabotage-undone-twice` |
  * | a service records a compensation even if its step never ran | the compensation overtakes its step, which then runs; Seata calls this [*hanging*](https://seata.apache.org/docs/user/mode/saga/) | `sabotage-hanging` |
@@ -136,12 +137,13 @@ export const sagaOrchestrator = (definition: {
     next(state, deadline !== undefined && canAbort(state) ? setTimer("deadline", deadline) : [])
   const forwards = (at: number) => proceed(at < steps.length ? { phase: "doing", at } : { phase: "done", at })
   const backwards = (at: number) => proceed(at >= 0 ? { phase: "undoing", at } : { phase: "undone", at })
-  const isAt = ({ at }: State, name: string): boolean => steps[at]?.name === name
+  type Response = { readonly saga: string; readonly step: string }
+  const isAt = ({ at }: State, response: Response): boolean =>
+    response.saga === saga && steps[at]?.name === response.step
   /** If this is the current step, log the previous one and send its `UndoStep`; after the first, report *undone*. */
-  const back = (state: State, { step }: { readonly step: string }) =>
-    isAt(state, step) ? backwards(state.at - 1) : ignore
+  const back = (state: State, response: Response) => isAt(state, response) ? backwards(state.at - 1) : ignore
 
-  return process({
+  const handlers = process({
     initial: { phase: "idle", at: -1 },
     /** Resume from the log: repeat the current request, or report the outcome. Set `deadline` if it can still abort. */
     start: (state) => andThen(proceed(state), setDeadline),
@@ -153,10 +155,10 @@ export const sagaOrchestrator = (definition: {
     },
     receive: {
       /**
-       * If `doing` this step, log the next one and send its `DoStep`; after the last, report *done*. Cancel `deadline`
-       * on reaching a step without a compensation.
+       * If `doing` this step of this saga, log the next one and send its `DoStep`; after the last, report *done*.
+       * Cancel `deadline` on reaching a step without a compensation.
        */
-      StepDone: (state, { step }) => state.phase === "doing" && isAt(state, step) ? forwards(state.at + 1) : ignore,
+      StepDone: (state, response) => state.phase === "doing" && isAt(state, response) ? forwards(state.at + 1) : ignore,
       StepRefused: back,
       StepUndone: back,
     },
@@ -168,6 +170,7 @@ export const sagaOrchestrator = (definition: {
       deadline: ({ at }) => backwards(at),
     },
   })
+  return withSettings(handlers, resolveSettings("sagaOrchestrator"))
 }
 
 const participant = machine({ durable: participantLog, messages: SagaMessage })

@@ -14,12 +14,14 @@ import {
   fifo,
   ignore,
   isQuiet,
+  system,
   timersWhen,
   unordered,
 } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
 import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { afterPredecessorSent, withBug } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import {
   accepted,
@@ -43,16 +45,26 @@ interface Scenario extends Timing, ShopVariant {
   readonly clock?: Clock
   /** Whether the orchestrator may abort at a deadline. */
   readonly deadline?: boolean
+  /** Whether the process `order1` ran another saga before, whose last request is still in flight. */
+  readonly hadEarlierSaga?: boolean
 }
 
-const shop = (constants: OrderConstants, scenario: Scenario) =>
-  saga({
+const earlierSaga = {
+  target: "order1",
+  change: afterPredecessorSent("payment", { _tag: "DoStep", saga: "order0", step: "charge" }),
+}
+
+const shop = (constants: OrderConstants, scenario: Scenario) => {
+  const made = saga({
     ...shopOf(constants, scenario),
     ...scenario.deadline === true && { deadline: 10 },
     clock: scenario.clock,
     network: scenario.network ?? unordered({ duplication: "unbounded" }),
     faults: scenario.faults ?? {},
   })
+  if (!scenario.hadEarlierSaga) return made
+  return system({ ...made.definition, processes: withBug(made.definition.processes, earlierSaga) })
+}
 
 type PropertySet = PropertySource<ReturnType<typeof shop>, OrderConstants, Scenario>
 
@@ -144,6 +156,11 @@ export const sagaSuite: Suite = suite({
     ),
     holds("step-throws", rejectedEarly, modelWith({ throws: true }, safety, ends)),
     holds("deadline-fifo", rejectedEarly, modelWith(waitsOnFifo, safety, ends)),
+    holds("next-saga", accepted, modelWith({ hadEarlierSaga: true }, safety, ends)),
+    // The orchestrator takes the response for another saga's step of the same name for its own.
+    broken("sabotage-any-saga-accepted", accepted, "whole", 7, "order", {
+      receive: (original, state, response) => original(state, { ...response, saga: "order1" }),
+    }, { hadEarlierSaga: true }),
     // An exception in a step drops its request, as the runtime does for any handler that throws.
     broken(
       "sabotage-exception-drops-request",

@@ -119,7 +119,9 @@ export const sagaSteps = (steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaSte
  * @throws {@link InvalidSaga} when two have the same name.
  */
 export const ownSteps = (self: string, steps: ReadonlyArray<SagaStep>): ReadonlyArray<SagaStep> => {
-  const own = [...new Set(steps.filter(({ service }) => service === self))]
+  const own = steps.filter(({ service }) => service === self).filter((step, at, all) =>
+    !all.slice(0, at).includes(step)
+  )
   validateStepNames(own)
   return own
 }

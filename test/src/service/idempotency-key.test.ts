@@ -44,6 +44,22 @@ describe("requests with an idempotency key", () => {
     expect(run.timers).toEqual(new Set())
   })
 
+  it.each(["Completed", "InProgress", "KeyReused"])("ignore %s for another key", (_tag) => {
+    const message = { _tag, key: "earlier", result: null }
+    expect(asking(order("k", "a")).dispatch("c1", { _tag: "Message", message }, "service")).toBe(false)
+  })
+
+  it("do not postpone the work on an earlier request", () => {
+    const run = asking(order("k", "a"), order("l", "b"))
+    run.deliver(({ from }) => from === "c2")
+    run.timeout("c2", "retry")
+    run.after.clear()
+    run.deliver()
+    expect(run.after.has("service: work")).toBe(false)
+    while (run.timeout("service", "work")) run.deliverAll()
+    expect(answers(run, "c1", "c2")).toEqual(["Completed", "Completed"])
+  })
+
   it("are scoped to the client by default", () => {
     const run = asking(order("k", "a"), order("k", "a"), order("k", "b"))
     run.deliverAll()

@@ -46,3 +46,18 @@ it("a circuit breaker forwards a rejection by the next proxy, and counts it as a
   expect(run.inTransit.at(-1)).toMatchObject({ to: "c1", message: { _tag: "Refused" } })
   expect(run.states.get("proxy").circuit).toBe("open")
 })
+
+it.each([
+  ["keeps running for a further call", "Call", 4, false],
+  ["keeps running for a duplicate", "Call", 3, false],
+  ["keeps running if that call fails", "Failed", 1, false],
+  ["starts again if that call is answered", "Answer", 1, true],
+])("a circuit breaker's timer for a replaced call %s", (_, _tag, id, isSetAgain) => {
+  const run = receiving(circuitBreaker(proxy), ["Call", 1], ["Call", 2], ["Call", 3])
+  run.after.clear()
+  const message = { _tag, caller: "c1", id, request: null, result: null }
+  run.dispatch("proxy", { _tag: "Message", message })
+  expect(run.after.has("proxy: call-c1")).toBe(isSetAgain)
+  run.timeout("proxy", "call-c1")
+  expect(run.states.get("proxy")).toEqual({ circuit: "open", failures: 0, underWay: {} })
+})

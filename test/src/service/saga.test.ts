@@ -41,6 +41,13 @@ describe("a saga", () => {
     expect(begin()).toBe(false)
   })
 
+  it.each(["StepDone", "StepRefused", "StepUndone"])("ignores %s of another saga's step of the same name", (_tag) => {
+    const { begin, run } = shop({ stock: 1, payment: 1, van: 1 })
+    begin()
+    const responses = ["order0", "order1"].map((saga) => ({ _tag, saga, step: "take" }))
+    expect(responses.map((message) => run.dispatch("order1", { _tag: "Message", message }))).toEqual([false, true])
+  })
+
   it("compensates the steps before a rejected one in reverse order", () => {
     const { begin, kept, run } = shop({ stock: 1, payment: 1, van: 0 })
     begin()
