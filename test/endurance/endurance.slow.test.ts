@@ -1,0 +1,42 @@
+import { expect, it } from "vitest"
+import { declaredMatrices } from "../fault-matrix/protocols.ts"
+import { agreement } from "./protocols/agreement.ts"
+import { locks } from "./protocols/locks.ts"
+import { replication } from "./protocols/replication.ts"
+import { services } from "./protocols/services.ts"
+import { scenariosOf } from "./scenarios.ts"
+import { Trial } from "./trial.ts"
+
+const protocols = [...agreement, ...locks, ...replication, ...services]
+
+const NOT_DEPLOYABLE = {
+  "commit/three-phase-commit": "It is safe only with a fail-stop detector, which the runtime rejects.",
+  "lock/database-lock": "It needs a network of connections, which the runtime rejects.",
+  "lock/queue-lock": "It needs a network of connections, which the runtime rejects.",
+  "lock/replicated-lock": "It makes progress only with an accurate detector, which the runtime rejects.",
+}
+
+// Every protocol with processes must have a fault matrix. The tutorials' protocols are flawed on purpose.
+it("has a row for every protocol that can be deployed", async () => {
+  const suites = (await declaredMatrices((suite) => !suite.startsWith("tutorials/"))).map(({ suite }) => suite)
+  const listed = [...new Set(protocols.map(({ suite }) => suite)), ...Object.keys(NOT_DEPLOYABLE)]
+  expect(listed.toSorted()).toEqual(suites.toSorted())
+})
+
+it.each(protocols.map((protocol) => [[protocol.suite, protocol.variant ?? []].flat().join(", "), protocol] as const))(
+  "%s survives load and outages",
+  (_, protocol) => {
+    const { assumptions = [] } = protocol
+    const failures = [...scenariosOf(protocol)].flatMap(([scenario, play]) => {
+      const trial = new Trial(protocol)
+      play(trial)
+      trial.finish()
+      return Array.from(trial.failures, ([check, detail]) => ({
+        text: `${scenario}: ${check}: ${detail}`,
+        excuse: assumptions.find(({ brokenBy, forfeits }) => brokenBy.test(scenario) && forfeits.includes(check)),
+      }))
+    })
+    expect(failures.filter(({ excuse }) => excuse === undefined).map(({ text }) => text)).toEqual([])
+    expect(assumptions.filter((one) => !failures.some(({ excuse }) => excuse === one))).toEqual([])
+  },
+)
