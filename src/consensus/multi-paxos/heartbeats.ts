@@ -45,7 +45,9 @@ const flip = ({ flipped: before = [], ...role }: Sender, peer: string): Sender =
 }
 
 /** The rules for sending and acknowledging heartbeats. */
-export const heartbeats = ({ batchBytes, peers }: {
+export const heartbeats = ({ batchBytes, peers, rounds }: {
+  /** The maximum number of candidacies. */
+  readonly rounds: number
   readonly peers: ReadonlyArray<string>
   readonly batchBytes: number
 }): MachineRole<typeof server> => {
@@ -83,9 +85,12 @@ export const heartbeats = ({ batchBytes, peers }: {
     receive: {
       /**
        * Reply `HeartbeatAck` with the `mark`, and the slots below `chosen` that `log` lacks. Leave the timer `election`
-       * running.
+       * running. If this server can become a candidate, ignore a sender that lacks more than one batch of `log`.
        */
       Heartbeat: (state, { chosen, mark }, { from }) => {
+        // As the leader, the sender would propose all these entries again, and every request would wait for that.
+        const missed = state.log.slice(chosen)
+        if (state.begun < rounds && fitting(missed, batchBytes).length < missed.length) return ignore
         const start = state.log.length
         const missing = start < chosen && { missing: { start, end: chosen } }
         return next(state, send(from, { _tag: "HeartbeatAck", ...missing, ...mark && { mark } }))

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest"
 import { counter } from "../../../spec/consensus/multi-paxos.ts"
 import { majority, multiPaxos } from "../../../src/consensus/index.ts"
-import { names, range, unordered } from "../../../src/index.ts"
+import { type Budget, names, range, unordered } from "../../../src/index.ts"
 import { type Packet, VirtualCluster } from "../../support/virtual-cluster.ts"
 
 const SERVERS: ReadonlyArray<string> = names("s", 3)
@@ -11,12 +11,13 @@ const OPERATION = "x".repeat(20_000)
 const BYTES_PER_TICK = 125
 
 /** A cluster that s1 leads. */
-const started = (isLost: (packet: Packet) => boolean = () => false) => {
+const started = (isLost: (packet: Packet) => boolean = () => false, roundsOfS2: Budget = "unbounded") => {
   const system = multiPaxos({
+    profile: "full",
     object: counter,
     operations: [OPERATION],
     quorums: majority(SERVERS),
-    rounds: SERVERS.map(() => "unbounded"),
+    rounds: ["unbounded", roundsOfS2, "unbounded"],
     requests: CLIENTS.map(() => "unbounded"),
     batchBytes: 25_000,
     network: unordered(),
@@ -75,7 +76,8 @@ describe("Multi-Paxos on links of limited bandwidth", () => {
 
   it.each([0, 3])("sends a lagging candidate each vote once, and again after each of %i losses", (losses) => {
     let toLose = losses
-    const { cluster, copies, write } = started(({ message }) => message._tag === "PartialPromise" && toLose-- > 0)
+    // s2 leads only once, so it must help s1.
+    const { cluster, copies, write } = started(({ message }) => message._tag === "PartialPromise" && toLose-- > 0, 1)
     cluster.crash("s1")
     write(6)
     copies("s2", "s1")
@@ -85,6 +87,17 @@ describe("Multi-Paxos on links of limited bandwidth", () => {
     cluster.run(6_000)
     const { log, role } = cluster.state("s1")
     expect([role._tag, log.length, copies("s2", "s1")]).toEqual(["Leader", 6, 6 + losses])
+  })
+
+  it("does not elect a follower that returns from isolation, and catches it up", () => {
+    let isIsolated = true
+    const { cluster, write } = started(({ from, to }) => isIsolated && [from, to].includes("s3"))
+    write(6)
+    expect(cluster.state("s3").role._tag).toBe("Candidate")
+    isIsolated = false
+    expect(cluster.run(6_000, () => cluster.state("s3").role._tag === "Leader")).toBe(false)
+    write(1)
+    expect(cluster.state("s3").log).toHaveLength(7)
   })
 
   it("does not send an idle leader the votes that its election did not need", () => {

@@ -4,13 +4,20 @@
  * @module
  */
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
-import { ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/replication/step-rules.ts"
+import {
+  receivedIn,
+  ruleInvariants,
+  type Rules,
+  ruleViolations,
+  sentIn,
+} from "../../../../spec/replication/step-rules.ts"
 import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "../../../../src/consensus/index.ts"
 import { type StateOf, system } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import { holds, violated } from "../../../suite-definition/suite.ts"
 import { omitting } from "../../configuration-rows.ts"
 import { countingOnRepeats } from "../../repeats.ts"
+import { restricted } from "../../restriction.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
 import { always, base, type constants, definitionOf, deployed, leaderProgress, leadersApart } from "./service.ts"
 
@@ -23,6 +30,12 @@ const rules: Rules<StateOf<ReturnType<typeof multiPaxosServer>>> = {
     step.event._tag !== "Timer" || step.before.role._tag === "Follower" ||
     sentIn<Message>(step).every(({ _tag }) => _tag === "Heartbeat"),
   promisesFit: (step) => sentIn<Message>(step).every((message) => !("votes" in message) || message.votes.length <= 1),
+  // The acknowledgement is all that a candidate needs to repeat a lost `Prepare`. Here, a batch has one entry.
+  laggingCandidateYields: (step) => {
+    const { before: { begun, log } } = step
+    const message = receivedIn<Message>(step)
+    return message?._tag !== "Heartbeat" || log.length - message.chosen <= 1 || begun === returning.candidacies
+  },
 }
 
 const modelOf = (options: Options, rule: string, bug?: Sabotage) => (given: ConstantsOf<typeof constants>) => {
@@ -44,8 +57,19 @@ const modelOf = (options: Options, rule: string, bug?: Sabotage) => (given: Cons
 /** Redelivered acknowledgements would flip the bit of pacing forever, so a blocked run would have no terminal state. */
 const acknowledged = (bug?: Sabotage) => modelOf({ pacedRetransmission: false }, "deafServerYields", bug)
 const batched = (bug?: Sabotage) => modelOf({ batchBytes: 1 }, "promisesFit", bug)
+const yielding = (bug?: Sabotage) => (given: ConstantsOf<typeof constants>) =>
+  restricted(
+    "s2 runs once, after two entries and before any heartbeat; its Prepare is lost, and Chosen until s1 runs again",
+    (_, { state: { s1, s2 } }: any, { envelope, timer }) => {
+      if (timer?.process === "s2" && timer.timer === "election") return s2.begun === 0 && s1.log.length === 2
+      if (envelope?.message._tag === "Chosen") return s1.begun === 2
+      if (envelope?.message._tag === "Prepare") return envelope.from === "s1"
+      return timer?.timer !== "heartbeat" || s2.begun > 0
+    },
+  )(modelOf({ batchBytes: 1, pacedRetransmission: false }, "laggingCandidateYields", bug)(given))
 
 const retrying = { ...deployed, servers: 2, candidacies: 2 }
+const returning = { ...retrying, leaders: 2, requests: 2 }
 const lagging = { ...base, servers: 2, leaders: 2, requests: 2 }
 /** With a third server, entries are chosen without the next leader's vote. */
 const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as const
@@ -57,6 +81,24 @@ export const flowControl = [
   holds("promise-in-batches", lagging, batched()),
   holds("promise-in-batches-3", outvoted, leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed"))),
   holds("acknowledged-ballots", { ...deployed, leaders: 2, requests: 0 }, acknowledged()),
+  holds("lagging-candidate", returning, yielding()),
+  // A server acknowledges every heartbeat, so a candidate takes over however far it lags.
+  violated(
+    "sabotage-lagging-candidate-acknowledged",
+    returning,
+    yielding({
+      target: "s",
+      property: "laggingCandidateYields",
+      change: {
+        receive: {
+          Heartbeat: (original, state, message) =>
+            original(state, { ...message, chosen: Math.max(message.chosen, state.log.length) }),
+        },
+      },
+    }),
+    "laggingCandidateYields",
+    15,
+  ),
   violated(
     "sabotage-heartbeats-unacknowledged",
     { ...retrying, acknowledgedHeartbeats: false },
