@@ -66,6 +66,7 @@ import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { system } from "../system/system.ts"
 import { TransactionOutcome } from "./decision.ts"
 import { announcement, commitmentMessages } from "./message.ts"
@@ -142,7 +143,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
       broadcast(participants, { _tag: "Abort" }),
       reply("aborted"),
     )
-  return process({
+  const rules = process({
     initial: { committed: false, aborted: false, awaited: participants },
     /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) =>
@@ -171,6 +172,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
     /** If `committed` is logged, send `Commit` to all participants and reply again. Otherwise abort, as for `No`. */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
+  return withSubjects(rules, byTag)
 }
 
 /**
@@ -211,7 +213,7 @@ export const twoPhaseParticipant = (
     voteNo: [send(coordinator, { _tag: "No" })],
     requestDecision: broadcast([coordinator, ...peers], { _tag: "DecisionRequest" }),
   })
-  return process({
+  const rules = process({
     ...behaviour,
     receive: {
       ...receive,
@@ -226,6 +228,7 @@ export const twoPhaseParticipant = (
       },
     },
   })
+  return withSubjects(rules, byTag)
 }
 
 /** The processes of `twoPhaseCommit`. Its proof uses the same function, with an unknown number of names. */

@@ -66,6 +66,7 @@ import { atMost, type Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore, type Next } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { withSettings } from "../system/process/with-settings.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
 import { system } from "../system/system.ts"
@@ -216,7 +217,7 @@ export const paxosAcceptor = (definition: {
     },
     observed: ["promised"],
   })
-  return withSettings(accepting, resolveSettings("paxosAcceptor", { sendsNacks }))
+  return withSettings(withSubjects(accepting, byTag), resolveSettings("paxosAcceptor", { sendsNacks }))
 }
 
 /**
@@ -271,7 +272,7 @@ export const paxosProposer = (definition: {
     )
   }
 
-  return process({
+  const rules = process({
     initial: { begun: 0, highest: -1, decided: null, phase: { _tag: "Idle" } },
     start: startBallot,
     receive: {
@@ -335,6 +336,7 @@ export const paxosProposer = (definition: {
     exhausted: ({ begun, decided }) => decided === null && begun === maxRounds,
     observed: ["decided", "begun", "highest"],
   })
+  return withSubjects(rules, byTag)
 }
 
 /** The processes of `singleDecreePaxos`. Its proof uses the same function, with an unknown number of names. */

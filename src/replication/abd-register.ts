@@ -47,18 +47,22 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Schema, type SchemaAST } from "effect"
 import { hasQuorum, interchangeable, type QuorumSystem } from "../consensus/quorum-system.ts"
 import type { Recording } from "../history/history.ts"
 import { Read, ReadOk, type RegisterOperation, Write, WriteOk } from "../history/sequential-object.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import { names } from "../model/variables/domain.ts"
+import { sampledSchemaOf } from "../model/variables/sampled.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import { type Budget, budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
-import { ignore } from "../system/process/process.ts"
+import { type AnyProcess, ignore, type Subject } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
+import { withSettings } from "../system/process/with-settings.ts"
+import { resolveSettings } from "../system/rules/settings.ts"
 import { system } from "../system/system.ts"
 import { replicaSet } from "./replica-set.ts"
 
@@ -108,6 +112,9 @@ export const AbdMessage = Schema.TaggedUnion({
 export const isLaterVersion = (one: AbdVersion, other: AbdVersion): boolean =>
   one.number > other.number || (one.number === other.number && one.writer > other.writer)
 
+/** A client ignores the responses to all earlier operations. */
+const byOperation = ({ _tag, operation }: typeof AbdMessage.Type): Subject => ({ name: _tag, rank: operation })
+
 const replica = machine({
   durable: {
     /** The latest version that it has received. */
@@ -136,7 +143,7 @@ const replica = machine({
  */
 export const abdReplica = (initial: Schema.Json) => {
   const { next, process, send } = replica
-  return process({
+  const rules = process({
     initial: { version: { number: 0, writer: "", value: initial } },
     receive: {
       /** Respond `Queried` with `version`. */
@@ -148,6 +155,7 @@ export const abdReplica = (initial: Schema.Json) => {
     },
     observed: ["version"],
   })
+  return withSubjects(rules, byOperation)
 }
 
 /** The phase of a client's operation. The replicas that have responded are sorted by name, not by arrival. */
@@ -207,12 +215,23 @@ export const abdClient = (definition: {
   readonly operations: ReadonlyArray<RegisterOperation>
   readonly requests?: Budget
   readonly isSoleWriter?: boolean
+  /**
+   * Whether `isSoleWriter` is true only of the clients' samples.
+   *
+   * @internal
+   */
+  readonly hasUnlistedWriters?: boolean
+  /** @internal */
+  readonly countsUnlistedWriters?: boolean
 }) => {
-  const { isSoleWriter = false, operations, quorums, requests = "unbounded", self } = knownOptions(
-    "abdClient",
-    definition,
-    ["self", "quorums", "operations", "requests", "isSoleWriter"],
-  )
+  const { hasUnlistedWriters = false, isSoleWriter = false, operations, quorums, requests = "unbounded", self } =
+    knownOptions(
+      "abdClient",
+      definition,
+      ["self", "quorums", "operations", "requests", "isSoleWriter", "hasUnlistedWriters", "countsUnlistedWriters"],
+    )
+  const settings = resolveSettings("abdClient", definition)
+  const skipsQuery = isSoleWriter && !(hasUnlistedWriters && settings.rules.countsUnlistedWriters)
   const limit = budget("requests", requests)
   const maxRequests = limit === "unbounded" ? Infinity : limit
   const { broadcast, input, next, process, reply } = client
@@ -240,14 +259,14 @@ export const abdClient = (definition: {
     )
   }
 
-  return process({
+  const rules = process({
     initial: { operations: 0, written: 0, phase: { _tag: "Idle" } },
     inputs: {
       /** If idle, increment `operations`, and send `Query` to all replicas. A sole writer's write skips to `Store`. */
       ask: input({ operation: operations }, (state, { operation: asked }) => {
         if (state.phase._tag !== "Idle" || state.operations >= maxRequests) return ignore
         const started = { ...state, operations: state.operations + 1 }
-        if (asked._tag === "Write" && isSoleWriter) return write(started, asked.value as Schema.Json, 0)
+        if (asked._tag === "Write" && skipsQuery) return write(started, asked.value as Schema.Json, 0)
         return next(
           { ...started, phase: { _tag: "Querying", asked, answered: [], latest: null } },
           broadcast(quorums.members, { _tag: "Query", operation: started.operations }),
@@ -282,6 +301,11 @@ export const abdClient = (definition: {
     },
     observed: ["phase"],
   })
+  const declared = withSubjects(rules, byOperation)
+  // Any other client takes the same steps in every release.
+  return hasUnlistedWriters
+    ? withSettings(declared, settings, (earlier): AnyProcess => abdClient({ ...definition, ...earlier }))
+    : declared
 }
 
 /**
@@ -295,9 +319,24 @@ export interface AbdRequests {
   readonly requests: Budget
 }
 
+const listsWrite = ({ operations }: AbdRequests): boolean => operations.some(({ _tag }) => _tag === "Write")
+
+/** Whether a Schema has the tag `Read` in all its cases. */
+const isReadOnly = (ast: SchemaAST.AST): boolean =>
+  ast._tag === "Union" ? ast.types.every(isReadOnly) : ast._tag === "Objects" &&
+    ast.propertySignatures.some(({ name, type }) =>
+      name === "_tag" && type._tag === "Literal" && type.literal === "Read"
+    )
+
+/** A running client accepts every operation of a `sampled` Schema, even if no sample is a write. */
+const mayWrite = (client: AbdRequests): boolean => {
+  const schema = sampledSchemaOf(client.operations)
+  return listsWrite(client) || (schema !== undefined && !isReadOnly(schema.ast))
+}
+
 /**
  * An ABD system: one replica per member of the quorums, and clients `c1`, `c2`, …. If only one client writes, it skips
- * the query phase.
+ * the query phase. A client with `sampled` operations counts as a writer unless their Schema admits only reads.
  *
  * @param definition - the `quorums`; the `initial` value; the workloads of the `clients`; the `network`; the `faults`
  *   (default: none); and an optional history `recording`.
@@ -342,15 +381,15 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
     "recording",
   ])
   replicaSet(quorums.members, quorums.members)
-  const isWriter = ({ operations }: AbdRequests) => operations.some(({ _tag }) => _tag === "Write")
-  const isSoleWriter = clients.filter(isWriter).length === 1
+  const isSoleWriter = clients.filter(listsWrite).length === 1
+  const hasUnlistedWriters = isSoleWriter && clients.filter(mayWrite).length > 1
   return system({
     options: definition,
     name: "ABD register",
     processes: [
       ...quorums.members.map((name) => named(name, abdReplica(initial))),
       ...names("c", clients.length).map((self, index) =>
-        named(self, abdClient({ ...clients[index], self, quorums, isSoleWriter }))
+        named(self, abdClient({ ...clients[index], self, quorums, isSoleWriter, hasUnlistedWriters }))
       ),
     ],
     network,

@@ -17,6 +17,7 @@ import {
   ignore,
   type MessageContext,
   type Reaction,
+  type Subject,
   type Tagged,
 } from "../system/process/process.ts"
 import { hash } from "./raft-cluster/hash.ts"
@@ -68,10 +69,18 @@ export const withChunkedTransfer = <P extends AnyProcess>(
   length: number = CHUNK_LENGTH,
 ): P => {
   const { next, send } = untyped
-  const inChunks = (command: Command): ReadonlyArray<Command> =>
-    command._tag === "Send" && tags.includes(command.message._tag)
-      ? split(command.message as Transfer, length).map((message) => send(command.to, message))
-      : [command]
+  const { subjectOf } = process
+  /** For each chunk of a message that has a subject, the tag of that message. The chunk itself does not show it. */
+  const wholeTags = new WeakMap<Tagged, string>()
+  const inChunks = (command: Command): ReadonlyArray<Command> => {
+    if (command._tag !== "Send" || !tags.includes(command.message._tag)) return [command]
+    const { message, to } = command
+    const pieces = split(message as Transfer, length)
+    if (subjectOf?.(message, to) !== undefined) { for (const piece of pieces) wholeTags.set(piece, message._tag) }
+    return pieces.map((piece) => send(to, piece))
+  }
+  const subjectOfChunk = (chunk: Chunk): Subject | undefined =>
+    wholeTags.has(chunk) ? { name: `Chunk ${wholeTags.get(chunk)}`, rank: chunk.view, upTo: chunk.view - 1 } : undefined
 
   // The protocol may discard its whole state, but the chunks stand for messages that are still in flight.
   const keepingChunks =
@@ -109,6 +118,10 @@ export const withChunkedTransfer = <P extends AnyProcess>(
     ...process,
     receive: { ...handlers, Chunk: reassemble },
     restart: keepingChunks(process.restart),
+    ...subjectOf && {
+      subjectOf: (message: any, to: string) =>
+        message._tag === "Chunk" ? subjectOfChunk(message) : subjectOf(message, to),
+    },
     batchSize: { bytes: 3 * length },
     wrapped: { roles: { unchunked: process } },
     ...process.shipped && { shipped: { ...process.shipped, receive: [...process.shipped.receive, "Chunk"] } },

@@ -10,6 +10,7 @@ import { survivingDataLoss } from "../system/process/data-loss.ts"
 import { reportingLargeResults } from "../system/process/large-result.ts"
 import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 import { clientSession, clientSessionFields, type SessionStep } from "./client-session.ts"
 import { PROBE, type SessionLimit } from "./sessions.ts"
 import { UNKNOWN_VIEW } from "./unknown-view.ts"
@@ -170,5 +171,10 @@ export const serviceClient = (
       NewView: (state, { view }) => view.number <= state.view.number ? ignore : transmit({ ...state, view }),
     },
   })
-  return survivingDataLoss(reportingLargeResults(rules), session.afterDataLoss)
+  // It has one outstanding request, besides the one that asks for the view.
+  const declared = withSubjects(
+    rules,
+    (message) => message._tag === "Request" && message.view !== UNKNOWN_VIEW ? "Request" : undefined,
+  )
+  return survivingDataLoss(reportingLargeResults(declared), session.afterDataLoss)
 }

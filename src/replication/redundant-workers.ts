@@ -43,6 +43,7 @@ import type { Faults } from "../system/faults/fault.ts"
 import { backOff } from "../system/process/back-off.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { system } from "../system/system.ts"
 
 /**
@@ -89,7 +90,7 @@ export const taskService = () => {
     },
     messages: TaskMessage,
   })
-  return process({
+  const rules = process({
     initial: { performed: 0, keys: [] },
     receive: {
       /** Unless the key is in `keys`, perform the task and store the key atomically. Always respond `Performed`. */
@@ -102,6 +103,7 @@ export const taskService = () => {
     },
     observed: ["performed"],
   })
+  return withSubjects(rules, byTag)
 }
 
 const worker = machine({
@@ -168,7 +170,7 @@ export const supervisedWorker = (
     )
   }
 
-  return process({
+  const rules = process({
     initial: { attempts: 0, isDone: false },
     start: startAttempt,
     receive: {
@@ -179,6 +181,7 @@ export const supervisedWorker = (
     exhausted: ({ attempts, isDone }) => !isDone && attempts >= maxAttempts,
     observed: ["isDone"],
   })
+  return withSubjects(rules, byTag)
 }
 
 /**

@@ -64,6 +64,9 @@ export const viewChanges = ({ install, successors }: {
 
   return {
     inquire,
+    /** Repeats the `StateQuery` of a vacancy. */
+    inquireAgain: (state: State) =>
+      state.vacancy === undefined ? ignore : inquire({ view: state.view }, state.vacancy.join),
     receive: {
       // A server that asks in an earlier view learns of the current one, and asks again.
       /**

@@ -25,16 +25,19 @@ export const invalidName = (name: unknown): string | undefined => {
     : `the name of an instance, ${JSON.stringify(name)}, has half of a surrogate pair; do not cut it inside a character`
 }
 
-const Probe = Schema.Tuple([Count, Count])
+const Probe = Schema.Struct({ round: Count, upTo: Count })
+
+/** The sender's round of retransmission, and the number of the last message before the probe. */
+export type Probe = typeof Probe.Type
 
 const Frame = Schema.Union([
   Schema.TaggedStruct("Message", {
     instance: Schema.String,
     epoch: Count,
     number: Count,
-    /** All earlier messages were acknowledged, even if the receiver has since lost that record. */
+    /** All earlier messages were acknowledged or superseded, even if the receiver has since lost that record. */
     since: Count,
-    /** The messages between that one and this were superseded. */
+    /** The number of its predecessor, if the messages between them were superseded. */
     follows: Schema.optionalKey(Count),
     message: Schema.Unknown,
     stamp: Schema.optionalKey(Stamp),

@@ -44,6 +44,7 @@ import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 import { wholeTicks } from "../system/process/ticks.ts"
 import { system } from "../system/system.ts"
 import { KeyedMessage, keyedService } from "./idempotency-key.ts"
@@ -116,7 +117,7 @@ export const outboxService = (
   const { due, input, next, process, send, setTimer } = service
   const keyOf = (id: number) => `${self} ${id}`
 
-  return process({
+  const rules = process({
     initial: { committed: [], outbox: [], lastId: 0, open: [] },
     /** Set `relay` to `period` ticks. */
     start: (state) => next(state, setTimer("relay", period)),
@@ -164,6 +165,7 @@ export const outboxService = (
     },
     observed: ["committed", "outbox"],
   })
+  return withSubjects(rules, ({ key }) => key)
 }
 
 /**

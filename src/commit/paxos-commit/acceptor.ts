@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
@@ -87,5 +88,10 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
     },
     observed: ["promised", "accepted"],
   })
-  return withSettings(acceptor, resolveSettings("paxosCommitAcceptor"))
+  // In ballot 0, each Phase2b may report another participant's vote.
+  const rules = withSubjects(
+    acceptor,
+    (message) => message._tag === "Phase2b" && message.ballot === 0 ? JSON.stringify(message) : message._tag,
+  )
+  return withSettings(rules, resolveSettings("paxosCommitAcceptor"))
 }

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
 import { announcement } from "../message.ts"
 import {
@@ -120,7 +121,7 @@ export const paxosCommitLeader = (
     )
   const decide = (state: State, decision: TransactionOutcome) =>
     learn(state, decision, ...broadcast([...participants, ...others], announcement(decision)))
-  return process({
+  const rules = process({
     initial: { ballot: 0, decision: "none", phase: "proposed", promises: {}, accepts: {} },
     /** The first leader sends `Prepare` to all participants, and times each. The others time the first leader. */
     start: (state) =>
@@ -181,4 +182,5 @@ export const paxosCommitLeader = (
     restart: startBallot,
     observed: ["ballot", "decision"],
   })
+  return withSubjects(rules, byTag)
 }

@@ -6,6 +6,7 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
 import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 
@@ -52,5 +53,5 @@ export const paxosCommitParticipant = (
     voteNo: propose("aborted"),
     requestDecision: broadcast(leaders, { _tag: "DecisionRequest" }),
   })
-  return process({ ...behaviour, receive })
+  return withSubjects(process({ ...behaviour, receive }), byTag)
 }

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { TransactionOutcome } from "../decision.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { decrement, RetriesLeft } from "./retries-left.ts"
@@ -106,7 +107,7 @@ export const presumedAbortCoordinator = (
     if (state.patience === 0) return ignore
     return next({ ...state, patience: decrement(state.patience) }, send(name, { _tag: "Commit" }), setTimer(name))
   }
-  return process({
+  const rules = process({
     initial: {
       commitRecord: null,
       abortRecord: false,
@@ -170,4 +171,5 @@ export const presumedAbortCoordinator = (
     exhausted: ({ patience, phase }) => phase === "committing" && patience === 0,
     observed: ["phase"],
   })
+  return withSubjects(rules, byTag)
 }

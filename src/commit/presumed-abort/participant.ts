@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { decrement, RetriesLeft } from "./retries-left.ts"
 
@@ -97,7 +98,7 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
       setTimer(coordinator),
     )
   }
-  return process({
+  const rules = process({
     initial: {
       prepareRecord: false,
       commitRecord: false,
@@ -182,4 +183,5 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
     exhausted: ({ patience, phase }) => phase === "prepared" && patience === 0,
     observed: ["phase"],
   })
+  return withSubjects(rules, byTag)
 }

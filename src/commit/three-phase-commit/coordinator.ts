@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
 import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"
@@ -90,7 +91,7 @@ export const threePhaseCoordinator = (
       decisionRequests === maxDecisionRequests ? [] : setTimer("inquiry"),
     )
   }
-  return process({
+  const rules = process({
     initial: { decision: "none", phase: "voting", awaited: participants, decisionRequests: 0 },
     /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) => next(state, broadcast(participants, { _tag: "Prepare" }), watch),
@@ -140,4 +141,5 @@ export const threePhaseCoordinator = (
       phase === "recovering" && decision === "none" && decisionRequests === maxDecisionRequests,
     observed: ["phase", "decision"],
   })
+  return withSubjects(rules, byTag)
 }

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
 import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"
@@ -144,7 +145,7 @@ export const threePhaseParticipant = (
       send(from, { _tag: "Ack" }),
     )
   }
-  return process({
+  const rules = process({
     initial: {
       vote: "none",
       decision: "none",
@@ -229,4 +230,5 @@ export const threePhaseParticipant = (
     exhausted: (state) => state.recovering && isUndecided(state) && state.decisionRequests === maxDecisionRequests,
     observed: ["asked", "vote", "decision", "recovering"],
   })
+  return withSubjects(rules, byTag)
 }

@@ -7,12 +7,22 @@ import { Schema } from "effect"
 import { isServedAsRead, tryQuery } from "../../history/failed-operation.ts"
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
-import { andThen, type AnyProcess, defer, ignore, type Next, type Reaction } from "../../system/process/process.ts"
+import {
+  andThen,
+  type AnyProcess,
+  defer,
+  ignore,
+  type Next,
+  type Reaction,
+  type Subject,
+} from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { type ReplicaRules, VIEW_SERVER_KEYS } from "../replica-rules.ts"
+import { responseSubject } from "../response-subject.ts"
 import { applyOnce, ClientRequest, noSessions, responseTo, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
 import { ChainReplicationMessage } from "./message.ts"
@@ -37,6 +47,13 @@ const server = machine({
   },
   messages: ChainReplicationMessage,
 })
+
+/** The chain keeps serving while the messages up it are cut off, and an unacknowledged update is in `sent` anyway. */
+const subjectOf = (message: typeof ChainReplicationMessage.Type): Subject | undefined => {
+  if (message._tag === "Response" || message._tag === "SessionExpired") return responseSubject(message)
+  if (message._tag === "Update") return `Update ${message.count}`
+  return message._tag === "Acknowledge" ? message._tag : undefined
+}
 
 /**
  * A server of a chain.
@@ -169,7 +186,7 @@ export const chainServer = (
   }
 
   const isMember = first.members.includes(self)
-  const rules = process({
+  const handlers = process({
     initial: { view: first, sessions: isMember ? noSessions(object, maxSessions) : null, count: 0, sent: [] },
     /** Outside the first view, send `Join`. */
     start: (state) => isMember ? next(state) : join(state, first),
@@ -257,6 +274,7 @@ export const chainServer = (
       },
     },
   })
+  const rules = withSubjects(handlers, subjectOf)
   return withSettings(
     chunkedTransfer ? withChunkedTransfer(rules, ["History"]) : rules,
     { ...settings, features: isQuery === undefined ? [] : ["reads"] },

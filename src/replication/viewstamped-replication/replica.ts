@@ -7,6 +7,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { withChunkedTransfer } from "../chunked-transfer.ts"
@@ -19,6 +20,7 @@ import { normalOperation } from "./normal-operation.ts"
 import { recoveryProtocol } from "./recovery.ts"
 import { primaryOf, type Settings, type ViewstampedRecovery } from "./settings.ts"
 import { replica } from "./state.ts"
+import { subjectOf } from "./subjects.ts"
 import { beat, idlePrimary, monitorPrimary } from "./timers.ts"
 import { viewChange } from "./view-change.ts"
 
@@ -102,7 +104,7 @@ export const viewstampedReplica = (
     reportsHighestSequence,
   }
   const { next, process } = replica(settings.others)
-  const rules = process({
+  const handlers = process({
     initial: {
       recoveries: 0,
       forced: recovery === "viewOnDisk" ? 1 : 0,
@@ -117,6 +119,7 @@ export const viewstampedReplica = (
     start: (state) => next(state, monitorPrimary(settings, 1), self === primaryOf(settings, 1) ? beat(settings) : []),
     ...roles(normalOperation(settings), viewChange(settings), recoveryProtocol(settings), idlePrimary(settings)),
   })
+  const rules = withSubjects(handlers, subjectOf)
   return withSettings(
     chunkedTransfer ? withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"]) : rules,
     resolved,
