@@ -12,9 +12,10 @@ import { Store, type StoreFailed } from "./ports.ts"
 
 /**
  * The version of the stored format. Version 1 stored each instance as one entry. Version 2 did not record which optional
- * fields are present, and stored only JSON. An instance is migrated with its next write.
+ * fields are present, and stored only JSON. An instance is migrated with its next write. Version 3 stored all deferred
+ * messages in one entry, which is migrated on start.
  */
-const FORMAT = 3
+const FORMAT = 4
 
 const steps = Metric.counter("touchstone_steps", { description: "Steps of processes", incremental: true })
 const forced = Metric.counter("touchstone_forced_writes", {
@@ -250,7 +251,7 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
   const own = JSON.stringify({ format: FORMAT, system, process })
   const [[, text] = []] = yield* store.read("node")
   const { epoch = 0, ...owner } = JSON.parse(text ?? own) as { readonly epoch?: number; readonly format: number }
-  if (JSON.stringify({ ...owner, format: [1, 2].includes(owner.format) ? FORMAT : owner.format }) !== own) {
+  if (JSON.stringify({ ...owner, format: [1, 2, 3].includes(owner.format) ? FORMAT : owner.format }) !== own) {
     return yield* new StoreMismatch({ reason: `belongs to ${JSON.stringify(owner)}, not to ${own}` })
   }
   return { system, process, epoch } satisfies Header

@@ -40,18 +40,24 @@ export interface DeferredMessage {
   readonly message: Tagged
 }
 
+/** A deferred message with the index of its entry. Later arrivals have greater ones. */
+export interface StoredMessage extends DeferredMessage {
+  readonly index: number
+}
+
 /** The part of an instance that survives a crash. */
 export interface PersistedInstance {
   readonly log: LocalState
   /** The optional fields that the state lacked. Any other field that `log` lacks is newer than the log. */
   readonly absent: ReadonlyArray<string>
-  readonly waiting: ReadonlyArray<DeferredMessage>
+  readonly waiting: ReadonlyArray<StoredMessage>
+  /** The deferred messages of the formats up to 3, which have no entries of their own yet. */
+  readonly unmigrated: ReadonlyArray<DeferredMessage>
 }
 
 /**
  * The stored form of an instance: one text per field, and one per element of a list, so that an append does not rewrite
- * the list. The key `""` holds the deferred messages and, since format 3, whether each optional field is present. In
- * format 1 it held everything.
+ * the list. The key `""` holds the {@link Header}, and each key that starts with `/` a deferred message.
  */
 export type StoredEntries = ReadonlyMap<string, string>
 
@@ -111,7 +117,8 @@ interface Header {
   readonly log?: LocalState
   /** Since format 3, whether each optional field is present. */
   readonly present?: { readonly [field: string]: boolean }
-  readonly waiting: unknown
+  /** Up to format 3, the deferred messages. */
+  readonly waiting?: unknown
 }
 
 /** The stored value of a field, in a struct that is empty if the field is absent. */
@@ -142,11 +149,8 @@ export const logOf = (process: AnyProcess) => {
   const fields = Object.entries<Schema.Top>({ ...process.durable, ...process.unforced })
     .map(([name, schema]) => storedField(name, schema))
   const optional = fields.filter(({ isOptional }) => isOptional).map(({ name }) => name)
-  const headerOf = (state: object, waiting: ReadonlyArray<DeferredMessage>): string =>
-    JSON.stringify({
-      waiting: waiting.map(({ from, id, message }) => ({ from, id, message: messages.write(message) })),
-      present: Object.fromEntries(optional.map((name) => [name, has(state, name)])),
-    })
+  const headerOf = (state: object): string =>
+    JSON.stringify({ present: Object.fromEntries(optional.map((name) => [name, has(state, name)])) })
 
   return {
     /**
@@ -155,27 +159,33 @@ export const logOf = (process: AnyProcess) => {
      * @param before - the stored state, if any.
      * @param after - the new state; `undefined` if the instance has ended.
      */
-    changes: (
-      before: LocalState | undefined,
-      after: LocalState | undefined,
-      waiting: ReadonlyArray<DeferredMessage>,
-    ): Changes => {
-      const changes = new Map<string, string | null>([["", after === undefined ? null : headerOf(after, waiting)]])
+    changes: (before: LocalState | undefined, after: LocalState | undefined): Changes => {
+      const changes = new Map<string, string | null>([["", after === undefined ? null : headerOf(after)]])
       for (const field of fields) writeField(field, before, after, changes)
       return changes
     },
+    /** The entry of a message that is deferred. */
+    deferred: ({ from, id, index, message }: StoredMessage): Changes =>
+      new Map([[elementKey("", index), JSON.stringify({ from, id, message: messages.write(message) })]]),
+    /** Deletes the entries of messages that no longer wait. */
+    released: (waiting: ReadonlyArray<StoredMessage>): Changes =>
+      new Map(waiting.map(({ index }) => [elementKey("", index), null])),
     /** @throws {@link StoreMismatch} */
     read: (instance: string, entries: StoredEntries): PersistedInstance => {
       try {
-        const header: Header = JSON.parse(entries.get("") ?? "{}")
-        const { log = {}, present, waiting } = header
+        if (!entries.has("")) throw new Error("it has no header")
+        const header: Header = JSON.parse(entries.get("")!)
+        const { log = {}, present, waiting = [] } = header
         const unknown = [...entries.keys(), ...Object.keys(log).map(encodeURIComponent)]
-          .find((stored) => stored !== "" && !fields.some(({ key }) => key === stored.split("/")[0]))
+          .find((stored) => stored.split("/")[0] !== "" && !fields.some(({ key }) => key === stored.split("/")[0]))
         if (unknown !== undefined) throw new Error(`it has no field ${unknown}`)
+        const deferred = [...entries].filter(([key]) => key.startsWith("/"))
         return {
           log: Object.assign({}, ...fields.map((field) => readField(field, entries, header))),
           absent: optional.filter((name) => present?.[name] === false),
-          waiting: readWaiting(waiting),
+          waiting: readWaiting(deferred.map(([, text]) => JSON.parse(text)))
+            .map((message, at) => ({ ...message, index: Number(deferred[at][0].slice(1)) })),
+          unmigrated: readWaiting(waiting),
         }
       } catch (cause) {
         const reason = `does not fit the process; was it written by another version? ${String(cause)}`

@@ -170,5 +170,5 @@ it("reads an optional list of format 2 as that format did, and migrates it", asy
   const fields = { empty: List, filled: List }
   expect(await readBack(fields, [{}], kept, false)).toStrictEqual([{ empty: [], filled: [7] }])
   expect(await readBack(fields, [{}], kept)).toStrictEqual([{}])
-  expect(JSON.parse(kept.get("node")!).format).toBe(3)
+  expect(JSON.parse(kept.get("node")!).format).toBe(4)
 })

@@ -537,6 +537,6 @@ describe("an application", () => {
       return [before, yield* (yield* run("p1")).state("t1")]
     }))
     expect(states).toMatchObject([{ vote: "yes", decision: "none" }, { vote: "yes", decision: "aborted" }])
-    expect(kept.get("p1")?.get("state/t1")).toBe(JSON.stringify({ waiting: [], present: {} }))
+    expect(kept.get("p1")?.get("state/t1")).toBe(JSON.stringify({ present: {} }))
   })
 })

@@ -42,6 +42,6 @@ it("a role of a composed process may omit and drop an optional field", () => {
 it("the runtime's log stores an optional field while it is present", () => {
   const { changes, read } = logOf(counter)
   const [absent, present] = [{ count: 0 }, { count: 0, floor: 3 }]
-  expect([changes(absent, present, []).get("floor"), changes(present, absent, []).get("floor")]).toEqual(["3", null])
+  expect([changes(absent, present).get("floor"), changes(present, absent).get("floor")]).toEqual(["3", null])
   expect(read("main", new Map([["", `{"waiting":[]}`]])).log).toStrictEqual({})
 })
