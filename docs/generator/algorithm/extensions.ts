@@ -144,6 +144,13 @@ const SWITCHOVER: Extension = {
   members: ["Promote", "HandOver", "TakeOver"],
 }
 
+const HEARTBEATS: Extension = {
+  id: "heartbeats",
+  title: "Heartbeats",
+  about: "Servers detect failures by heartbeats, and keep a server with a faulty link out of the view.",
+  members: ["heartbeats.ts", "Heartbeat", "Ping", "Pong", "beatsUnanswered"],
+}
+
 /** By the name of a role: its extensions, and the name of what remains without them. */
 export const EXTENSIONS: {
   readonly [role: string]: { readonly basis?: string; readonly extensions: ReadonlyArray<Extension> }
@@ -160,8 +167,8 @@ export const EXTENSIONS: {
   },
   primaryBackupServer: { extensions: [CHUNKED_TRANSFER, SESSION_EXPIRY] },
   chainServer: { extensions: [CHUNKED_TRANSFER, SESSION_EXPIRY] },
-  failoverManager: { extensions: [SWITCHOVER] },
-  failoverServer: { extensions: [SWITCHOVER, CHUNKED_TRANSFER, SESSION_EXPIRY] },
+  failoverManager: { extensions: [HEARTBEATS, SWITCHOVER] },
+  failoverServer: { extensions: [HEARTBEATS, SWITCHOVER, CHUNKED_TRANSFER, SESSION_EXPIRY] },
 }
 
 /** The `id` of the extension that has the first of these members. */

@@ -26,23 +26,6 @@ export interface Safeguards {
   readonly fences: boolean
 }
 
-/** The defaults. */
-const ALL_SAFEGUARDS: Safeguards = {
-  waitsForCopies: true,
-  waitsForManager: true,
-  comparesViews: true,
-  tellsRefused: true,
-  leadsWithState: true,
-  handsOver: true,
-  fences: true,
-}
-
-/** Fills in the defaults, also for a safeguard that is `undefined`. */
-export const enabledSafeguards = (given: Partial<Safeguards>): Safeguards => ({
-  ...ALL_SAFEGUARDS,
-  ...Object.fromEntries(Object.entries(given).filter(([, isOn]) => isOn !== undefined)),
-})
-
 /** The keys of the safeguards, for validating options. */
 export const SAFEGUARD_KEYS: ReadonlyArray<string> = [
   "waitsForCopies",

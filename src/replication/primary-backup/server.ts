@@ -14,7 +14,7 @@ import { chunkFields, withChunkedTransfer } from "../chunked-transfer.ts"
 import { type ReplicaRules, VIEW_SERVER_KEYS } from "../replica-rules.ts"
 import { applyOnce, isApplied, latestResponse, noSessions, type SessionLimit, Sessions } from "../sessions.ts"
 import { ReplicaView } from "../view-service.ts"
-import { PrimaryBackupMessage } from "./message.ts"
+import { type CopyMessage, PrimaryBackupMessage } from "./message.ts"
 
 /** The state of a server. */
 export const primaryBackupState = {
@@ -41,6 +41,31 @@ export const primaryBackupState = {
 }
 
 const server = machine({ ...primaryBackupState, messages: PrimaryBackupMessage })
+const { broadcast, next, process, send } = server
+type State = MachineState<typeof server>
+type Commands = ReadonlyArray<MachineCommand<typeof server>>
+
+/** A server that knows a view, and nothing else. */
+export const withoutState = (view: ReplicaView): State => ({
+  view,
+  sessions: null,
+  count: 0,
+  copied: {},
+  unanswered: {},
+})
+
+/** Installs the primary's state and confirms it, also to a view service that has asked. */
+export const installState = (
+  { queried }: State,
+  { count, sessions, view }: typeof CopyMessage.cases.State.Type,
+  primary: string,
+  views: string,
+): Next<State> =>
+  next(
+    { ...withoutState(view), sessions, count },
+    send(primary, { _tag: "Copied", view: view.number, count }),
+    queried === undefined ? [] : send(views, { _tag: "HasState", view: queried }),
+  )
 
 /**
  * A primary-backup server. It is the primary of the views whose first member it is, and a backup in its other views.
@@ -77,13 +102,10 @@ export const primaryBackupServer = (
   )
   const settings = resolveSettings("primaryBackupServer", definition)
   const { chunkedTransfer, reportsHighestSequence } = settings.rules
-  const { broadcast, next, process, send } = server
-  type State = MachineState<typeof server>
-  type Commands = ReadonlyArray<MachineCommand<typeof server>>
 
-  const without = (view: ReplicaView): State => ({ view, sessions: null, count: 0, copied: {}, unanswered: {} })
   /** Discards any state, and asks to join the next view. */
-  const join = (view: ReplicaView): Next<State> => next(without(view), send(views, { _tag: "Join", view: view.number }))
+  const join = (view: ReplicaView): Next<State> =>
+    next(withoutState(view), send(views, { _tag: "Join", view: view.number }))
 
   const backupsOf = ({ view }: State): ReadonlyArray<string> => view.members.slice(1)
 
@@ -102,7 +124,7 @@ export const primaryBackupServer = (
 
   const rules = process({
     initial: {
-      ...without(first),
+      ...withoutState(first),
       sessions: noSessions(object, maxSessions),
       copied: Object.fromEntries(first.members[0] === self ? first.members.slice(1).map((name) => [name, 0]) : []),
     },
@@ -154,14 +176,8 @@ export const primaryBackupServer = (
       /**
        * If the view is newer, adopt it with `sessions` and `count`, and reply `Copied`. If `queried`, send `HasState`.
        */
-      State: (state, { count, sessions, view }, { from: primary }) =>
-        view.number <= state.view.number
-          ? ignore
-          : next(
-            { ...without(view), sessions, count },
-            send(primary, { _tag: "Copied", view: view.number, count }),
-            state.queried === undefined ? [] : send(views, { _tag: "HasState", view: state.queried }),
-          ),
+      State: (state, transfer, { from }) =>
+        transfer.view.number <= state.view.number ? ignore : installState(state, transfer, from, views),
       // Any state will do: since the backup received it, no request was acknowledged without the backup's confirmation.
       /** Reply `HasState`. Without a state, record the query in `queried`, and reply when the state arrives. */
       StateQuery: (state, { view }) =>

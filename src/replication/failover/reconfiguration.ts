@@ -1,0 +1,71 @@
+/**
+ * The rules of the configuration manager: the first request that names the current view gets the next one.
+ *
+ * @module
+ */
+import type { MachineRole } from "../../system/composition/role.ts"
+import { ignore } from "../../system/process/process.ts"
+import { machine } from "../../system/process/shipped-machine.ts"
+import { viewChanges, viewKeeperFields } from "../view-change.ts"
+import type { ReplicaView } from "../view.ts"
+import { FailoverMessage } from "./message.ts"
+
+/** The constructors of the manager, its reactions and its commands. */
+export const manager = machine({ durable: viewKeeperFields, messages: FailoverMessage })
+const { broadcast, next, send } = manager
+
+/** Some handlers of the manager. */
+export type ManagerHandlers = MachineRole<typeof manager>
+
+/** The next view, with `leading` as its primary and excluding `without`. */
+export const ledBy = (
+  leading: string,
+  { complete, members, number }: ReplicaView,
+  without: string | null,
+): ReplicaView => {
+  const withLeaderFirst = (others: ReadonlyArray<string>) => [
+    leading,
+    ...others.filter((name) => name !== leading && name !== without),
+  ]
+  return { number: number + 1, members: withLeaderFirst(members), complete: withLeaderFirst(complete) }
+}
+
+/** The handlers of the manager, and its step that changes the view. */
+export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: ReadonlyArray<string>) => {
+  /**
+   * Announces a view to its primary, which passes it on with the state, and to the servers outside it, so that they
+   * join. A new primary may be dead already, so its replicas are notified too: otherwise no server would monitor it.
+   */
+  const announce = (view: ReplicaView, joined: string | null, { members: [previous] }: ReplicaView) => {
+    const [primary] = view.members
+    const mustWatch = (name: string) => primary !== previous && name !== previous && name !== joined
+    const recipients = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
+    return next({ view }, broadcast([...recipients, ...subscribers], { _tag: "NewView", view }))
+  }
+
+  const handlers: ManagerHandlers = {
+    receive: {
+      /**
+       * If `view` is current, announce the next view, led by the sender and excluding `without`. Otherwise reply
+       * `NewView` with the current one.
+       */
+      Lead: (state, { view, without }, { from }) =>
+        view === state.view.number
+          ? announce(ledBy(from, state.view, without), null, state.view)
+          : next(state, send(from, { _tag: "NewView", view: state.view })),
+      /** Reply `Pong`. */
+      Ping: (state, { suspect, view }, { from }) => next(state, send(from, { _tag: "Pong", view, suspect })),
+      /** If `server` is a replica that has the state, send `HandOver` to the primary. */
+      Promote: (state, { server }) => {
+        const { complete, members: [primary], number } = state.view
+        if (server === primary || !complete.includes(server)) return ignore
+        return next(state, send(primary, { _tag: "HandOver", view: number, to: server }))
+      },
+      ...viewChanges({ install: announce, successors: ({ members }) => members.slice(1) }).receive,
+    },
+  }
+  return { announce, handlers }
+}
+
+/** The step that makes a view the current one. */
+export type Announce = ReturnType<typeof reconfiguration>["announce"]
