@@ -1,6 +1,6 @@
 /**
- * Proves safety for any number of processes, about the handlers themselves. It needs the optional packages `z3-solver`
- * and `acorn`; defining a proof and checking its finite instances need neither.
+ * Proves safety for any number of processes, about the handlers themselves. It needs the optional package `z3-solver`;
+ * defining a proof and checking its finite instances do not.
  *
  * @module touchstone/proof
  */

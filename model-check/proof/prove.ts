@@ -14,13 +14,13 @@ import type { ProofResult } from "./result.ts"
 import type { Job, Report } from "./worker.ts"
 
 /**
- * The optional packages that proofs need are not installed.
+ * The optional package that proofs need is not installed.
  *
  * @category Errors
  */
 export class SolverMissing extends Data.TaggedError("SolverMissing")<{}> {
   override get message(): string {
-    return "proofs need the packages z3-solver and acorn; install them with: npm install --save-dev z3-solver@5.2.0 acorn"
+    return "proofs need the package z3-solver; install it with: npm install --save-dev z3-solver@5.2.0"
   }
 }
 
@@ -73,7 +73,7 @@ export const proveAll = Effect.fnUntraced(function*(
     try: () => jobOf(proofs, options, loader),
     catch: (error) => new ProofFailed({ reason: (error as Error).message }),
   })
-  if (!["z3-solver", "acorn"].every(isInstalled)) return yield* new SolverMissing()
+  if (!isInstalled("z3-solver")) return yield* new SolverMissing()
   const { behaviourOf } = yield* Effect.promise(() => import("./checking/behaviour.ts"))
   // This file runs from the sources and from `dist`.
   const file = new URL(`./worker${extname(fileURLToPath(import.meta.url))}`, import.meta.url)

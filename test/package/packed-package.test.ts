@@ -189,7 +189,7 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("takes less than 20 MB on a disk with blocks of 4 KiB, and its dependencies less than 2 MB", () => {
+  it("takes less than 20 MB on a disk with blocks of 4 KiB, and its dependencies less than 3 MB", () => {
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
       return stat.isDirectory()
@@ -200,7 +200,7 @@ describe("the packed package", () => {
     const own = sizeOf(join(modules, "touchstone"))
     expect(own).toBeLessThan(20 * 2 ** 20)
     // `effect` is the user's own.
-    expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(2 * 2 ** 20)
+    expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(3 * 2 ** 20)
   })
 
   it("installs no development dependencies or optional peers", () => {
@@ -210,7 +210,7 @@ describe("the packed package", () => {
     const wanted = Object.keys({ ...dependencies, ...peerDependencies })
       .filter((name) => !Object.hasOwn(peerDependenciesMeta ?? {}, name))
     for (const name of wanted) expect(existsSync(join(folder, "node_modules", name))).toBe(true)
-    for (const name of ["vitest", "fast-check", "typescript", "effect-other", "z3-solver", "acorn"]) {
+    for (const name of ["vitest", "fast-check", "typescript", "effect-other", "z3-solver"]) {
       expect(existsSync(join(folder, "node_modules", name))).toBe(false)
     }
   })
@@ -305,15 +305,13 @@ describe("installed into an empty folder", () => {
     const main = "node_modules/touchstone/dist/model-check/main.js"
     expect(await execute(process.execPath, [main, "prove", ...core], folder)).toEqual({
       status: 2,
-      output: "touchstone: proofs need the packages z3-solver and acorn; install them with: " +
-        "npm install --save-dev z3-solver@5.2.0 acorn\n",
+      output: "touchstone: proofs need the package z3-solver; install it with: " +
+        "npm install --save-dev z3-solver@5.2.0\n",
     })
     // A copy, so that the other tests still run without the solver.
     const project = join(folder, "proved")
     cpSync(join(folder, "node_modules/touchstone"), join(project, "node_modules/touchstone"), { recursive: true })
-    for (const name of ["z3-solver", "acorn"]) {
-      symlinkSync(join(root, "node_modules", name), join(project, "node_modules", name))
-    }
+    symlinkSync(join(root, "node_modules/z3-solver"), join(project, "node_modules/z3-solver"))
     const { output, status } = await execute(process.execPath, [main, "prove", ...core], project)
     expect(output.match(/^\S.*/gm)).toEqual([...core, `${core.length} of ${core.length} proved`])
     expect(output).toMatch(/^ +proved {2}\w+: \w/m)

@@ -9,23 +9,21 @@
  *
  * @module
  */
-import { sha256 } from "@noble/hashes/sha2.js"
-import { readFileSync, renameSync, statSync, writeFileSync } from "node:fs"
+import { readFileSync } from "node:fs"
 import {
   createRequire,
-  getCompileCacheDir,
   type LoadHookSync,
   registerHooks,
   type ResolveHookSync,
   setSourceMapsSupport,
-  stripTypeScriptTypes,
 } from "node:module"
-import { dirname, extname, join, resolve as resolvePath } from "node:path"
-import { fileURLToPath, pathToFileURL } from "node:url"
+import { extname } from "node:path"
+import { fileURLToPath } from "node:url"
 import { compileFunction } from "node:vm"
+import { compiled, hashOf } from "../../project/type-stripping.ts"
+import { resolveAsTypeScript } from "../../project/typescript-imports.ts"
 import { isOurs } from "./known-modules.ts"
 import { fullIndexUrl, partFor } from "./partial-index.ts"
-import { pathsOf } from "./type-settings.ts"
 
 /** The packages that every model file imports. They resolve to our copies if the user has not installed them. */
 const FALLBACK_PACKAGES = /^(touchstone|effect)(\/|$)/
@@ -47,94 +45,6 @@ const asModule = (path: string): string => {
       `export { name${index} as ${JSON.stringify(name)} }`,
     ]),
   ].join("\n")
-}
-
-const EXTENSIONS = [".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json"]
-
-/** The paths that an import may mean, before extensions are tried. */
-const targetsOf = (specifier: string, file: string, failure: unknown): ReadonlyArray<string> => {
-  if (/^(?:\.{0,2}\/|\.{1,2}$)/.test(specifier)) return [resolvePath(dirname(file), specifier)]
-  // Node has already applied the `imports` of package.json, and its error has the file that it did not find.
-  const isMapped = specifier.startsWith("#") && failure instanceof Error && "url" in failure
-  return [...pathsOf(specifier, file), ...isMapped ? [fileURLToPath(String(failure.url))] : []]
-}
-
-/** Resolves an import by TypeScript's rules, after Node's resolution has thrown `failure`. */
-const resolveAsTypeScript = (specifier: string, from: string, failure: unknown): string | undefined => {
-  // `.`, `..` and `lib/` mean a folder, even if a file has the same name.
-  const isFolder = /(?:^|\/)\.{0,2}$/.test(specifier)
-  const path = targetsOf(specifier, fileURLToPath(from), failure).flatMap((path) => {
-    const files = [
-      path,
-      path.replace(/\.([cm]?)js$/, ".$1ts"),
-      path.replace(/\.jsx?$/, ".tsx"),
-      ...EXTENSIONS.map((extension) => path + extension),
-    ]
-    const indexes = EXTENSIONS.map((extension) => join(path, `index${extension}`))
-    return isFolder ? [...indexes, ...files] : [...files, ...indexes]
-  }).find((path) => statSync(path, { throwIfNoEntry: false })?.isFile() === true)
-  return path === undefined ? undefined : pathToFileURL(path).href
-}
-
-/** Adds the location to a syntax error from Node, taken from the line number and caret at the top of its stack. */
-const syntaxError = (path: string, error: unknown): unknown => {
-  if (!(error instanceof Error && "code" in error)) return error
-  const [, line] = /^.*:(\d+)\n/.exec(error.stack ?? "") ?? []
-  const [, before] = /^( *)\^+$/m.exec(error.stack ?? "") ?? []
-  const place = [path, line, line && before !== undefined && before.length + 1].filter(Boolean).join(":")
-  return new SyntaxError(`${place}: ${error.message}`)
-}
-
-const hashOf = (text: string): string => Buffer.from(sha256(Buffer.from(text))).toString("hex")
-
-/**
- * Strips types, caching the result in Node's compile cache folder. Starting the compiler would otherwise dominate the
- * time to check a small model.
- */
-const stripped = (text: string): string => {
-  const folder = getCompileCacheDir()
-  if (folder === undefined) return stripTypeScriptTypes(text)
-  const file = join(folder, `${hashOf(text)}.js`)
-  try {
-    return readFileSync(file, "utf8")
-  } catch {
-    const source = stripTypeScriptTypes(text)
-    try {
-      // Write atomically, so that readers never see a partial file.
-      writeFileSync(`${file}.${process.pid}`, source)
-      renameSync(`${file}.${process.pid}`, file)
-    } catch {
-      // The cache is optional.
-    }
-    return source
-  }
-}
-
-/** Compiles TypeScript to JavaScript. Types are replaced by whitespace, which preserves source positions. */
-export const compiled = (path: string, text: string): string => {
-  // Suppress Node's experimental-feature warning, which is irrelevant to users.
-  const { emitWarning } = process
-  process.emitWarning = () => {}
-  try {
-    return stripped(text)
-  } catch (error) {
-    if (!(error instanceof Error && "code" in error && error.code === "ERR_UNSUPPORTED_TYPESCRIPT_SYNTAX")) {
-      throw syntaxError(path, error)
-    }
-    // Syntax such as `enum` needs code generation, which Node no longer supports from version 26.
-    try {
-      return stripTypeScriptTypes(text, { mode: "transform", sourceMap: true, sourceUrl: path })
-    } catch (cause) {
-      if (!(cause instanceof Error && "code" in cause && cause.code === "ERR_INVALID_ARG_VALUE")) {
-        throw syntaxError(path, cause)
-      }
-      error.message += `; Node ${process.versions.node} only strips types: replace enums and similar syntax ` +
-        "with plain JavaScript, or use Node 24"
-      throw syntaxError(path, error)
-    }
-  } finally {
-    process.emitWarning = emitWarning
-  }
 }
 
 /** Whether a source is an ES module, detected by its failure to compile as a CommonJS function body. */

@@ -8,12 +8,12 @@ import { execFile } from "node:child_process"
 import { readFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { dirname, join, relative, resolve } from "node:path"
+import { settingsOf } from "../../project/type-settings.ts"
 import { UsageError } from "../usage-error.ts"
 import { fileIn } from "./argument.ts"
 import { withExportHints } from "./missing-export.ts"
 import { loadedFiles } from "./module-loader.ts"
 import { condenseTypeErrors } from "./type-error.ts"
-import { settingsOf } from "./type-settings.ts"
 
 /**
  * The compiler installed in a file's project. Every TypeScript version has exactly one binary that starts with `tsc`.

@@ -4,40 +4,10 @@
  *
  * @module
  */
-import module from "node:module"
-import { fileURLToPath } from "node:url"
 import { type Actor, currentActor } from "../actor.ts"
 import type { Controller } from "../controller.ts"
+import { evaluate } from "../loader/module-graph.ts"
 import { invalid } from "../simulation-error.ts"
-
-/** Node evaluates a module once for each URL. */
-const PARAMETER = "touchstone-program"
-
-const OWN_FOLDERS = ["model-check", "src", "spec"].map((name) => new URL(`../../../../${name}/`, import.meta.url).href)
-
-/** The files that programs have loaded. CommonJS ignores the query of a URL, so they must leave its cache. */
-const files = new Set<string>()
-let programs = 0
-
-const resolve: module.ResolveHookSync = (specifier, context, next) => {
-  const resolved = next(specifier, context)
-  const parent = URL.parse(context.parentURL ?? "")
-  const url = new URL(resolved.url)
-  if (url.protocol !== "file:" || parent?.protocol !== "file:" || !files.has(fileURLToPath(parent))) return resolved
-  if (url.href.includes("/node_modules/") || OWN_FOLDERS.some((folder) => url.href.startsWith(folder))) return resolved
-  files.add(fileURLToPath(url))
-  const program = parent.searchParams.get(PARAMETER)
-  if (program !== null) url.searchParams.set(PARAMETER, program)
-  return { ...resolved, url: url.href }
-}
-
-const evaluate = (url: URL): Promise<Record<string, unknown>> => {
-  if (programs === 0) module.registerHooks({ resolve })
-  const require = module.createRequire(url)
-  for (const file of files.add(require.resolve(fileURLToPath(url)))) delete require.cache[file]
-  url.searchParams.set(PARAMETER, String(++programs))
-  return import(url.href)
-}
 
 /** The processes that are known to belong to a loaded program. */
 export const members: WeakSet<Actor> = new WeakSet()
@@ -83,7 +53,7 @@ export const loadProgram = async (network: Controller, roleOf: Role, given: stri
   if (url?.protocol !== "file:") {
     throw network.abort(invalid(`world.load needs the URL of a file, such as new URL("./app.ts", import.meta.url)`))
   }
-  const exports = await evaluate(url)
+  const exports = await evaluate(network, url)
   if (network.agenda.budgets.crash === 0) return exports
   const join = program(network, roleOf)
   const apply = (target: Function, self: unknown, args: Array<unknown>) => (join(), Reflect.apply(target, self, args))

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isHeapFull } from "../../../check/process-memory.ts"
 import { realTime } from "../event-loop.ts"
 import type { Execution, Session, Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
@@ -15,6 +16,12 @@ import { execute, type Run } from "./schedule.ts"
  * off.
  */
 const CUT_EXECUTIONS = 100
+
+/** A search stops when this part of the heap is in use, which it measures at this interval of executions. */
+const HEAP = { part: 0.85, interval: 8 }
+
+const HEAP_IS_FULL = "the heap is nearly full: the test or a package may keep objects of each execution; " +
+  "release them in world.teardown, or raise --max-old-space-size"
 
 /** Counts the executions of a search, and checks its limits. */
 export class Progress {
@@ -41,6 +48,7 @@ export class Progress {
   readonly session: Session
   readonly #deadline: number
   readonly #signal: AbortSignal | undefined
+  #isHeapFull = false
 
   constructor(session: Session, signal: AbortSignal | undefined) {
     this.session = session
@@ -59,6 +67,7 @@ export class Progress {
     if (this.executions >= maxExecutions) return `the limit of ${maxExecutions} executions was reached (maxExecutions)`
     if (this.steps >= maxTotalSteps) return `the limit of ${maxTotalSteps} steps was reached (maxTotalSteps)`
     if (this.cuts >= CUT_EXECUTIONS) return `${this.cuts} executions were cut off`
+    if (this.#isHeapFull) return HEAP_IS_FULL
     return this.executions > 0 && this.isLate ? `the limit of ${maxSeconds} s was reached (maxSeconds)` : undefined
   }
 
@@ -70,6 +79,7 @@ export class Progress {
   count({ faults, step }: Execution): void {
     this.executions++
     this.steps += step
+    this.#isHeapFull ||= this.executions % HEAP.interval === 0 && isHeapFull(HEAP.part)
     const own: Progress["faults"] = {}
     for (const { kind } of faults) {
       this.faults[kind] = (this.faults[kind] ?? 0) + 1

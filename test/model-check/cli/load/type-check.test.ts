@@ -5,7 +5,7 @@ import { join } from "node:path"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it, vi } from "vitest"
 import { typeCheck } from "../../../../model-check/cli/load/type-check.ts"
-import { pathsOf } from "../../../../model-check/cli/load/type-settings.ts"
+import { pathsOf } from "../../../../model-check/project/type-settings.ts"
 import { withSlashes } from "../../../support/slashes.ts"
 
 const modules = fileURLToPath(new URL("../../../../node_modules", import.meta.url))

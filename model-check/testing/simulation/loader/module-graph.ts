@@ -1,0 +1,177 @@
+/**
+ * Evaluates the modules of a project afresh, in the order of the language. Node evaluates the packages, once.
+ *
+ * Files are read and compiled synchronously, and packages run outside the simulation, so that the first execution
+ * takes the same steps and draws the same random numbers as the others.
+ *
+ * @module
+ */
+import nodeModule, { createRequire } from "node:module"
+import { basename, dirname, relative } from "node:path"
+import { fileURLToPath, pathToFileURL } from "node:url"
+import { currentActor, type Environment, outside } from "../actor.ts"
+import { invalid, type SimulationError } from "../simulation-error.ts"
+import { type CompiledModule, compiledModule } from "./compiled-module.ts"
+import { ModuleInstance } from "./module-instance.ts"
+import { globalObjectOf, releaseListeners } from "./program-globals.ts"
+import { isExternal, ModuleNotFound, resolve } from "./resolution.ts"
+
+const requireExternal = createRequire(import.meta.url)
+
+/** The packages that `require` has rejected, as it does for a top-level `await`. */
+const asynchronous = new Set<string>()
+
+const loadExternal = (path: string, instance: ModuleInstance): void => {
+  try {
+    if (!asynchronous.has(path)) return void (instance.exports = outside(() => requireExternal(path)))
+  } catch (error) {
+    if (!String(Object(error).code).startsWith("ERR_REQUIRE_")) throw error
+    asynchronous.add(path)
+  }
+  instance.completion = outside(() => import(pathToFileURL(path).href))
+    .then((namespace) => void (instance.exports = namespace)).finally(currentActor()?.environment.holdStep())
+}
+
+/** A file that cannot be compiled is no violation, even if a process imports it. */
+const compile = (path: string): CompiledModule => {
+  try {
+    return outside(() => compiledModule(path))
+  } catch (error) {
+    throw currentActor()?.environment.abort(error as SimulationError) ?? error
+  }
+}
+
+/** In a cycle of compiled CommonJS, an export is undefined until it is initialised. Decorator metadata relies on that. */
+const lenient = (get: () => unknown) => (): unknown => {
+  try {
+    return get()
+  } catch {
+    return undefined
+  }
+}
+
+/** The modules of one program. */
+class ModuleGraph {
+  readonly #instances = new Map<string, ModuleInstance>()
+  readonly #global: object
+
+  constructor(global: object) {
+    this.#global = global
+    const ownRequire = (file: string | URL): unknown =>
+      this.#requireFor(
+        String(String(file).startsWith("file:") ? file : pathToFileURL(String(file))),
+        createRequire(file),
+      )
+    Object.assign(this.#instanceOf("node:module"), {
+      isStarted: true,
+      exports: new Proxy(nodeModule, {
+        get: (all, key) => key === "createRequire" ? ownRequire : Reflect.get(all, key),
+      }),
+    })
+  }
+
+  async import(path: string, linkage: CompiledModule["linkage"]): Promise<any> {
+    // The importing module finishes first.
+    await Promise.resolve()
+    const instance = this.#evaluated(path)
+    await instance.completion
+    return instance.read(linkage)
+  }
+
+  #instanceOf(path: string): ModuleInstance {
+    if (!this.#instances.has(path)) this.#instances.set(path, new ModuleInstance())
+    return this.#instances.get(path)!
+  }
+
+  #requireFor(url: string, nodeRequire: NodeJS.Require): (specifier: string) => unknown {
+    return Object.assign((specifier: string) => {
+      const { completion, exports } = this.#evaluated(resolve(specifier, url, "require"))
+      if (completion !== undefined) throw new Error(`"${specifier}" has a top-level await; use import, not require`)
+      return exports
+    }, nodeRequire)
+  }
+
+  /** A module that is reached again through a cycle has no completion yet, so no module waits for itself. */
+  #evaluated(path: string): ModuleInstance {
+    const instance = this.#instanceOf(path)
+    if (!instance.isStarted) {
+      instance.isStarted = true
+      try {
+        if (isExternal(path)) loadExternal(path, instance)
+        else this.#run(path, instance)
+      } catch (error) {
+        instance.failure = { error }
+      }
+    }
+    if (instance.failure !== undefined) throw instance.failure.error
+    return instance
+  }
+
+  #run(path: string, instance: ModuleInstance): void {
+    const compiled = compile(path)
+    const { linkage, url } = compiled
+    if (compiled.hasExports) instance.declareNamespace()
+    const require = this.#requireFor(url, compiled.nodeRequire)
+    const locate = (specifier: string): string => resolve(String(specifier), url, "import")
+    const urlOf = (specifier: string): string =>
+      locate(specifier).replace(/^(?!node:).+/s, (to) => pathToFileURL(to).href)
+    const meta = { url, filename: path, dirname: dirname(path), main: false, env: process.env, resolve: urlOf }
+    const imports = Object.create(null)
+    let linking: Promise<unknown> | undefined
+    const body = compiled.instantiate({
+      // A file without a parent takes itself for the main module.
+      module: Object.assign(instance, { id: path, filename: path, parent: {}, require }),
+      require,
+      global: this.#global,
+      importer: Object.assign(async (specifier: string) => this.import(locate(specifier), linkage), { meta }),
+      imports,
+      link: (getters) => {
+        for (const [index, [name]] of compiled.exports.entries()) instance.define(name, lenient(getters[index]))
+        return linking = this.#link(compiled, instance, imports)
+      },
+    })
+    const first = body.next()
+    instance.completion = linking?.then(() => body.next()) ?? ("then" in first ? first : undefined)
+  }
+
+  /** Binds a module's imports, and then evaluates them. Returns a promise if one of them is asynchronous. */
+  #link(
+    { linkage, requests, url }: CompiledModule,
+    instance: ModuleInstance,
+    scope: object,
+  ): Promise<unknown> | undefined {
+    const paths = requests.map(({ exports = [], imports = [], specifier }) => {
+      const path = resolve(specifier, url, linkage === "commonjs" ? "require" : "import")
+      const source = this.#instanceOf(path)
+      for (const [name, from] of imports) Object.defineProperty(scope, name, { get: () => source.read(linkage, from) })
+      for (const [name, from] of exports) instance.define(name, () => source.read(linkage, from))
+      return path
+    })
+    const pending = paths.flatMap((path, index) => {
+      const reexport = (): unknown => requests[index].exportsAll && instance.exportAll(this.#instanceOf(path))
+      // The names of an ES module are needed while it runs; those of other modules are known only afterwards.
+      reexport()
+      const { completion } = this.#evaluated(path)
+      if (completion === undefined) reexport()
+      return completion?.then(reexport) ?? []
+    })
+    return pending.length > 0 ? Promise.all(pending) : undefined
+  }
+}
+
+/** Evaluates a file and its imports as a new program, and returns its exports. */
+export const evaluate = async (environment: Environment, url: URL): Promise<Record<string, unknown>> => {
+  releaseListeners(environment)
+  let path: string | undefined
+  try {
+    path = resolve(`./${basename(fileURLToPath(url))}`, url.href, "import")
+    return await new ModuleGraph(globalObjectOf(environment)).import(path, "bundler")
+  } catch (error) {
+    if (!(error instanceof ModuleNotFound)) throw error
+    throw environment.abort(invalid(
+      path === undefined
+        ? `world.load cannot find ${relative(process.cwd(), fileURLToPath(url))}`
+        : `world.load ${error.message}; install it, or declare the alias under paths in tsconfig.json`,
+    ))
+  }
+}

@@ -1,0 +1,49 @@
+/**
+ * Shows the source's positions in the stacks of compiled files. Node applies no source map to the code of `node:vm`.
+ *
+ * @module
+ */
+import module, { type SourceMap } from "node:module"
+import { pathToFileURL } from "node:url"
+import { runInThisContext } from "node:vm"
+
+/** Keeps a test runner that has imported the same file from applying its own source map. */
+const QUERY = "?loaded"
+const POSITION = /(file:\/\/\S+\?loaded):(\d+):(\d+)/g
+const INLINE_MAP = /\n\/\/# sourceMappingURL=data:application\/json[^,]*;base64,(.*)\s*$/
+
+const maps = new Map<string, SourceMap>()
+let isInstalled = false
+
+const mapped = (stack: string): string =>
+  stack.replaceAll(POSITION, (position, name, line, column) => {
+    const entry = maps.get(name)?.findEntry(line - 1, column - 1)
+    return entry && "originalLine" in entry ? `${name}:${entry.originalLine + 1}:${entry.originalColumn + 1}` : position
+  })
+
+/** Stacks are formatted when they are read, which may be after the simulation. So this is never undone. */
+const install = (): void => {
+  isInstalled = true
+  // Under Jest, these differ.
+  for (const holder of new Set<ErrorConstructor>([Error, runInThisContext("Error")])) {
+    const format = holder.prepareStackTrace ?? ((error, frames) => [error, ...frames].join("\n    at "))
+    holder.prepareStackTrace = (error, frames) => {
+      const stack: unknown = format(error, frames)
+      return typeof stack === "string" ? mapped(stack) : stack
+    }
+  }
+}
+
+/**
+ * Returns the name of a file in stacks.
+ *
+ * @param output - what a compiler has made of the file. Its inline source map, if any, applies from now on.
+ */
+export const registerScript = (path: string, output: string): string => {
+  const name = pathToFileURL(path).href + QUERY
+  const [, encoded] = INLINE_MAP.exec(output) ?? []
+  if (encoded === undefined) maps.delete(name)
+  else maps.set(name, new module.SourceMap(JSON.parse(Buffer.from(encoded, "base64").toString())))
+  if (maps.size > 0 && !isInstalled) install()
+  return name
+}
