@@ -1,5 +1,5 @@
 /**
- * Two model-written models in the style of application code, with Sets, records and arrays as values. Unlike the shipped
+ * Model-written models in the style of application code, with Sets, records and arrays as values. Unlike the shipped
  * suites, they pay for the order audit. Do not tune them: they measure what a first model costs.
  *
  * @module
@@ -156,4 +156,48 @@ export const wholeLogRaft = (bounds: RaftBounds): AnyModel => {
       one.log.slice(0, Math.min(one.committed, other.committed)).every(({ term }, at) => term === other.log[at]?.term)
     ),
   })
+}
+
+/** An issuer rotates its signing key, and waits until an API that caches the keys for `ttl` ticks has the new one. */
+export const keyRotation = (ttl: number): AnyModel => {
+  const Keys = Schema.Array(Schema.Int)
+  const messages = Schema.TaggedUnion({ GetKeys: {}, Keys: { keys: Keys }, Token: { key: Schema.Int } })
+  const i = machine({
+    durable: { keys: Keys, signing: Schema.Int, issued: Schema.Int },
+    messages,
+    timers: ["activate"],
+  })
+  const issuer = i.process({
+    initial: { keys: [1], signing: 1, issued: 0 },
+    inputs: {
+      rotate: i.input((s) =>
+        s.keys.includes(2) ? ignore : i.next({ ...s, keys: [1, 2] }, i.setTimer("activate", ttl + 3))
+      ),
+      login: i.input((s) =>
+        s.issued >= 2
+          ? ignore
+          : i.next({ ...s, issued: s.issued + 1 }, i.send("api", { _tag: "Token", key: s.signing }))
+      ),
+    },
+    receive: { GetKeys: (s, _, { from }) => i.next(s, i.send(from, { _tag: "Keys", keys: s.keys })) },
+    timers: { activate: (s) => i.next({ ...s, signing: 2 }) },
+  })
+  const a = machine({ volatile: { keys: Keys, rejected: Schema.Boolean }, messages, timers: ["refresh"] })
+  const api = a.process({
+    initial: { keys: [1], rejected: false },
+    start: (s) => a.next(s, a.setTimer("refresh", ttl)),
+    receive: {
+      Keys: (s, { keys }) => a.next({ ...s, keys }),
+      Token: (s, { key }) => a.next({ ...s, rejected: s.rejected || !s.keys.includes(key) }),
+    },
+    timers: { refresh: (s) => a.next(s, a.send("issuer", { _tag: "GetKeys" }), a.setTimer("refresh", ttl)) },
+    observed: ["rejected"],
+  })
+  const { always, model } = system({
+    name: "Key rotation",
+    processes: [named("issuer", issuer), named("api", api)],
+    network: unordered({ delay: { min: 0, max: 1 } }),
+    clock: {},
+  })
+  return model({ accepted: always((s) => !s.rejected.api) })
 }

@@ -1,0 +1,20 @@
+import { execFileSync } from "node:child_process"
+import { join } from "node:path"
+import { expect, it } from "vitest"
+
+/** The function calls of each check. A commit that raises a number says why. */
+const RECORD = {
+  Sets: 11_661_145,
+  Maps: 1_822_309,
+  processes: 1_615_294,
+  clock: 3_459_378,
+  "step properties": 5_116_915,
+  "message set": 2_437_691,
+}
+
+it.each(Object.entries(RECORD))("checks the model with %s in the recorded number of calls", (name, recorded) => {
+  const command = ["--no-opt", "--no-maglev", join(import.meta.dirname, "count-calls.ts"), name]
+  const calls = Number(execFileSync(process.execPath, command, { encoding: "utf8" }))
+  expect(calls, "the checker does more work than before").toBeLessThanOrEqual(1.03 * recorded)
+  expect(calls, "lower the record, so that it holds this gain").toBeGreaterThan(0.97 * recorded)
+})
