@@ -111,6 +111,8 @@ export interface Environment {
   holdStep(): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
   readClock(actor: Actor): number
+  /** The date at the virtual time 0, for user code. */
+  readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */
   drewNumber(): void
   /** Names, in the report, an assumption that has excluded schedules. */

@@ -51,7 +51,6 @@ const USE_A_DRIVER = "world.postgres and world.redis lift this."
 export class Assumptions {
   readonly #settings: Settings
   readonly #sentences = new Set<string>()
-  readonly #sentencesAboutClock = new Set<string>()
   /** Names of remotes. */
   readonly #declared = new Set<string>()
   readonly #called = new Set<string>()
@@ -153,16 +152,11 @@ export class Assumptions {
         (name) => `The requests of ${name} share no memory, and a crash erases none, as { stateless: true } declares.`,
       ),
       ...each("other", this.#sentences, String),
-      ...each("other", this.#hasReadClock ? this.#sentencesAboutClock : [], String),
     ]
   }
 
   add(sentence: string): void {
     this.#sentences.add(sentence)
-  }
-
-  addIfClockIsRead(sentence: string): void {
-    this.#sentencesAboutClock.add(sentence)
   }
 
   checkReturnedNull(): void {

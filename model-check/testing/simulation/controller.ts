@@ -26,8 +26,6 @@ export interface Controller extends Network {
   pick(count: number): number
   /** Virtual time for the scenario, which may measure a lease with it, or check a deadline. */
   readElapsed(): number
-  /** Names an assumption in the report, if explored code reads the clock. */
-  assumeIfClockIsRead(sentence: string): void
   /** Adds a fault to the log. */
   injected(kind: SimulatedFault["kind"], target: string): void
   crash(actor: Actor): void

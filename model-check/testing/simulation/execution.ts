@@ -19,7 +19,7 @@ import { mix, type SequenceHash } from "./hash.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
 import { RealTime } from "./real-time.ts"
-import type { OpenCall, OpenConnection, ServerClocks } from "./remote/connection.ts"
+import type { OpenCall, OpenConnection } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
 import type { Scenario } from "./scenario.ts"
 import type { SimulatedFault } from "./simulated-fault.ts"
@@ -27,6 +27,7 @@ import type { SimulationError } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
 import { atPlace, captureLazily, captureStack } from "./source-place.ts"
 import { addStep } from "./state-key.ts"
+import type { Timeline } from "./timeline.ts"
 import { Trace } from "./trace.ts"
 import type { Failure, Warnings } from "./warnings.ts"
 import { Watchdog } from "./watchdog.ts"
@@ -39,8 +40,7 @@ export interface Session {
   readonly loop: EventLoop
   readonly assumptions: Assumptions
   readonly warnings: Warnings
-  readonly clocks: ServerClocks
-  readonly cleanups: Array<() => Promise<void>>
+  readonly timeline: Timeline
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -117,8 +117,8 @@ export class Execution implements Controller {
     return this.population.scenario
   }
 
-  get clocks(): ServerClocks {
-    return this.session.clocks
+  get timeline(): Timeline {
+    return this.session.timeline
   }
 
   get simulation(): object {
@@ -216,10 +216,6 @@ export class Execution implements Controller {
     if (this.isScheduling) this.session.assumptions.add(sentence)
   }
 
-  assumeIfClockIsRead(sentence: string): void {
-    this.session.assumptions.addIfClockIsRead(sentence)
-  }
-
   warn(warning: SimulationWarning): void {
     this.session.warnings.add(warning)
   }
@@ -253,6 +249,10 @@ export class Execution implements Controller {
     return this.agenda.now
   }
 
+  readStart(): number {
+    return this.timeline.readStart()
+  }
+
   readElapsed(): number {
     this.agenda.mayHaveLease = true
     this.session.assumptions.delayEnded(this.agenda.shortestDelay)
@@ -270,6 +270,7 @@ export class Execution implements Controller {
   }
 
   didIo(actor: Actor, what: string, advice?: string): void {
+    if (actor.kind === "scenario" && this.step > 0 && !this.isTearingDown) this.timeline.usage.checksOutside = true
     // A handler may respond before its I/O completes.
     if (actor.service !== undefined) expectStragglers()
     if (actor.kind === "remote") {
@@ -299,10 +300,6 @@ export class Execution implements Controller {
   abort(error: SimulationError): SimulationError {
     this.session.error ??= error
     return error
-  }
-
-  afterSimulation(cleanup: () => Promise<void>): void {
-    this.session.cleanups.push(cleanup)
   }
 
   teardown(cleanup: () => unknown): void {

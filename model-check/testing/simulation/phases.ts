@@ -104,7 +104,9 @@ const noteHousekeeping = (execution: Execution): void => {
 const runPhases = async (execution: Execution): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
   const { assumptions, loop, scenario } = session
+  session.timeline.setupStarted()
   const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
+  session.timeline.setupEnded()
   if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
   if (execution.hasFailed) return { type: "abandoned" }
   const check = finishSetup(execution, setup?.value)
@@ -163,6 +165,7 @@ export const runExecution = async (execution: Execution): Promise<Ending> => {
     })
     const { violation } = execution
     const errors = await tearDown(execution)
+    if (execution.timeline.needsRestart) execution.abort(invalid("the search must restart with other clocks"))
     if (execution.session.error !== undefined) throw execution.session.error
     // A teardown may fail because of the violation, and must not hide it.
     if (violation === undefined && errors.length > 0) throw errors[0]

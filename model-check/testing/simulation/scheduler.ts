@@ -56,8 +56,9 @@ export class Scheduler {
     const haveEnded = population.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
     // Under endless faults, some heartbeat would always be in flight.
     if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
+    const { isRepeatable } = execution.timeline
     for (const { actor, content = 0, kind } of execution.fresh) {
-      execution.signature = mix(mix(execution.signature, actor.id + kind.length), content)
+      execution.signature = mix(mix(execution.signature, actor.id + kind.length), isRepeatable ? content : 0)
     }
 
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.

@@ -12,7 +12,6 @@ import type { SimulatedViolation } from "./ending.ts"
 import { EventLoop } from "./event-loop.ts"
 import type { Execution, Session } from "./execution.ts"
 import { FAULTS, settingsOf, type SimulationOptions } from "./options.ts"
-import type { ServerClocks } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { count, diagramOf, scheduleLines } from "./report.ts"
 import type { Scenario } from "./scenario.ts"
@@ -26,6 +25,7 @@ import type { SimulatedFault } from "./simulated-fault.ts"
 import { invalid } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
 import { summaryLines } from "./summary.ts"
+import { Timeline } from "./timeline.ts"
 import { Warnings } from "./warnings.ts"
 
 /**
@@ -80,11 +80,14 @@ export interface Findings {
   readonly result: SimulationResult
   /** The executions that ran to their end without a violation. */
   readonly passed: number
-  /** How the execution that has a violation used virtual time. */
-  readonly time?: { readonly hasPassed: boolean; readonly isRead: boolean }
+  /** Whether the result is `incomplete` because a real clock may have caused its violation. */
+  readonly isExcused?: boolean
 }
 
 const SEARCHES = { exhaustive: searchExhaustively, random: searchRandomly, swarm: searchSwarm }
+
+const CLOCK_REMEDY = "Connect as the owner of a default, function or view; drop any other such definition from the " +
+  "test database; or, if time does not matter to the SQL, pass { virtualTime: false }"
 
 const coverageOf = (
   { bound, cuts, executions, faults, steps }: Progress,
@@ -129,7 +132,7 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   const schedule = linesOf(session, execution, message)
   const diagram = diagramOf(execution.trace!.steps)
   const size = run.sample ? count(execution.faults.length, "fault") : count(deviationsOf(run), "deviation")
-  const replay = tokenOf(session.settings, run)
+  const replay = tokenOf(session.settings, session.timeline, run)
   const warnings = session.warnings.list(false)
   const report = [
     `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
@@ -141,7 +144,6 @@ const violated = (progress: Progress, { execution, run }: Traced): Findings => {
   return {
     result: { verdict: "violated", ...coverageOf(progress, warnings), violation, replay, report, schedule, diagram },
     passed: 0,
-    time: { hasPassed: execution.now > 0, isRead: execution.agenda.mayHaveLease },
   }
 }
 
@@ -149,7 +151,9 @@ const replayed = async (session: Session, { checksum, granularity, plan, schedul
   const traced =
     await (plan ? replaySample(session, plan) : execute(session, following(schedule, []), true, undefined, granularity))
   const { execution, run } = traced
-  if (run.schedule.length < schedule.length || checksumOf(run) !== checksum) {
+  // On another day, the payloads that contain the date differ.
+  const fits = checksumOf(run) === checksum || (!session.timeline.isRecorded && run.ending.type === "violated")
+  if (run.schedule.length < schedule.length || !fits) {
     throw invalid(
       "the replay token does not fit this scenario: the scenario has changed, or a correction in a later version of " +
         "Touchstone removed the schedule; search again without it",
@@ -226,15 +230,17 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
   const warning = general[0]?.message
   const warnings = [...general, ...unusedBudgets(progress), ...session.warnings.list(true)]
-  const otherReason = isDisconnected ? assumptions.warning?.message : limit
+  const { lateReading } = session.timeline
+  const lag = lateReading && `${lateReading} stayed on the real clock while virtual time passed. ${CLOCK_REMEDY}`
+  const otherReason = isDisconnected ? assumptions.warning?.message : limit ?? lag
   // The execution that was cut off is repeated with a trace, so that its reason can name source lines.
   const ending = cut && (await repeated(session, cut)).run.ending
   const reason = ending?.type === "cut" ? ending.reason : otherReason
-  const replay = cut && tokenOf(settings, cut)
+  const replay = cut && tokenOf(settings, session.timeline, cut)
   const report = [
     headline(progress, reason),
     // A larger search would not help a scenario that calls no remote.
-    ...reason === undefined || reason === warning ? [] : coverageLines(progress),
+    ...reason === undefined || reason === warning || reason === lag ? [] : coverageLines(progress),
     ...warningLines(warnings.filter(({ message }) => message !== reason)),
     ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],
     ...limits.map((sentence) => `Limit: ${sentence}`),
@@ -253,58 +259,78 @@ const searched = async (session: Session, signal: AbortSignal | undefined): Prom
   return { result, passed }
 }
 
+type Search = (timeline: Timeline, replay?: Replay) => Promise<Findings>
+
+const nothing = (): undefined => undefined
+
 /**
- * Two clocks that are years apart can cause a violation, or hide one. So if stored SQL has stayed real, the search is
- * repeated with all SQL on the real clock, which is right as long as the scenario does not use virtual time.
+ * Keeps the code from being blamed for stored SQL that stayed real. Until virtual time passes, the real clock is nearly
+ * right, so a violation stands if it happens both with that clock slightly behind and with it slightly ahead.
  */
-const onOneClock = async (search: (clocks: ServerClocks) => Promise<Findings>): Promise<Findings> => {
-  const clocks: ServerClocks = { isReal: false }
-  // A replay token may be from the second search.
-  const mixed = await search(clocks).catch((error) => clocks.mixedBy === undefined ? Promise.reject(error) : undefined)
-  if (clocks.mixedBy === undefined) return mixed!
-  const real = await search({ ...clocks, isReal: true })
-  const isDoubtful = real.time ? real.time.hasPassed || real.time.isRead : mixed?.time?.hasPassed
-  if (!isDoubtful) return real
-  throw invalid(
-    `there is no verdict, because ${clocks.mixedBy} uses the real clock, and the scenario uses virtual time. Connect ` +
-      "as the owner of a default, function or view, remove another definition from the test database, and pass a Date " +
-      "for a value.\n" +
-      `If the clock is not the cause, this is a violation:\n${(real.time ? real : mixed!).result.report}`,
-  )
+const confirmed = async (search: Search, timeline: Timeline, replay?: Replay): Promise<Findings> => {
+  const findings = await search(timeline, replay)
+  const { diagram: _, violation, ...result } = findings.result
+  const { realReading } = timeline.usage
+  if (violation === undefined || realReading === undefined) return findings
+  if (!realReading.isLate) {
+    const again = await timeline.withoutLead(() => search(timeline, parseToken(result.replay))).catch(nothing)
+    if (again?.result.replay === result.replay) return findings
+  }
+  const reason = `an execution fails, perhaps because ${realReading.name} uses the real clock. ${CLOCK_REMEDY}`
+  const report = `incomplete: ${reason}.\nIf the clock is not the cause, it is ${result.report}`
+  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isExcused: true }
 }
 
-/** @param signal - stops the search after the current execution. */
+const onOwnTimeline = (search: Search, replay?: Replay): Promise<Findings> => {
+  const timeline = new Timeline(replay?.clocks)
+  return confirmed(search, timeline, replay).finally(() => timeline.close())
+}
+
+/** The recorded date suits code that depends on the time of day. Rows that the test has just seeded need the present. */
+const onEitherDay = async (search: Search, token: string): Promise<Findings> => {
+  const replay = parseToken(token)
+  const { clocks } = replay
+  if (clocks.origin === "epoch" || clocks.start === undefined) return onOwnTimeline(search, replay)
+  const recorded = await onOwnTimeline(search, replay).catch(nothing)
+  if (recorded?.result.replay === token) return recorded
+  return onOwnTimeline(search, { ...replay, clocks: { ...clocks, start: undefined } })
+    .catch((error: unknown) => recorded?.result.verdict === "incomplete" ? recorded : Promise.reject(error))
+}
+
+/**
+ * @param signal - stops the search after the current execution.
+ * @param shared - the clocks of several searches, which the caller closes. A replay has its own.
+ */
 export const explore = async (
   scenario: Scenario,
   options: SimulationOptions,
   signal?: AbortSignal,
+  shared?: Timeline,
 ): Promise<Findings> => {
   if (typeof scenario !== "function") throw invalid(`the scenario is ${shown(scenario)}; give (world) => { … }`)
   const enclosing = currentActor()
   if (enclosing !== undefined) throw enclosing.environment.abort(invalid("a simulation cannot run inside another"))
   const settings = settingsOf(options)
-  const replay = options.replay === undefined ? undefined : parseToken(options.replay)
-  const findings = await onOneClock(async (clocks) => {
-    const session: Session = {
-      scenario,
-      settings: { ...settings, ...replay?.model },
-      loop: new EventLoop(),
-      assumptions: new Assumptions(settings),
-      warnings: new Warnings(),
-      clocks,
-      cleanups: [],
-    }
-    try {
+  const search: Search = (timeline, replay) =>
+    timeline.settle(async () => {
+      const session: Session = {
+        scenario,
+        settings: { ...settings, ...replay?.model },
+        loop: new EventLoop(),
+        assumptions: new Assumptions(settings),
+        warnings: new Warnings(),
+        timeline,
+      }
       const found = await underControl(
         session.loop,
         () => replay ? replayed(session, replay) : searched(session, signal),
       )
       if (session.error !== undefined) throw session.error
       return found
-    } finally {
-      for (const cleanup of session.cleanups) await cleanup()
-    }
-  })
+    })
+  const findings = options.replay === undefined
+    ? await (shared ? confirmed(search, shared) : onOwnTimeline(search))
+    : await onEitherDay(search, options.replay)
   return { ...findings, result: { ...findings.result, report: legible(findings.result.report) } }
 }
 

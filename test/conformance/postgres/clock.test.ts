@@ -36,19 +36,22 @@ const newPool = usePostgres(`
 let pool: Pool
 beforeAll(() => void (pool = newPool()))
 
+/** The start of virtual time in the last execution. */
+let start: number
+
 /** Runs one process, which must pass, and returns its result and the warnings about the clock. */
 const run = async <A>(body: () => Promise<A>, own = pool, options?: PostgresOptions) => {
   let value: A | undefined
   const { report, warnings = [] } = await simulate((world) => {
     world.postgres(own, options)
+    start = Date.now()
     world.process("a", async () => void (value = await body()))
   }, LIMITS)
   expect(report).toMatch(/^holds/)
   return { value: value!, warnings: warnings.filter(({ kind }) => kind === "realClock").map(({ message }) => message) }
 }
 
-const START = Date.UTC(2035, 0, 1)
-const elapsed = (row: object) => Object.values(row).map((date) => Number(date) - START)
+const elapsed = (row: object) => Object.values(row).map((date) => Number(date) - start)
 
 describe("a lease of 30 s", () => {
   const leasing = (delay: number, faults: object, options?: PostgresOptions) =>
@@ -102,6 +105,7 @@ it("applies to the setup and the final check", async () => {
   const read = async () => void seen.push(...elapsed((await pool.query("select now()")).rows[0]))
   await simulate(async (world) => {
     world.postgres(pool)
+    start = Date.now()
     world.process("a", () => sleep(5_000))
     await read()
     return read
@@ -130,29 +134,34 @@ it.each([
   const { value, warnings } = await run(query)
   expect(value.fields.map(({ dataTypeID, name }) => [name, dataTypeID]))
     .toEqual((await query()).fields.map(({ dataTypeID, name }) => [name, dataTypeID]))
-  for (const date of value.rows.flat()) expect(Math.abs(Number(date) - START)).toBeLessThan(2 * 86_400_000)
+  for (const date of value.rows.flat()) expect(Math.abs(Number(date) - start)).toBeLessThan(2 * 86_400_000)
   expect(warnings).toEqual([])
 })
 
 it("derives the time of day from the session's time zone", async () => {
   const tokyo = newPool({ options: "-c timezone=Asia/Tokyo" })
   const { value } = await run(() => tokyo.query("select localtime(0), current_time(0)"), tokyo)
-  expect(value.rows).toEqual([{ localtime: "09:00:00", current_time: "09:00:00+09" }])
+  const localtime = new Date(start + 9 * 3_600_000).toISOString().slice(11, 19)
+  expect(value.rows).toEqual([{ localtime, current_time: `${localtime}+09` }])
 })
 
 it("leaves strings, comments and identifiers alone", async () => {
   const text = String
     .raw`select 'now()' as a, E'\' now()' as b, $x$ $$ now() $x$ as c, 'it''s now()' as "now()", '\' as d
     /* /* ' */ now() */ -- ' now()
-    , now() > '2034-01-01' as later`
-  expect((await run(() => pool.query(text))).value.rows)
+    , now() > $1 as later`
+  expect((await run(() => sleep(3_600_000).then(() => pool.query(text, [new Date()])))).value.rows)
     .toEqual([{ a: "now()", b: "' now()", c: " $$ now() ", "now()": "it's now()", d: "\\", later: true }])
 })
 
 it("calls a now() of the user's that comes first in search_path", async () => {
   const own = newPool({ options: "-c search_path=own,pg_catalog" })
   const { value } = await run(() => own.query("select now() a, own.now() b, pg_catalog.now() c"), own)
-  expect(Object.values<Date>(value.rows[0]).map((date) => date.getUTCFullYear())).toEqual([2001, 2001, 2035])
+  expect(Object.values<Date>(value.rows[0]).map((date) => date.getUTCFullYear())).toEqual([
+    2001,
+    2001,
+    new Date(start).getUTCFullYear(),
+  ])
 })
 
 it("needs no privilege, and works in a read-only session", async () => {
@@ -165,14 +174,16 @@ it("stores definitions as they were written", async () => {
   const definitions = `
     select (1.);
     create table defined (at timestamptz default now());
+    create table ruled ();
     create view clock as select now();
     create function twice() returns timestamptz language sql begin atomic select case when true then 1 end; select now(); end;
-    create rule logged as on delete to defined do also (delete from lease; insert into lease values (now()));
+    create rule logged as on delete to ruled do also (delete from lease; insert into lease values (now()));
     insert into defined values (now());
     create table copied (at) as select now()`
   await simulate(async (world) => {
-    await world.postgres(pool).query(`drop table if exists defined, copied; drop view if exists clock;
+    await world.postgres(pool).query(`drop table if exists defined, ruled, copied; drop view if exists clock;
       drop function if exists twice; ${definitions}`)
+    start = Date.now()
     world.process("a", () => {})
   }, LIMITS)
   const { rows: [{ copied, inserted, stored }] } = await pool.query(`select
@@ -180,27 +191,39 @@ it("stores definitions as they were written", async () => {
       (select definition from pg_rules where rulename = 'logged'),
       (select column_default from information_schema.columns where table_name = 'defined')) as stored,
     (select at from defined) as inserted, (select at from copied) as copied`)
-  expect(stored.match(/now\(\)|2035/g)).toEqual(["now()", "now()", "now()", "now()"])
+  expect(stored.match(/now\(\)|touchstone|\d{4}-/g)).toEqual(["now()", "now()", "now()", "now()"])
   expect(elapsed({ inserted, copied })).toEqual([0, 0])
 })
 
+const DEFAULT = "now() in the default of stamped.created"
+const TOUCH = "clock_timestamp() in the function touch"
+const named = (uses: Array<string>) =>
+  uses.map((use) => expect.stringContaining(`${use} uses the real clock of postgres`))
+
 it.each<[string, Array<string>]>([
-  ["insert into stamped (id) values (1)", ["now() in the default of stamped.created"]],
-  ["insert into public.stamped values (1)", ["now() in the default of stamped.created"]],
-  ["insert into \"stamped\" (id, created) values (1, default)", ["now() in the default of stamped.created"]],
-  ["insert into stamped (id, created) values (1, now()); select from stamped; delete from stamped", []],
-  ["select enqueue()", ["now() in the default of stamped.created"]],
-  ["update audited set id = 1", ["clock_timestamp() in the function touch"]],
+  ["insert into stamped (id) values (1)", [DEFAULT]],
+  ["insert into public.stamped values (1)", [DEFAULT]],
+  ["insert into \"stamped\" (id, created) values (1, default)", [DEFAULT]],
+  ["insert into stamped (id, created) values (1, null); select from stamped; delete from stamped", []],
+  ["select enqueue()", [DEFAULT]],
+  ["update audited set id = 1", [TOUCH]],
   ["select from audited", []],
-  ["update parent set id = 1", ["clock_timestamp() in the function touch"]],
-  ["insert into split values (1)", ["clock_timestamp() in the function touch"]],
-  ["update modified set at = null", ["moddatetime() in the trigger stamp on modified"]],
-  ["insert into ids values (1)", ["now() in the default of stamped.created"]],
+  ["update parent set id = 1", [TOUCH]],
+  ["insert into split values (1)", [TOUCH]],
+  ["insert into ids values (1)", [DEFAULT]],
   ["select from ids, parent, split", []],
-  ["do $$ begin perform enqueue(); end $$", ["now() in the default of stamped.created"]],
+  ["do $$ begin perform enqueue(); end $$", [DEFAULT]],
   ["create temp table snapshot as select from due", ["CURRENT_TIMESTAMP in the view due"]],
-  ["select 'NOW()'::timestamptz is null", ["'NOW()'"]],
   ["select from overdue", ["CURRENT_TIMESTAMP in the view due"]],
+])("finds the stored readings that a query runs: %s", async (text, uses) => {
+  const query = () => pool.query(`${text}; select created, changed from stamped, audited where false`)
+  expect((await run(query, pool, { virtualTime: false })).warnings).toEqual(named(uses))
+  expect((await run(query)).warnings).toEqual([])
+})
+
+it.each<[string, Array<string>]>([
+  ["update modified set at = null", ["moddatetime() in the trigger stamp on modified"]],
+  ["select 'NOW()'::timestamptz is null", ["'NOW()'"]],
   ["insert into bounded values (null)", ["LOCALTIMESTAMP in the constraint past on bounded"]],
   ["select pg_sleep(0), timeofday() is null", ["pg_sleep()", "timeofday()"]],
   ["select 'now'::timestamptz is null", ["'now'"]],
@@ -211,8 +234,7 @@ it.each<[string, Array<string>]>([
   ["create temp table t (at timestamptz default now())", ["now() in a CREATE statement"]],
   ["set idle_in_transaction_session_timeout = '1h'", ["idle_in_transaction_session_timeout in a SET statement"]],
 ])("names the uses of the real clock: %s", async (text, uses) => {
-  const { warnings } = await run(() => pool.query(text))
-  expect(warnings).toEqual(uses.map((use) => expect.stringContaining(`${use} uses the real clock of postgres`)))
+  expect((await run(() => pool.query(text))).warnings).toEqual(named(uses))
 })
 
 it("names a parameter and a setting that use the real clock", async () => {
@@ -229,7 +251,7 @@ it("warns if clock_timestamp() should have advanced during a wait for a lock", a
     await holder.query("select pg_advisory_lock(1)")
     setTimeout(() => holder.release(true), 1_000)
     const { rows } = await pool.query("select clock_timestamp() from pg_advisory_xact_lock(1)")
-    assert.deepEqual([elapsed(rows[0]), Date.now() - START], [[0], 1_000])
+    assert.deepEqual([elapsed(rows[0]), Date.now() - start], [[0], 1_000])
   })
   expect(warnings).toEqual([expect.stringContaining("stood still")])
 })
@@ -246,20 +268,3 @@ it.each([["select now()", 3_600_001], ["begin; select 1; commit", 60_000]])(
     expect(Math.max(...ends)).toBe(longest)
   },
 )
-
-it("says that the queries before world.postgres use the real clock", async () => {
-  const assumptionsOf = async (isEarly: boolean, query: string) => {
-    const own = newPool()
-    const { assumptions = [] } = await simulate(async (world) => {
-      if (!isEarly) world.postgres(own)
-      await own.query("delete from lease; insert into lease values (now() + interval '1 hour')")
-      world.postgres(own)
-      world.process("a", async () => (await own.query(query)).rows.some(({ until }) => until && until < Date.now()))
-    }, LIMITS)
-    return assumptions.filter((assumption) => assumption.startsWith("Queries before world.postgres"))
-  }
-  expect(await assumptionsOf(true, "select from lease where until < now()")).toHaveLength(1)
-  expect(await assumptionsOf(true, "select until from lease")).toHaveLength(1)
-  expect(await assumptionsOf(true, "select from lease")).toEqual([])
-  expect(await assumptionsOf(false, "select from lease where until < now()")).toEqual([])
-})

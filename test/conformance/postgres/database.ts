@@ -14,6 +14,9 @@ export const LIMITS = { maxSeconds: 500, stallSeconds: 100 }
 export const listening = (pool: Pool): Pool =>
   pool.on("error", () => {}).on("connect", (client) => client.on("error", () => {}))
 
+/** The URL of a pool that `usePostgres` has created. */
+export const urlOf = ({ options: { port, user } }: Pool): string => `postgres://${user}@127.0.0.1:${port}/postgres`
+
 /** Starts the server before the tests, and returns a function that creates pools for it. */
 export const usePostgres = (schema: string): (options?: PoolConfig) => Pool => {
   const used = new AsyncDisposableStack()

@@ -8,14 +8,11 @@ import { ServerResponse } from "node:http"
 import { type Actor, currentActor } from "../actor.ts"
 import type { Interception } from "./interception.ts"
 
-/** Fixed, so that executions repeat; in the future, so that a real server does not treat a deadline as expired. */
-export const EPOCH = Date.UTC(2035, 0, 1)
-
 /** Monotonic clocks do not start at 0, which libraries treat as "no timestamp". */
 const UPTIME = 1_000
 
 /** The virtual `Date.now()` of an actor. */
-export const wallClock = (actor: Actor): number => EPOCH + actor.environment.readClock(actor)
+export const wallClock = (actor: Actor): number => actor.environment.readStart() + actor.environment.readClock(actor)
 
 /** The virtual `performance.now()` of an actor. */
 export const monotonicClock = (actor: Actor): number => UPTIME + actor.environment.readClock(actor)

@@ -20,6 +20,8 @@ export interface Reading {
 export interface ClockUse {
   readonly name: string
   readonly reading?: Reading
+  /** Whether it is a string such as `'now'`. */
+  readonly isLiteral?: boolean
 }
 
 const FUNCTIONS = new Map<string, Reading["instant"]>([
@@ -85,7 +87,7 @@ const callAt = (tokens: Tokens, index: number): ClockUse | undefined => {
 const useAt = (tokens: Tokens, index: number): ClockUse | undefined => {
   const token = tokens[index]
   const { kind, value } = token
-  if (kind === "string" && isSpecialValue(value)) return { name: `'${value}'` }
+  if (kind === "string" && isSpecialValue(value)) return { name: `'${value}'`, isLiteral: true }
   if (SESSION_TIMEOUTS.test(value)) return { name: value }
   if (!isName(token)) return undefined
   const type = KEYWORDS.get(syntaxAt(tokens, index))

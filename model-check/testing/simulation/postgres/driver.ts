@@ -73,19 +73,9 @@ export const isPool = (value: unknown): value is Pool => {
   return typeof Client === "function" && typeof connect === "function" && typeof options === "object"
 }
 
-/** The database of a client, after `pg` has applied its connection string and the environment. */
-export const addressOf = (client: object): string => {
-  const { database, host, port } = Object(client)
-  return `${host === "localhost" ? "127.0.0.1" : host}:${port}/${database}`
-}
-
 /** The rows of a query's last statement, as text. The user's type parsers do not apply. */
-export const rowsOf = async <Row>(
-  client: Pick<Pool, "query">,
-  text: string,
-  values?: ReadonlyArray<unknown>,
-): Promise<ReadonlyArray<Row>> =>
-  [await client.query({ text, values, types: { getTypeParser: () => String } })].flat().at(-1)!.rows
+export const rowsOf = async <Row>(client: Pick<Pool, "query">, text: string): Promise<ReadonlyArray<Row>> =>
+  [await client.query({ text, types: { getTypeParser: () => String } })].flat().at(-1)!.rows
 
 /** A new pool with the options of another, and some changes. */
 export const poolLike = (pool: Pool, changes: object): Pool => {
@@ -97,8 +87,8 @@ export const poolLike = (pool: Pool, changes: object): Pool => {
   return new prototype.constructor({ ...Object.fromEntries(options), Client: pool.Client, ...changes })
 }
 
-/** The role and the database of a pool. */
+/** Where and as whom a pool connects, after `pg` has applied its connection string and the environment. */
 export const loginOf = (pool: Pool): string => {
-  const client = new pool.Client(pool.options)
-  return `${Reflect.get(client, "user")}@${addressOf(client)}`
+  const { database, host, port, user } = Object(new pool.Client(pool.options))
+  return `${user}@${host}:${port}/${database}`
 }

@@ -11,7 +11,6 @@ import { VirtualTimer } from "../control/timers.ts"
 import { checkNotIsolated, type Controller } from "../controller.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
-import { checkCatalog } from "./catalog.ts"
 import { handles, simulatedClient } from "./client.ts"
 import { isPool, loginOf, type Pool, poolLike, type PostgresPool } from "./driver.ts"
 import { realPoolOf, Server } from "./server.ts"
@@ -32,8 +31,8 @@ export interface PostgresOptions {
    */
   readonly volatile?: boolean
   /**
-   * Whether `now()`, `CURRENT_TIMESTAMP` and the like follow the simulation's clock. The default is `true`. The result
-   * has a `realClock` warning for each use of the clock that stays real, such as a constraint.
+   * Whether `now()`, `CURRENT_TIMESTAMP` and the like follow the simulation's clock. The default is `true`, which
+   * may change defaults, functions and views in the database until the simulation ends.
    */
   readonly virtualTime?: boolean
   /**
@@ -115,24 +114,15 @@ export const interceptPool = (
   // If the setup has used the pool already, its idle timers are virtual, and would close real sockets in a step.
   for (const { timeoutId } of pool._idle ?? []) if (timeoutId instanceof VirtualTimer) clearTimeout(timeoutId)
 
-  const server = new Server(
-    outside(() => realPoolOf(pool)),
-    outside(() => loginOf(pool)),
-    network,
-    virtualTime && !network.isLegacy && !network.clocks.isReal,
-  )
   const remote = remoteNamed(name)
   remote.isReal = true
+  network.timeline.startAt(virtualTime ? "present" : "moving")
+  const isVirtual = virtualTime && !network.isLegacy
+  const server = outside(() => new Server(realPoolOf(pool), loginOf(pool), { network, remote }, isVirtual))
   const options = { ordered: false, volatile, blocked: () => Statement.areBlocked(network, server) }
   const connection: Connection = { network, remote, options, lanesOf: () => undefined }
   // The budgets of the setup are the totals. What remains later depends on the order of independent steps.
   const { late, lost } = network.agenda.budgets
-  if (pool.totalCount > 0) {
-    network.assumeIfClockIsRead(
-      `Queries before world.postgres, such as those of a kit's store, use the real clock of ${name}, so a time that they ` +
-        "write with now() lies years in the past; pass them a Date instead.",
-    )
-  }
   const Client = simulatedClient(pool, {
     connection,
     server,
@@ -165,7 +155,7 @@ export const interceptPool = (
   )
   network.teardown(() => {
     network.didIo(remote, "closes its sessions")
-    return server.close().then(() => checkCatalog(connection, server)).finally(() => {
+    return server.close().finally(() => {
       interception.restore()
       owners.delete(pool)
     })

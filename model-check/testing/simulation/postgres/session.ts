@@ -4,6 +4,7 @@
  * @module
  */
 import { outside } from "../actor.ts"
+import type { Epilogue } from "./clock.ts"
 import type { PoolClient, QueryConfig, QueryResult, RealPool } from "./driver.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"
 import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
@@ -107,17 +108,17 @@ export class Session {
   query(
     config: QueryConfig,
     statements: ReadonlyArray<Tokens>,
-    prepare: (client: PoolClient) => Promise<void>,
+    prepare: (client: PoolClient) => Promise<Epilogue>,
     startTimer?: (timeout: Timeout) => void,
   ): Promise<Outcome> {
     this.#busy.add(this)
     this.#cancellation = undefined
     this.#mayHaveLock ||= statements.some(mayLock)
     return this.#run(async (client) => {
-      await prepare(client)
+      const epilogue = await prepare(client)
       const timeout = await this.#timeouts.before(client, config)
       if (timeout !== undefined) startTimer?.(timeout)
-      return this.#send(client, config)
+      return this.#send(client, config).finally(epilogue)
     }, () => this.#busy.delete(this))
   }
 

@@ -60,6 +60,10 @@ export const syntaxAt = (tokens: Tokens, index: number): string => {
   return token?.kind === "word" || token?.kind === "symbol" ? token.value : ""
 }
 
+/** Whether a statement contains one of some keywords. */
+export const hasKeyword = (tokens: Tokens, keywords: RegExp): boolean =>
+  tokens.some((_, index) => keywords.test(syntaxAt(tokens, index)))
+
 /** Whether a token can name a table, a column or a function. */
 export const isName = ({ kind }: Token): boolean => kind === "word" || kind === "identifier"
 

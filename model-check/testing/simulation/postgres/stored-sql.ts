@@ -6,7 +6,7 @@
  * @module
  */
 import { clockUsesOf, isBuiltIn, type Reading } from "./clock-uses.ts"
-import { isTableFromQuery, outlineOf, statementsOf, syntaxAt, type Token, type Tokens } from "./sql.ts"
+import { hasKeyword, isTableFromQuery, outlineOf, statementsOf, syntaxAt, type Token, type Tokens } from "./sql.ts"
 
 /** The replacement of a part of a text. */
 export interface Edit {
@@ -23,18 +23,26 @@ export const edited = (original: string, edits: ReadonlyArray<Edit>): string =>
 const settingOf = ({ instant }: Reading): string =>
   `current_setting('touchstone.${instant === "transaction" ? instant : "statement"}_time', true)`
 
+const NEXT_TICK = "set_config('touchstone.ticks', " +
+  "(concat(0, current_setting('touchstone.ticks', true))::bigint + 1)::text, false)::float8 * interval '1 microsecond'"
+
+/** Converts the text of a time to the value of a reading. Each `clock_timestamp()` is a microsecond after the last. */
+export const valueOf = (time: string, { instant, type }: Reading): string =>
+  `${time}::timestamptz${instant === "evaluation" ? ` + ${NEXT_TICK}` : `::${type}`}`
+
 /** For SQL that the server parses, and prints in its own way. */
 const inExpression = (text: string, reading: Reading): Edit => ({
   ...reading,
-  text: `coalesce(nullif(${settingOf(reading)}, '')::timestamptz::${reading.type}, ` +
-    `${text.slice(reading.start, reading.end)})`,
+  text: `coalesce(${valueOf(`nullif(${settingOf(reading)}, '')`, reading)}, ${text.slice(reading.start, reading.end)})`,
 })
-const IN_EXPRESSION = /COALESCE\(+NULLIF\(current_setting\('touchstone\.\w+_time'(?:[^,]*,){3} ([\w.]+(?:\(\d*\))?)\)/g
+const IN_EXPRESSION =
+  /COALESCE\(+NULLIF\(current_setting\('touchstone\.\w+_time'.*?, ([\w.]+\(\)|(?:CURRENT_|LOCAL)\w+(?:\(\d\))?)\)/g
 
 /** For the body of a function, which the server keeps verbatim. This form keeps the name of a column. */
 const inBody = (body: string, reading: Reading): string =>
-  `/*touchstone*/cast(case when ${settingOf(reading)} <> '' and ${isBuiltIn(reading)} then ${settingOf(reading)}` +
-  `::timestamptz::${reading.type} else ${body.slice(reading.start, reading.end)} end as ${reading.type})/**/`
+  `/*touchstone*/cast(case when ${settingOf(reading)} <> '' and ${isBuiltIn(reading)} then ` +
+  `${valueOf(settingOf(reading), reading)} else ${body.slice(reading.start, reading.end)} ` +
+  `end as ${reading.type})/**/`
 const IN_BODY = /\/\*touchstone\*\/cast\(case when .*? else ([^]*?) end as [\w()]+\/\*\*\//g
 
 /** The text before it was redirected. */
@@ -47,8 +55,6 @@ export const withoutRedirected = (text: string): string =>
 const readingsOf = (tokens: Tokens): ReadonlyArray<Reading> =>
   clockUsesOf(tokens).flatMap(({ reading }) => reading ?? [])
 
-const has = (tokens: Tokens, words: RegExp): boolean => tokens.some((_, index) => words.test(syntaxAt(tokens, index)))
-
 /** PL/pgSQL allows a variable with the name of such a keyword. */
 const DECLARES_KEYWORD = /^(?:declare )?(?:current_(?:time|date)|localtime)(?:stamp)? /
 
@@ -58,8 +64,8 @@ const editsOfBody = (text: string, { end, start, value: body }: Token): Readonly
   if (statements.some((tokens) => DECLARES_KEYWORD.test(outlineOf(tokens)))) return []
   const offset = start + (end - start - body.length) / 2
   // A loop may wait for `clock_timestamp()`, and a definition would store the redirection in a third form.
-  const hasLoop = has(statements.flat(), /^loop$/)
-  return statements.filter((tokens) => !has(tokens, /^(?:create|alter)$/)).flatMap(readingsOf)
+  const hasLoop = hasKeyword(statements.flat(), /^loop$/)
+  return statements.filter((tokens) => !hasKeyword(tokens, /^(?:create|alter)$/)).flatMap(readingsOf)
     .filter(({ instant }) => !hasLoop || instant !== "evaluation")
     .map((reading) => ({ start: offset + reading.start, end: offset + reading.end, text: inBody(body, reading) }))
 }

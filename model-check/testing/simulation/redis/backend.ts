@@ -4,10 +4,10 @@
  * @module
  */
 import { outside } from "../actor.ts"
-import { EPOCH } from "../control/clocks.ts"
 import type { Network } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import { invalid } from "../simulation-error.ts"
+import { EPOCH } from "../timeline.ts"
 import type { Wire } from "./driver.ts"
 import { Scripts } from "./scripts.ts"
 import { Server } from "./server.ts"
@@ -40,7 +40,7 @@ export class Backend {
   }
 
   serverOf(wire: Wire): Server {
-    const server = new Server(wire, this.#deadlines)
+    const server = new Server(wire, this.#deadlines, this.#network.timeline)
     this.#servers.push(server)
     return server
   }

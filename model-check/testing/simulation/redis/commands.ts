@@ -23,7 +23,7 @@ const setsExpiry = (command: Command): boolean => {
   return EXPIRY.has(name) || options.some((option) => EXPIRY_OPTION.test(String(option)))
 }
 
-const TIMED = setOf("TTL PTTL TIME RENAME RENAMENX COPY MOVE RESTORE XADD")
+const TIMED = setOf("TTL PTTL EXPIRETIME PEXPIRETIME TIME RENAME RENAMENX COPY MOVE RESTORE XADD")
 
 /** Whether a command reads the clock, or sets or moves a deadline. */
 export const involvesTime = (command: Command): boolean => TIMED.has(nameOf(command)) || setsExpiry(command)

@@ -3,11 +3,12 @@
  *
  * Virtual time lies years in the future, so a key whose deadline is stored as an absolute virtual time never expires on
  * the server, while RENAME, KEEPTTL and PERSIST still carry or clear that deadline. A prelude rewrites every command that
- * mentions time, and reports the deadlines; the simulation deletes a key when its clock reaches one.
+ * mentions time, and reports the deadlines; the simulation deletes a key when its clock reaches one. If virtual time
+ * starts at the present, the server's times are ahead of the client's by a `shift`.
  *
  * @module
  */
-import { EPOCH } from "../control/clocks.ts"
+import { EPOCH } from "../timeline.ts"
 
 /** The commands that use the server's clock in a way that cannot be rewritten. */
 export const REAL_CLOCK = new Set(
@@ -35,6 +36,7 @@ const PRELUDE = `
 if not redis.REDIS_VERSION_NUM then return { { "outdated" } } end
 local redis, __notes = redis, {}
 do
+local shift = tonumber(table.remove(ARGV))
 local real, now, notes, db = redis, tonumber(table.remove(ARGV)), __notes, ""
 local function text(number) return string.format("%.0f", number) end
 local function note(kind, key, at, where)
@@ -48,7 +50,7 @@ local function absolute(unit, value, least)
   local number = type(value) == "string" and string.match(value, "^%-?%d+$") and tonumber(value)
   if not number or number < least then return nil end
   if unit == "EX" or unit == "EXAT" then number = number * 1000 end
-  if unit == "EX" or unit == "PX" then number = number + now end
+  if unit == "EX" or unit == "PX" then number = number + now else number = number + shift end
   return math.max(number, clock())
 end
 local UNITS = { EXPIRE = "EX", PEXPIRE = "PX", EXPIREAT = "EXAT", PEXPIREAT = "PXAT", SETEX = "EX", PSETEX = "PX" }
@@ -89,7 +91,7 @@ local function rewrite(name, args)
       for field = 1, #info, 2 do
         if info[field] == "last-generated-id" then last = tonumber(string.match(info[field + 1], "^%d+")) end
       end
-      args[index] = text(math.max(last, clock())) .. "-*"
+      args[index] = text(math.max(last, clock() - shift)) .. "-*"
     end
   end
   return at
@@ -100,7 +102,9 @@ local function run(call, ...)
     if type(args[index]) ~= "string" and type(args[index]) ~= "number" then return call(...) end
   end
   local name, key = string.upper(tostring(args[1])), args[2]
-  if name == "TIME" and #args == 1 then return { text(math.floor(clock() / 1000)), text(now % 1000 * 1000) } end
+  if name == "TIME" and #args == 1 then
+    return { text(math.floor((clock() - shift) / 1000)), text((now - shift) % 1000 * 1000) }
+  end
   if string.find(" ${
   [...REAL_CLOCK].join(" ")
 } ", " " .. name .. " ", 1, true) then notes[#notes + 1] = "real " .. name end
@@ -123,6 +127,8 @@ local function run(call, ...)
     note("seen", key, current)
     if current >= ${EPOCH} and name == "PTTL" then return current - clock() end
     if current >= ${EPOCH} and name == "TTL" then return math.floor((current - clock() + 500) / 1000) end
+    if current >= ${EPOCH} and name == "PEXPIRETIME" then return current - shift end
+    if current >= ${EPOCH} and name == "EXPIRETIME" then return math.floor((current - shift + 500) / 1000) end
   end
   return reply
 end
@@ -144,7 +150,7 @@ if not isOk and type(result) ~= "table" then
 end
 return { __notes, result }`
 
-/** Makes a script run at the time that is its last argument, and return its notes and its result. */
+/** Makes a script run at the time and shift that are its last arguments, and return its notes and its result. */
 export const inVirtualTime = (source: string): string => {
   const [shebang = ""] = /^#!.*\n/.exec(source) ?? []
   return shebang + PRELUDE + source.slice(shebang.length) + POSTLUDE

@@ -4,6 +4,7 @@
  * @module
  */
 import { isError } from "../remote/reflection.ts"
+import { EPOCH, type Timeline } from "../timeline.ts"
 import { involvesTime, keysOf, nameOf, usesRealClock } from "./commands.ts"
 import type { Command, Wire } from "./driver.ts"
 import { inVirtualTime, type NoteKind, SETTLE, SINGLE_COMMAND } from "./lua.ts"
@@ -33,8 +34,10 @@ export class Server {
   readonly #checked = new Set<string>()
   /** The deadlines that the execution has set through any client. Any other is real, even one after `EPOCH`. */
   readonly #issued: Set<number>
+  readonly #timeline: Timeline
 
-  constructor(wire: Wire, issued: Set<number>) {
+  constructor(wire: Wire, issued: Set<number>, timeline: Timeline) {
+    this.#timeline = timeline
     this.wire = wire
     this.#issued = issued
   }
@@ -106,8 +109,9 @@ export class Server {
 
   #rewritten(command: Command, now: number): Command {
     const { args } = command
-    if (isEval(command)) return { ...command, args: [...args.with(1, inVirtualTime(String(args[1]))), String(now)] }
-    return involvesTime(command) ? { ...command, args: ["EVAL", SINGLE_COMMAND, "0", ...args, String(now)] } : command
+    const time = [now, EPOCH - this.#timeline.start].map(String)
+    if (isEval(command)) return { ...command, args: [...args.with(1, inVirtualTime(String(args[1]))), ...time] }
+    return involvesTime(command) ? { ...command, args: ["EVAL", SINGLE_COMMAND, "0", ...args, ...time] } : command
   }
 
   #read(note: string, observer: ClockObserver): void {

@@ -5,6 +5,7 @@
  */
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import type { Actor, Environment, Lane, PendingMessage } from "../actor.ts"
+import type { Timeline } from "../timeline.ts"
 import type { Failure } from "../warnings.ts"
 
 /**
@@ -62,26 +63,16 @@ export interface OpenConnection {
   readonly onBreak: () => void
 }
 
-/** Which clocks the SQL of a search uses. */
-export interface ServerClocks {
-  /** Whether all of it uses the real clock. */
-  readonly isReal: boolean
-  /** A stored reading that has stayed real beside virtual ones. */
-  mixedBy?: string
-}
-
 /** The services that an execution provides to calls. */
 export interface Network extends Environment {
   /** The same object in all executions of a simulation, as a key for caches. */
   readonly simulation: object
-  readonly clocks: ServerClocks
+  readonly timeline: Timeline
   readonly isTraced: boolean
   readonly isIsolated: boolean
   /** Whether another event or a lost message could intervene, if the current step were split in two. */
   readonly canInterrupt: boolean
   readonly openCalls: Set<OpenCall>
-  /** Runs after the last execution, however the search ends. It must not reject. */
-  afterSimulation(cleanup: () => Promise<void>): void
   /** Notes that the current step uses state that actors share, so its order among such steps matters. */
   touchShared(): void
   /** Counts a result of a route or method, unless a fault caused it. */

@@ -6,7 +6,6 @@
  */
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, outside } from "../actor.ts"
-import { checkCatalog } from "../postgres/catalog.ts"
 import { Link } from "../postgres/link.ts"
 import { Server } from "../postgres/server.ts"
 import type { Outcome } from "../postgres/session.ts"
@@ -287,15 +286,16 @@ class PostgresPeer implements Peer {
 
 /** Returns the function that accepts the connections of one execution. */
 export const postgresPeers = ({ network, remote, url }: Host): (line: Line) => Peer => {
+  network.timeline.startAt("present")
   const servers = new Map<WirePool, Server>()
   const serverOf: Shared["serverOf"] = (pool, line) =>
     getOrInsert(servers, pool, () => {
-      const server = new Server(pool, `${url.username}@${url.host}${url.pathname}`, network, !network.clocks.isReal)
+      const server = new Server(pool, `${url.username}@${url.host}${url.pathname}`, line.connection())
       network.teardown(() => {
         // A teardown of the scenario may connect again.
         servers.delete(pool)
         network.didIo(remote, "closes its sessions")
-        return server.close().then(() => checkCatalog(line.connection(), server))
+        return server.close()
       })
       return server
     })

@@ -13,6 +13,10 @@
  * Format 5 is `5:<token>`, with a token of any other format. Without it, the faults are those of 0.7.0. A `+` after
  * `maxDelay` says that a delay may be prolonged.
  *
+ * Format 6 replaces format 5 in a scenario with PostgreSQL: `6:<origin>.<virtual SQL>.<start>.<signature>:<token>`, in
+ * base 36. The start of virtual time is in seconds, or 0 if it differs between executions. The signature is that of the
+ * whole execution, so a replay that prints the same token has repeated it exactly.
+ *
  * @module
  */
 import { inspect } from "node:util"
@@ -20,6 +24,7 @@ import { COARSE, type Granularity } from "../granularity.ts"
 import { type FaultModel, settingsOf } from "../options.ts"
 import type { SamplePlan } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
+import { AT_EPOCH, ORIGINS, type RecordedClocks, type Timeline, VIRTUAL_SQL } from "../timeline.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
 /** A parsed replay token. */
@@ -29,6 +34,7 @@ export interface Replay {
   readonly checksum: string
   readonly granularity: Granularity
   readonly plan?: SamplePlan
+  readonly clocks: RecordedClocks
 }
 
 /** A hash of a run, by which a replay notices that the scenario has changed. */
@@ -38,10 +44,10 @@ export const checksumOf = ({ sample, schedule, signatures }: Run): string =>
 const encoded = (numbers: ReadonlyArray<number>): string => numbers.map((number) => number.toString(36)).join(".")
 const decoded = (text: string): Array<number> => text === "" ? [] : text.split(".").map((part) => parseInt(part, 36))
 
-const CURRENT = "5:"
+const PREFIX = /^(?:5|6:([1-3]\.[0-2](?:\.[0-9a-z]{1,7}){2})):/
 
 /** Whether 0.7.0 or an earlier release printed a token. */
-export const isLegacyToken = (token: string): boolean => !token.startsWith(CURRENT)
+export const isLegacyToken = (token: string): boolean => !PREFIX.test(token)
 
 const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string => {
   const { crash, duplicate, late, lost, maxDelay, pause } = faults
@@ -58,9 +64,20 @@ const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string
   return `4:${fibers[0]}${delaysAnyEvent ? "d" : ""}${fakes.map((id) => `.${encoded([id >>> 0])}`).join("")}:${token}`
 }
 
+const prefixOf = ({ isRepeatable, mode: { origin, virtualSql }, start }: Timeline, { signatures }: Run): string => {
+  if (origin === "epoch") return "5:"
+  const mode = [ORIGINS.indexOf(origin), VIRTUAL_SQL.indexOf(virtualSql)]
+  return `6:${encoded([...mode, isRepeatable ? start / 1_000 : 0, (signatures.at(-1) ?? 0) >>> 0])}:`
+}
+
 /** The token that replays a run. */
-export const tokenOf = (model: FaultModel, run: Run): string =>
-  `${model.isLegacy ? "" : CURRENT}${scheduleToken(model, run)}`
+export const tokenOf = (model: FaultModel, timeline: Timeline, run: Run): string =>
+  `${model.isLegacy ? "" : prefixOf(timeline, run)}${scheduleToken(model, run)}`
+
+const parseClocks = (text: string): RecordedClocks => {
+  const [origin, virtualSql, seconds] = decoded(text)
+  return { origin: ORIGINS[origin], virtualSql: VIRTUAL_SQL[virtualSql], start: seconds * 1_000 || undefined }
+}
 
 const TOKEN =
   /^[12]:((?:\d{1,16}\.){4}[1-9]\d{0,15}\+?(?:\.[1-9]\d{0,15})?):((?:\d+\.[1-9]\d*(?:-\d+\.[1-9]\d*)*)?):([0-9a-z]{1,7})$/
@@ -78,7 +95,7 @@ const parseGranularity = (token: string): Granularity => {
   }
 }
 
-const parseSwarmToken = (token: string, isLegacy: boolean): Replay => {
+const parseSwarmToken = (token: string, isLegacy: boolean): Omit<Replay, "clocks"> => {
   const [, seed = "", faults = "", paths = "", checksum = ""] = token.split(":")
   const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value, path]))
   const plan = { seed: parseInt(seed, 36), faults: decoded(faults), shrinks }
@@ -88,9 +105,11 @@ const parseSwarmToken = (token: string, isLegacy: boolean): Replay => {
 
 /** @throws {@link SimulationError} for anything but a token. */
 export const parseToken = (given: unknown): Replay => {
-  const isLegacy = typeof given !== "string" || isLegacyToken(given)
-  const token = typeof given === "string" ? given.slice(isLegacy ? 0 : CURRENT.length) : ""
-  if (SWARM_TOKEN.test(token)) return parseSwarmToken(token, isLegacy)
+  const printed = typeof given === "string" ? given : ""
+  const [prefix = "", recorded] = PREFIX.exec(printed) ?? []
+  const [token, isLegacy] = [printed.slice(prefix.length), prefix === ""]
+  const clocks = recorded === undefined ? AT_EPOCH : parseClocks(recorded)
+  if (SWARM_TOKEN.test(token)) return { ...parseSwarmToken(token, isLegacy), clocks }
   const [whole = "", budgets = "", deviations, checksum] = TOKEN.exec(token.replace(GRANULARITY, "")) ?? []
   const numbers = (text: string): Array<number> => text.split(".").map((part) => parseInt(part))
   const prolongsDelays = budgets.includes("+")
@@ -106,5 +125,6 @@ export const parseToken = (given: unknown): Replay => {
     schedule,
     checksum,
     granularity: parseGranularity(token),
+    clocks,
   }
 }

@@ -9,6 +9,7 @@ import { byDeviations } from "../../../../model-check/testing/simulation/search/
 import { byPartialOrder } from "../../../../model-check/testing/simulation/search/partial-order.ts"
 import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
 import type { Enumeration } from "../../../../model-check/testing/simulation/search/schedule.ts"
+import { Timeline } from "../../../../model-check/testing/simulation/timeline.ts"
 import { Warnings } from "../../../../model-check/testing/simulation/warnings.ts"
 import { reaching, sameCount } from "../../../support/reaching.ts"
 import { all } from "../../../support/replay.ts"
@@ -36,8 +37,7 @@ const outcomesOf = (
     loop,
     assumptions: new Assumptions(settings),
     warnings: new Warnings(),
-    clocks: { isReal: false },
-    cleanups: [],
+    timeline: new Timeline(),
   }
   const progress = new Progress(session, undefined)
   return underControl(loop, async () => {
