@@ -57,6 +57,7 @@ import { named } from "../system/blueprint.ts"
 import type { Detector, DetectorKind } from "../system/environment/detector.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withProbes } from "../system/process/probes.ts"
 import { type AnyProcess, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { withSettings } from "../system/process/with-settings.ts"
@@ -190,7 +191,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
       send(client, { _tag: "Expired" }),
     )
   }
-  return process({
+  const rules = process({
     initial: { nodes: [], created: 0, watches: [], expired: [] },
     /** Set a session timer for each client. */
     start: (state) => next(state, clients.map((name) => setTimer(name))),
@@ -241,6 +242,7 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
     /** Expire the client's session: drop its watch, delete its nodes, notify their watchers, and send it `Expired`. */
     timers: Object.fromEntries(clients.map((name) => [name, expire(name)])),
   })
+  return withProbes(rules)
 }
 
 /**

@@ -79,8 +79,8 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
  * @param definition - `nodes` and `clients`: their numbers; the `quorum` (default: a majority); `mayBeDisjoint` allows
  *   a quorum that is too small; the `lease` of the nodes, with the `term` for which a client relies on it;
  *   `persistence`: how a node handles crashes; `requests` per client; `timeout`: how long a client waits for a node, in
- *   ticks of its own clock (default: the maximum round trip, or less than a tick if the delay is unbounded); the
- *   `network`; the `clock`; optional `faults`.
+ *   ticks of its own clock (default: the maximum round trip, or that of {@link redlockClient} if the delay is
+ *   unbounded); the `network`; the `clock`; optional `faults`.
  * @throws {@link DisjointNodeQuorums}; LeaseTooShort when, with these clocks, the lease can expire at a node while a
  *   client still relies on it.
  *
@@ -128,7 +128,7 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
     persistence,
     quorum = Math.floor(count / 2) + 1,
     requests,
-    timeout = 2 * (network.delay?.max ?? 0) * clockOf(clock).rate.max,
+    timeout = network.delay && 2 * network.delay.max * clockOf(clock).rate.max,
   } = knownOptions(
     "redlock",
     definition,

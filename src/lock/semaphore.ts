@@ -6,12 +6,15 @@
  * client's permit is returned automatically.
  *
  * **Guarantees.** No more clients rely on a permit than there are permits. A waiting client is never overtaken: it
- * waits only for its predecessors, each of which holds a permit for at most one lease.
+ * waits only for its predecessors, each of which holds a permit for one lease, or two if it repeats its request.
  *
  * **Assumes** known bounds on message delay, clock drift and jumps, and that a live client checks its clock in time.
  * The server's state survives crashes. After a restart it renews the current leases and resends their grants, which the
- * crash may have lost. The network loses no message and the server recovers, since a waiting client does not retry.
- * So if a pause or a partition delays a grant beyond its lease, and a crash then loses it, that client waits forever.
+ * crash may have lost. With exact clocks, a grant must arrive in less than `lease - term` ticks.
+ *
+ * **After a lost message**, a client waits until it gets the input `acquire` again (`lost-message-1`; otherwise
+ * `sabotage-asks-once`). It keeps its place in the queue, unless its lease has started and expired meanwhile. It can
+ * repeat a request as often as it has `requests` left, so give a deployed client a large number.
  *
  * **Does not guarantee** the limit if a client is *paused*: when it resumes, it believes that it has a permit that was
  * reassigned. A partition that delays a grant has the same effect, because a client cannot distinguish that delay from

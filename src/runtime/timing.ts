@@ -106,7 +106,7 @@ const withClock = (system: string, clock: Clock, process: AnyProcess, { millisec
   const usesTime = horizon !== undefined || Object.keys(process.timers).length > 0
   return {
     ticks: (time) => Math.floor(time / milliseconds),
-    wait: (_, ticks) => Effect.succeed(ticks * milliseconds),
+    wait: (timer, ticks) => Effect.succeed((ticks || (process.minTicks?.[timer] ?? 0)) * milliseconds),
     // With a clock, a handler detects an overdue timer with `isDue`.
     deadlines: new Map(),
     warnings: [],

@@ -9,6 +9,7 @@ import { knownOptions } from "../model/validation/options.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 import { returnedJson } from "./returned-json.ts"
 
 /** Identifies a call by its `caller` and that caller's `id`. */
@@ -205,7 +206,7 @@ export const fallibleService = (definition: {
     },
     messages: CallMessage,
   })
-  return process({
+  const rules = process({
     initial: { isWell: true, outages: 0 },
     receive: {
       /** Respond `Answer` if healthy, and `Failed` during an outage or if `answer` throws. */
@@ -230,4 +231,5 @@ export const fallibleService = (definition: {
     },
     observed: ["isWell"],
   })
+  return withSubjects(rules, ({ caller }) => caller)
 }

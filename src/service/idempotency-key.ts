@@ -62,6 +62,7 @@ import type { Faults } from "../system/faults/fault.ts"
 import { backOff } from "../system/process/back-off.ts"
 import { andThen, type Context, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 import { type Ticks, wholeTicks } from "../system/process/ticks.ts"
 import { withSettings } from "../system/process/with-settings.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
@@ -261,7 +262,8 @@ export const keyedService = (
     },
     observed: ["object"],
   })
-  return immediate ? handlers : withSettings(handlers, resolveSettings("keyedService"))
+  const responding = withSubjects(handlers, ({ _tag, key }) => `${_tag} ${key}`)
+  return immediate ? responding : withSettings(responding, resolveSettings("keyedService"))
 }
 
 const client = machine({
@@ -356,7 +358,7 @@ export const keyedClient = (
     exhausted: (state) => !isAnswered(state) && state.attempts >= maxAttempts,
     observed: ["answer"],
   })
-  return withSettings(handlers, resolveSettings("keyedClient"))
+  return withSettings(withSubjects(handlers, () => key), resolveSettings("keyedClient"))
 }
 
 /**

@@ -45,12 +45,14 @@
 import { Schema } from "effect"
 import { knownOptions } from "../model/validation/options.ts"
 import { withCurrentNames } from "../model/validation/renamed-options.ts"
+import { encode } from "../model/values/encoding.ts"
 import { named } from "../system/blueprint.ts"
 import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { andThen, type AnyProcess, defer, ignore, type MessageContext } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 import { wholeTicks } from "../system/process/ticks.ts"
 import { withSettings } from "../system/process/with-settings.ts"
 import { resolveSettings } from "../system/rules/settings.ts"
@@ -170,7 +172,7 @@ export const sagaOrchestrator = (definition: {
       deadline: ({ at }) => backwards(at),
     },
   })
-  return withSettings(handlers, resolveSettings("sagaOrchestrator"))
+  return withSettings(withSubjects(handlers, encode), resolveSettings("sagaOrchestrator"))
 }
 
 const participant = machine({ durable: participantLog, messages: SagaMessage })
@@ -259,10 +261,11 @@ export const sagaParticipant = (
     },
     observed: ["kept", "steps"],
   })
+  const responding = withSubjects(handlers, encode)
   // Without the option, nothing says that the rule applies. With it, a stored run may still be from before the rule.
-  if (dropsWaiting === undefined) return handlers
+  if (dropsWaiting === undefined) return responding
   const settings = resolveSettings("sagaParticipant", dropsWaiting ? {} : { dropsWaiting })
-  return withSettings(handlers, settings, (earlier): AnyProcess => sagaParticipant({ ...definition, ...earlier }))
+  return withSettings(responding, settings, (earlier): AnyProcess => sagaParticipant({ ...definition, ...earlier }))
 }
 
 /**

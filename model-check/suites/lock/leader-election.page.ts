@@ -49,7 +49,7 @@ export const leaderElectionPage: ProtocolPage = {
     Update: ({ after, from }) =>
       after.state.store.owner === from ? `The record names ${from} now.` : `The store rejects the update from ${from}.`,
     Updated: ({ after, process }) =>
-      after.phase[process] === "holding" ? `${process} leads.` : `${process} ignores a late confirmation.`,
+      after.phase[process] === "holding" ? `${process} leads.` : `${process} gets its confirmation too late.`,
     timeout: ({ after, before, process, timer }) =>
       timer === "over"
         ? `${process} considers the lease expired.`

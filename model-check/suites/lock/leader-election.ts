@@ -11,7 +11,7 @@ import {
   leaderKeepsLease,
   mutualExclusion,
 } from "../../../spec/lock/index.ts"
-import { type AnyModel, type Clock, type Faults, names, unordered } from "../../../src/index.ts"
+import { type AnyModel, type Clock, type Faults, ignore, names, unordered } from "../../../src/index.ts"
 import { type ElectionLease, leaderElection, minDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -43,6 +43,7 @@ interface Scenario extends Timing {
   readonly retryPeriod?: number
   readonly timeout?: number
   readonly minDelay?: number
+  readonly loss?: number
   readonly partitions?: number
   readonly drainsAfterRestart?: boolean
   readonly ignoresLateConfirmation?: boolean
@@ -56,6 +57,7 @@ const elections = (
     drainsAfterRestart,
     ignoresLateConfirmation,
     minDelay = 0,
+    loss = 0,
     partitions = 0,
     timeout = 3,
     faults = {},
@@ -65,7 +67,7 @@ const elections = (
     retryPeriod = 1,
   }: Scenario,
 ) => {
-  const network = unordered({ delay: { min: minDelay, max: 1 }, partitions })
+  const network = unordered({ delay: { min: minDelay, max: 1 }, loss, partitions })
   const deadline = { renewDeadline, retryPeriod, expiryBy }
   const duration = minDuration(deadline, clock, network.delay) + (partitions > 0 ? network.delay.max : 0) - missing
   return leaderElection({
@@ -125,6 +127,9 @@ const restartsAfterTimeout: Scenario = {
 /** A partition holds back messages. The horizon and the long timeout bound the polls that accumulate meanwhile. */
 const partitioned: Scenario = { ...SHORT, partitions: 1, timeout: 9, clock: { horizon: 6 } }
 
+/** The deadline leaves time for one timeout and ten messages, but not for a second timeout. */
+const lossy: Scenario = { loss: 1, renewDeadline: 14 }
+
 /** The store or the only candidate crashes. The horizon bounds the messages that accumulate while the store is down. */
 const anyProcessCrashes = modelWith({ clock: { horizon: 7 }, faults: { crashRecovery: 1 } }, allProperties(1))
 
@@ -170,15 +175,17 @@ const allFaults = modelWith(
 )
 
 /** A partition, with the crashes that the protocol tolerates during one: a candidate must not restart. */
-const partitionAndCrashes = modelWith(
-  ({ candidates }) => ({
-    renewDeadline: 5,
-    partitions: 1,
-    faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: { total: 1, of: ["store"] } },
-  }),
-  mutualExclusion,
-  leaderElectionWaits,
-)
+const partitionAndCrashes = (loss: number) =>
+  modelWith(
+    ({ candidates }) => ({
+      loss,
+      renewDeadline: 5,
+      partitions: 1,
+      faults: { crashStop: { total: 1, of: names("c", candidates) }, crashRecovery: { total: 1, of: ["store"] } },
+    }),
+    mutualExclusion,
+    leaderElectionWaits,
+  )
 
 /** The suite `lock/leader-election`. */
 export const leaderElectionSuite: Suite = suite({
@@ -220,6 +227,7 @@ export const leaderElectionSuite: Suite = suite({
     holds("stamp-without-skew-2", base, stampWithoutSkew),
     // The deadline leaves time for the four messages of a renewal.
     holds("healthy-1", { candidates: 1, updates: 3 }, modelWith({ renewDeadline: 5 }, allProperties(), leading)),
+    holds("lost-message-1", { candidates: 1, updates: 5 }, modelWith(lossy, leaderElectionWaits, leading)),
     fuzzed(
       "all-faults-5",
       { candidates: 5, updates: 3 },
@@ -230,9 +238,16 @@ export const leaderElectionSuite: Suite = suite({
     fuzzed(
       "partition-and-crashes-3",
       { candidates: 3, updates: 3 },
-      partitionAndCrashes,
+      partitionAndCrashes(0),
       { walks: 40, depth: 200 },
       "renewal + partitions + crashStop + crashRecovery",
+    ),
+    fuzzed(
+      "loss-and-crashes-3",
+      { candidates: 3, updates: 3 },
+      partitionAndCrashes(2),
+      { walks: 40, depth: 200 },
+      "renewal + loss + partitions + crashStop + crashRecovery",
     ),
     // The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing.
     violating("wait-forgotten-2", base, "exclusive", 22, { renewDeadline: 3, retryPeriod: 2, missing: 2 }),
@@ -254,6 +269,10 @@ export const leaderElectionSuite: Suite = suite({
       ...partitioned,
       ignoresLateConfirmation: false,
     }),
+    // The confirmation of a repeated update is late, and the leader then waits for another timeout.
+    broken("sabotage-waits-after-late-confirmation", { candidates: 1, updates: 5 }, "leadsOn", 34, "c", {
+      receive: { Updated: (original, { isLate }) => isLate ? ignore : original() },
+    }, lossy),
     // A leader is paused, and still acts as the leader when it resumes.
     violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
     // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as

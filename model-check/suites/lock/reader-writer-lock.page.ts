@@ -16,7 +16,8 @@ export const readerWriterLockPage: ProtocolPage = {
   idea: "A server grants leases to any number of readers, or to one writer. Other clients wait in a FIFO queue.",
   surprise: "If readers always have priority, a writer can starve.",
   promises: "While a writer relies on the lock, no other client does. Clients are served in FIFO order.",
-  assumes: "Message delay and clock drift have known bounds, and no client is paused while it holds the lock.",
+  assumes:
+    "Message delay and clock drift have known bounds, and no client is paused while it holds the lock. A client asks again if a message may be lost.",
   doesNotPromise:
     "A paused client is not excluded. Readers are not always fast, since they queue behind a waiting writer.",
   costs: "2 messages to acquire the lock, and 1 to release it. The server writes each change to disk.",

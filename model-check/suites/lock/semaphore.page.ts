@@ -16,7 +16,8 @@ export const semaphorePage: ProtocolPage = {
   surprise: "A paused client keeps using a permit that has been reassigned.",
   promises:
     "No more clients rely on a permit than there are permits. No client is overtaken, and a crashed client's permit is returned.",
-  assumes: "Message delay and clock drift have known bounds, and no client is paused while it has a permit.",
+  assumes:
+    "Message delay and clock drift have known bounds, and no client is paused while it has a permit. A client asks again if a message may be lost.",
   doesNotPromise: "The limit can be exceeded after a pause. A permit has no fencing token that a resource could check.",
   costs: "2 messages to acquire a permit, and 1 to release it. The server writes each change to disk.",
   good: {

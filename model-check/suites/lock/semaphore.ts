@@ -4,17 +4,27 @@
  *
  * @module
  */
+import { Schema, Struct } from "effect"
 import { noDeadlock, starvationFree } from "../../../spec/lock/mutual-exclusion.ts"
 import { notOvertaken, permitsHeld } from "../../../spec/lock/shared-lock.ts"
 import { sharedLockWaits } from "../../../spec/lock/timer-discipline.ts"
 import { endsIn } from "../../../spec/quiescence.ts"
-import { type AnyModel, names, system, unordered } from "../../../src/index.ts"
-import { semaphore } from "../../../src/lock/index.ts"
+import {
+  type AnyModel,
+  ghost,
+  type GhostStep,
+  ignore,
+  names,
+  type StateOf,
+  system,
+  unordered,
+} from "../../../src/index.ts"
+import { semaphore, type sharedLockServer } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
 import { configurationRows } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
-import { type Change, next, without } from "../sabotage.ts"
+import { type Change, mute, next, withBug, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore.page.ts"
 import { DRIFTING, everyRequestIsNew, type LeaseScenario, leasing, pairwise, requestingForever } from "./shared-lock.ts"
@@ -29,11 +39,12 @@ type Constants = ConstantsOf<typeof constants>
 
 interface Scenario extends LeaseScenario {
   readonly duplication?: number
+  readonly loss?: number
 }
 
-const semaphores = (constants: Constants, { duplication = 0, ...scenario }: Scenario) => {
+const semaphores = (constants: Constants, { duplication = 0, loss = 0, ...scenario }: Scenario) => {
   const { definition } = semaphore({ ...constants, ...leasing(scenario) })
-  return system({ ...definition, network: unordered({ delay: definition.network.delay, duplication }) })
+  return system({ ...definition, network: unordered({ delay: definition.network.delay, duplication, loss }) })
 }
 
 /** Safety properties, which hold under all tolerated faults. */
@@ -51,7 +62,12 @@ const allProperties = (system: ReturnType<typeof semaphores>, constants: Constan
   serverEnds: endsIn(system, ["server"], { held: [], queue: [] }),
 })
 
-const { again, broken, modelWith, violating } = configurationRows(semaphores, [allProperties], {})
+/** A run ends only when `c1` has completed all its requests but the last, which it cannot repeat. */
+const despiteLoss = (system: ReturnType<typeof semaphores>, { requests }: Constants) => ({
+  asksAgain: endsIn(system, ["c1"], { request: requests }),
+})
+
+const { again, broken, modelWith, violating } = configurationRows(semaphores, [allProperties, despiteLoss], {})
 
 const leased = modelWith({}, allProperties)
 
@@ -66,15 +82,46 @@ const unboundedRequests = (bug: Change = {}) => (constants: Constants): AnyModel
   return looping.model({ starvationFree: starvationFree(looping) })
 }
 
+type ServerState = StateOf<ReturnType<typeof sharedLockServer>>
+
+/** Counts how often the server of one permit has prolonged its lease while another client waited. */
+const renewals = ghost({
+  of: ["server"],
+  schema: Schema.Int,
+  initial: 0,
+  next: (count, { before, reaction: { commands, state } }: GhostStep<ServerState>) =>
+    before.queue.length > 0 && before.held[0]?.client === state.held[0]?.client
+      ? count + commands.filter(({ _tag }) => _tag === "SetTimer").length
+      : 0,
+})
+
+const unsent = mute.receive
+
+/** The clients receive no grant, and keep asking. */
+const grantsLost = (change: Change = {}) => (constants: Constants): AnyModel => {
+  const { definition } = semaphores(constants, {})
+  const cutOff = withBug(definition.processes, { target: "server", change: { receive: unsent, timers: unsent } })
+  const { always, model, reachable } = system({
+    ...definition,
+    processes: withBug(cutOff, { target: "server", change }),
+    ghosts: { renewals },
+  })
+  return model({
+    renewedOnce: always(({ renewals }) => renewals.server <= 1),
+    mayRenew: reachable(({ renewals }) => renewals.server === 1),
+  })
+}
+
 const base = { permits: 1, clients: 2, requests: 1 }
 
-/** Every kind of fault that the lock tolerates, with drifting clocks. */
-const allFaults = modelWith(
-  { clock: DRIFTING, duplication: 1, faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 } },
-  safety,
-  sharedLockWaits,
-  { noDeadlock },
-)
+/** Every kind of fault after which a client need not ask again, with drifting clocks. */
+const faulty: Scenario = {
+  clock: DRIFTING,
+  duplication: 1,
+  faults: { crashStop: { total: 1, of: ["c1", "c2"] }, crashRecovery: 2 },
+}
+
+const allFaults = modelWith(faulty, safety, sharedLockWaits, { noDeadlock })
 
 /** The suite `semaphore`. */
 export const semaphoreSuite: Suite = suite({
@@ -94,12 +141,22 @@ export const semaphoreSuite: Suite = suite({
     holds("nobody-starves-2", base, unboundedRequests()),
     // The permits of crashed clients are returned.
     holds("stops-2", base, modelWith({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
+    holds("lost-message-1", { ...base, clients: 1, requests: 2 }, modelWith({ loss: 1 }, safety, despiteLoss)),
+    holds("lost-message-2", { ...base, requests: 2 }, modelWith({ loss: 1 }, safety, sharedLockWaits)),
+    holds("grants-lost-2", { ...base, requests: 3 }, grantsLost()),
     fuzzed(
       "all-faults-5",
       { permits: 2, clients: 5, requests: 2 },
       allFaults,
       { walks: 50, depth: 120 },
       "queue + sharing + duplication + crashStop + crashRecovery",
+    ),
+    fuzzed(
+      "loss-and-crashes-5",
+      { permits: 2, clients: 5, requests: 3 },
+      modelWith({ ...faulty, loss: 2 }, safety, sharedLockWaits),
+      { walks: 50, depth: 120 },
+      "queue + sharing + loss + duplication + crashStop + crashRecovery",
     ),
     // A client is paused, and still believes that it has a permit when it resumes.
     violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
@@ -134,6 +191,23 @@ export const semaphoreSuite: Suite = suite({
     broken("sabotage-grant-not-repeated", base, "noDeadlock", 12, "server", {
       restart: (original) => without(original(), ({ _tag }) => _tag === "Send"),
     }, recovers("server")),
+    // A waiting client cannot repeat its request.
+    broken("sabotage-asks-once", { ...base, clients: 1, requests: 2 }, "asksAgain", 2, "c", {
+      inputs: { acquire: (original, { phase }) => phase === "waiting" ? ignore : original() },
+    }, { loss: 1 }),
+    // Each repeated request renews its lease, although others wait.
+    violated(
+      "sabotage-renewed-forever",
+      { ...base, requests: 3 },
+      grantsLost({
+        receive: {
+          Acquire: (original, state: ServerState) =>
+            original({ ...state, held: state.held.map(Struct.omit(["isRenewed"])) }),
+        },
+      }),
+      "renewedOnce",
+      8,
+    ),
     // The server never expires a lease.
     broken("sabotage-endless-lease", base, "noDeadlock", 9, "server", {
       timers: (_, state) => next(state),
@@ -141,8 +215,8 @@ export const semaphoreSuite: Suite = suite({
     // The server treats a request from before a client's crash as a newer one.
     broken("sabotage-stale-request", { ...base, requests: 2 }, "atMost", 10, "server", {
       receive: {
-        Acquire: (original, state, _, { from }) =>
-          original({ ...state, held: state.held.filter(({ client }: { readonly client: string }) => client !== from) }),
+        Acquire: (original, state: ServerState, { request }, { from }) =>
+          original({ ...state, held: state.held.filter((one) => one.client !== from || one.request <= request) }),
       },
     }, recovers("c1")),
     // A duplicated request ends the lease of its first copy.

@@ -8,6 +8,7 @@ import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
@@ -62,7 +63,7 @@ export const fencedLeaseClient = (
   type State = MachineState<typeof client>
 
   const idle = (state: State): State => ({ ...state, phase: "idle", token: 0 })
-  return process({
+  const rules = process({
     initial: { requests: 0, phase: "idle", token: 0 },
     inputs: {
       /**
@@ -107,4 +108,5 @@ export const fencedLeaseClient = (
     },
     observed: ["phase"],
   })
+  return withSubjects(rules, byTag)
 }

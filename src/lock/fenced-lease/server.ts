@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
@@ -38,7 +39,7 @@ export const fencedLeaseServer = (lease: number) => {
     messages: FencedLeaseMessage,
     timers: ["expire"],
   })
-  return process({
+  const rules = process({
     initial: { owner: null, token: 0 },
     receive: {
       /**
@@ -67,4 +68,5 @@ export const fencedLeaseServer = (lease: number) => {
     restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
     observed: ["owner", "token"],
   })
+  return withSubjects(rules, byTag)
 }

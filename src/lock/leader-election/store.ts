@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { LeaderElectionMessage } from "./message.ts"
 
 /**
@@ -34,7 +35,7 @@ export const leaderElectionStore = () => {
     },
     messages: LeaderElectionMessage,
   })
-  return process({
+  const rules = process({
     initial: { owner: null, version: 0, stamp: 0 },
     receive: {
       /** Respond with the `Record`. */
@@ -50,4 +51,5 @@ export const leaderElectionStore = () => {
           : next(state, send(from, { _tag: "Conflict" })),
     },
   })
+  return withSubjects(rules, byTag)
 }

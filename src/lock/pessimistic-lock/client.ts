@@ -8,6 +8,7 @@ import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
@@ -160,7 +161,7 @@ export const pessimisticLockClient = (
     observed: ["phase"],
   })
   return withSettings(
-    rules,
+    withSubjects(rules, byTag),
     settings,
     (earlier): AnyProcess => pessimisticLockClient(server, term, { ...limits, ...earlier }),
   )

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { PessimisticLockMessage } from "./message.ts"
 
@@ -42,7 +43,7 @@ export const pessimisticLockServer = (lease: number) => {
     timers: ["expire"],
   })
   const free = { owner: null, request: 0 }
-  return process({
+  const rules = process({
     initial: free,
     receive: {
       /**
@@ -79,4 +80,5 @@ export const pessimisticLockServer = (lease: number) => {
     restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
     observed: ["owner"],
   })
+  return withSubjects(rules, byTag)
 }

@@ -5,9 +5,12 @@
  */
 import { Schema } from "effect"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
-import { andThen, ignore } from "../../system/process/process.ts"
+import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
 import { LockPhase } from "../phase.ts"
 import { RedlockMessage } from "./message.ts"
 
@@ -20,8 +23,9 @@ import { RedlockMessage } from "./message.ts"
  * @param quorum - the number of nodes that it needs.
  * @param term - the *validity time*: how long it relies on the lock, in ticks of its own clock.
  * @param requests - the maximum number of lock requests. Default: unbounded.
- * @param timeout - how long it waits for each node, in ticks of its own clock. Default: 0, which is less than a tick.
- *   The sum over all nodes should be less than the term.
+ * @param timeout - how long it waits for each node, in ticks of its own clock. The sum over all nodes should be less
+ *   than the term. Default: a node's share of half the term, rounded down. With 0 it waits for less than a tick: on the
+ *   runtime, for that share, but at most half a tick.
  * @throws InvalidDefinition when a time is not an integer or the term is less than 1, and InvalidBudget when `requests`
  *   is not a valid budget.
  *
@@ -45,10 +49,15 @@ export const redlockClient = (
   quorum: number,
   term: number,
   requests: Budget = "unbounded",
-  timeout = 0,
+  timeout?: number,
+  /** @internal */
+  earlierRules: { readonly derivesTimeout?: boolean } = {},
 ) => {
   wholeTicks("the term of a lease", term, 1)
-  wholeTicks("the timeout of a node", timeout, 0)
+  const share = term / (2 * Math.max(1, nodes.length))
+  const settings = resolveSettings("redlockClient", earlierRules)
+  const wait = timeout ?? (settings.rules.derivesTimeout ? Math.floor(share) : 0)
+  wholeTicks("the timeout of a node", wait, 0)
   const maxRequests = atMost("requests", requests)
   const client = machine({
     durable: {
@@ -81,7 +90,7 @@ export const redlockClient = (
     next(
       { ...state, asked: state.asked + 1 },
       send(nodes[state.asked], { _tag: "Set", request: state.requests }),
-      setTimer("next", timeout),
+      setTimer("next", wait),
     )
   /** The last node rejected the request or timed out. Tries the next one if a quorum is still possible. */
   const skipNode = (state: State) =>
@@ -89,7 +98,7 @@ export const redlockClient = (
   /** Whether a response belongs to the current request, and comes from the node contacted last. */
   const isAwaited = (state: State, request: number, from: string) =>
     state.phase === "waiting" && request === state.requests && from === nodes[state.asked - 1]
-  return process({
+  const rules = process({
     initial: { requests: 0, phase: "idle", asked: 0, granted: 0 },
     inputs: {
       /** If idle, increment `requests`, and set `end` to `term` ticks. Send `Set` to the first node, and set `next`. */
@@ -125,4 +134,13 @@ export const redlockClient = (
     },
     observed: ["phase"],
   })
+  // The key of a superseded `Del` expires.
+  const timed: typeof rules = { ...withSubjects(rules, byTag), minTicks: { next: Math.min(share, 0.5) } }
+  // The rule changes only a default of a tick or more.
+  if (timeout !== undefined || share < 1) return timed
+  return withSettings(
+    timed,
+    settings,
+    (earlier): AnyProcess => redlockClient(nodes, quorum, term, requests, timeout, earlier),
+  )
 }

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { recoveringWithin } from "../../system/process/data-loss.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { RedlockMessage } from "./message.ts"
 
@@ -92,5 +93,5 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
     },
     observed: ["owner"],
   })
-  return persistence === "delayedRestart" ? recoveringWithin(node, lease) : node
+  return withSubjects(persistence === "delayedRestart" ? recoveringWithin(node, lease) : node, byTag)
 }

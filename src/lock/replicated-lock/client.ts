@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { withProbes } from "../../system/process/probes.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { LockPhase } from "../phase.ts"
@@ -52,7 +53,7 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
    * Whether this is the awaited response. After failing over, the client ignores the primary, since both may respond.
    */
   const isAwaited = (state: State, from: string) => state.phase === "waiting" && from === serverOf(state)
-  return process({
+  const rules = process({
     initial: { phase: "idle", requests: 0, failedOver: false },
     /** Set the timer that suspects the primary. */
     start: (state) => next(state, setTimer(primary)),
@@ -95,4 +96,5 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
     },
     observed: ["phase"],
   })
+  return withProbes(rules)
 }

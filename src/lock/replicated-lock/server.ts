@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withProbes } from "../../system/process/probes.ts"
 import { type AnyProcess, defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
@@ -128,7 +129,7 @@ export const replicatedLockServer = (
     },
   })
   return withSettings(
-    rules,
+    withProbes(rules),
     settings,
     (earlier): AnyProcess => replicatedLockServer(role, other, answers, { ...options, ...earlier }),
   )

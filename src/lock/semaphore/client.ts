@@ -4,18 +4,22 @@
  * @module
  */
 import { Schema } from "effect"
-import { ignore } from "../../system/process/process.ts"
+import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
+import { withSettings } from "../../system/process/with-settings.ts"
+import { resolveSettings } from "../../system/rules/settings.ts"
 import { LockPhase } from "../phase.ts"
 import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 
 /**
  * A client of a shared lock. Its inputs are `acquire` and `release`. It stops relying on the lock when its term ends.
+ * If a message may have been lost, give it `acquire` again while it waits.
  *
  * @param mode - the mode in which it holds the lock.
  * @param term - how long it relies on the lock, in ticks of its own clock, from receiving the grant.
- * @param requests - the number of its requests.
+ * @param requests - the number of its requests. It can repeat each one as often as it has requests left.
  * @throws InvalidDefinition when the term is not a positive integer.
  *
  * @category Shared locks
@@ -31,8 +35,15 @@ import { SharedLockMessage, type SharedLockMode } from "./message.ts"
  * reaction._tag === "Next" && reaction.commands // => [{ _tag: "SetTimer", timer: "term", after: 4 }]
  * ```
  */
-export const sharedLockClient = (server: string, mode: SharedLockMode, term: number, requests: number) => {
+export const sharedLockClient = (
+  server: string,
+  mode: SharedLockMode,
+  term: number,
+  requests: number, /** @internal */
+  earlierRules: { readonly repeatsRequest?: boolean } = {},
+) => {
   wholeTicks("the term of a lease", term, 1)
+  const settings = resolveSettings("sharedLockClient", earlierRules)
   const { cancelTimer, due, input, next, process, send, setTimer } = machine({
     durable: {
       /** Its latest request. Durable, so that after a restart it cannot mistake an earlier grant for a new one. */
@@ -41,22 +52,26 @@ export const sharedLockClient = (server: string, mode: SharedLockMode, term: num
     volatile: {
       /** Its own view of the lock, which may be out of date. */
       phase: LockPhase,
+      /** How often it has repeated the request for which it waits. The unused `requests` bound this. */
+      repeats: Schema.optionalKey(Schema.Int),
     },
     messages: SharedLockMessage,
     timers: ["term"],
   })
-  return process({
+  const rules = process({
     initial: { phase: "idle", request: 0 },
     inputs: {
-      /** If idle, increment `request`, send `Acquire` with it and its mode, and wait. */
-      acquire: input(({ phase, request }) =>
-        phase === "idle" && request < requests
-          ? next(
-            { phase: "waiting", request: request + 1 },
-            send(server, { _tag: "Acquire", request: request + 1, mode }),
-          )
-          : ignore
-      ),
+      /**
+       * If idle, increment `request`, send `Acquire` with it and its mode, and wait. If waiting, send the same
+       * `Acquire` again, which keeps its place in the queue.
+       */
+      acquire: input((state) => {
+        const { phase, repeats = 0, request } = state
+        if (phase === "holding" || request + repeats >= requests) return ignore
+        if (phase !== "idle" && !settings.rules.repeatsRequest) return ignore
+        const asking = phase === "idle" ? { request: request + 1 } : { request, repeats: repeats + 1 }
+        return next({ ...asking, phase: "waiting" }, send(server, { _tag: "Acquire", request: asking.request, mode }))
+      }),
       /** If holding, become idle, cancel the timer, and send `Release`. */
       release: due(input((state) =>
         state.phase === "holding"
@@ -72,7 +87,7 @@ export const sharedLockClient = (server: string, mode: SharedLockMode, term: num
       /** If waiting for this request, hold the lock, and set the timer to `term` ticks. */
       Granted: (state, { request }) =>
         state.phase === "waiting" && request === state.request
-          ? next({ ...state, phase: "holding" }, setTimer("term", term))
+          ? next({ request, phase: "holding" }, setTimer("term", term))
           : ignore,
     },
     timers: {
@@ -81,4 +96,9 @@ export const sharedLockClient = (server: string, mode: SharedLockMode, term: num
     },
     observed: ["phase"],
   })
+  return withSettings(
+    withSubjects(rules, byTag),
+    settings,
+    (earlier): AnyProcess => sharedLockClient(server, mode, term, requests, earlier),
+  )
 }

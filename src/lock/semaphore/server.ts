@@ -4,8 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
-import { andThen, ignore } from "../../system/process/process.ts"
+import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
@@ -41,12 +42,20 @@ export type Admission = (held: ReadonlyArray<SharedLockMode>, mode: SharedLockMo
  * reaction._tag === "Next" && reaction.state.queue // => [{ client: "c2", request: 1, mode: "permit" }]
  * ```
  */
-export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admission, lease: number) => {
+export const sharedLockServer = (
+  clients: ReadonlyArray<string>,
+  admits: Admission,
+  lease: number, /** @internal */
+  earlierRules: { readonly limitsRenewals?: boolean } = {},
+) => {
   wholeTicks("the lease of a lock", lease, 1)
+  const settings = resolveSettings("sharedLockServer", earlierRules)
   const server = machine({
     durable: {
-      /** The requests with an unexpired lease. */
-      held: Schema.Array(SharedRequest),
+      /** The requests with an unexpired lease. One `isRenewed` if it was granted again while others waited. */
+      held: Schema.Array(
+        Schema.Struct({ ...SharedRequest.fields, isRenewed: Schema.optionalKey(Schema.Literal(true)) }),
+      ),
       /** The waiting requests, in FIFO order. */
       queue: Schema.Array(SharedRequest),
     },
@@ -74,13 +83,26 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
     ...state,
     held: state.held.filter((one) => one.client !== client),
   })
+  /**
+   * Grants a lease again, since its grant may be lost. While others wait, it does so only once: a client that receives
+   * nothing would otherwise keep the lock forever.
+   */
+  const renew = (state: State, { client, isRenewed, request }: State["held"][number]) => {
+    const isContended = settings.rules.limitsRenewals && state.queue.length > 0
+    if (isContended && isRenewed) return next(state)
+    const held = state.held.map((one) =>
+      isContended && one.client === client ? { ...one, isRenewed: true as const } : one
+    )
+    return next({ ...state, held }, send(client, { _tag: "Granted", request }), setTimer(client, lease))
+  }
   const rules = process({
     initial: { held: [], queue: [] },
     receive: {
       /**
        * Unless a later request of the sender is held or queued, drop its earlier one, and append this one to `queue`.
        * Then, while it `admits` the head of the queue, move that to `held`, send `Granted`, and set the client's timer
-       * to `lease` ticks. A duplicate keeps its place in `queue`; if it is `held`, its grant is renewed.
+       * to `lease` ticks. A duplicate keeps its place in `queue`; if it is `held`, its grant is renewed, but only
+       * once while others wait.
        */
       Acquire: (state, { mode, request }, { from }) => {
         // A request from before a crash of the client may arrive after a later one.
@@ -88,7 +110,8 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
         if (isStale) return ignore
         // The client may rely on the first copy's lease, so a duplicate must not end it.
         const isSame = (one: typeof SharedRequest.Type) => one.client === from && one.request === request
-        if (state.held.some(isSame)) return next(state, send(from, { _tag: "Granted", request }), setTimer(from, lease))
+        const granted = state.held.find(isSame)
+        if (granted !== undefined) return renew(state, granted)
         if (state.queue.some(isSame)) return next(state)
         // A new request replaces the client's earlier lease or queued request.
         const others = state.queue.filter((one) => one.client !== from)
@@ -105,7 +128,7 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
     timers: Object.fromEntries(clients.map((name) => [name, (state: State) => grant(ended(state, name))])),
     /**
      * Restart the timer of each lease, since its elapsed time is lost. Resend its `Granted`, since the crash may have
-     * lost it, and a waiting client does not retry.
+     * lost it, and a waiting client need not ask again.
      */
     restart: (state) =>
       next(
@@ -115,5 +138,9 @@ export const sharedLockServer = (clients: ReadonlyArray<string>, admits: Admissi
         ) => [send(client, { _tag: "Granted", request }), setTimer(client, lease)]),
       ),
   })
-  return withSettings(rules, resolveSettings("sharedLockServer"))
+  return withSettings(
+    withSubjects(rules, byTag),
+    settings,
+    (earlier): AnyProcess => sharedLockServer(clients, admits, lease, earlier),
+  )
 }

@@ -8,9 +8,11 @@ import { Schema } from "effect"
 import { backends, type Balancer } from "../../balance/balancer.ts"
 import { countsRequests } from "../../balance/release.ts"
 import { knownOptions } from "../../model/validation/options.ts"
+import { encode } from "../../model/values/encoding.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { andThen, type AnyProcess } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
@@ -214,7 +216,8 @@ export const loadBalancer = (
     ...countsRequests(balancer) && !releases && { releasesFinished },
   })
   return withSettings(
-    handlers,
+    // Unbounded recovery routes each unfinished request again, so an absent server needs none of the earlier ones.
+    withSubjects(handlers, maxRecoveries === Infinity ? byTag : encode),
     settings,
     (earlier): AnyProcess => loadBalancer(servers, balancer, { ...recovery, ...earlier }),
   )

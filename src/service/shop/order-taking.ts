@@ -5,8 +5,10 @@
  */
 import { Predicate, Schema, Struct } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { encode } from "../../model/values/encoding.ts"
 import { type AnyProcess, defer, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { KeyedMessage } from "../idempotency-key.ts"
@@ -256,5 +258,9 @@ export const orderTaking = (
       }),
     },
   })
-  return withSettings(handlers, settings, (earlier): AnyProcess => orderTaking(self, { ...how, ...earlier }))
+  return withSettings(
+    withSubjects(handlers, encode),
+    settings,
+    (earlier): AnyProcess => orderTaking(self, { ...how, ...earlier }),
+  )
 }

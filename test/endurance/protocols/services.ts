@@ -8,6 +8,7 @@ import { paxosStore } from "../../../model-check/suites/service/shop/stores.ts"
 import { fifo, machine, named, sampled, system, unordered } from "../../../src/index.ts"
 import * as service from "../../../src/service/index.ts"
 import type { Processes } from "../../../src/system/blueprint.ts"
+import { withSubjects } from "../../../src/system/process/subjects.ts"
 import { instances } from "../instances.ts"
 import { delay, lossy, onBothNetworks, TICK } from "../networks.ts"
 import { PERIOD, type Protocol, type Trial } from "../trial.ts"
@@ -22,11 +23,14 @@ const caller = (to: string, messages: any) => {
   const receives = (state: {}, response: unknown) => next(state, reply(response))
   return named(
     "c1",
-    process({
-      initial: {},
-      inputs: { send: input({ message: sampled(Schema.Json, [null]) }, sends) },
-      receive: Object.fromEntries(Object.keys(messages.cases).map((tag) => [tag, receives])),
-    }),
+    withSubjects(
+      process({
+        initial: {},
+        inputs: { send: input({ message: sampled(Schema.Json, [null]) }, sends) },
+        receive: Object.fromEntries(Object.keys(messages.cases).map((tag) => [tag, receives])),
+      }),
+      ({ key }: any) => key,
+    ),
   )
 }
 
@@ -90,6 +94,40 @@ const sagas = (
 })
 
 const book = { item: "book", card: "card" }
+
+/** It is the costliest row, so it has only the network on which messages can pile up. */
+const shop = (): Protocol => {
+  const { definition } = service.shop({
+    orders: [book],
+    stock: { book: MANY },
+    money: { card: MANY },
+    services: 2,
+    inventory: paxosStore(1),
+    payment: paxosStore(1),
+    recoveries: "unbounded",
+    network: unordered(),
+  })
+  const processes = definition.processes.map((one) =>
+    one.name === "c1" ? caller("balancer", service.KeyedMessage) : one
+  )
+  return {
+    suite: "service/shop",
+    system: { definition: { ...definition, processes } },
+    milliseconds: (name) => name.includes(".") ? { heartbeat: 100, election: 500 } : 300,
+    roles: ["balancer", "o1", "payment.s1"],
+    spare: ["o1"],
+    workload: (trial) =>
+      keyedRequests(
+        trial,
+        book,
+        (key, result) =>
+          ["inventory.s1", "payment.s1"].every((name) =>
+            (trial.state(name).applied.object.transactions[JSON.stringify(["c1", key])]?.state === "committed") ===
+              (result === "ordered")
+          ),
+      ),
+  }
+}
 
 /** The rows of the services. */
 export const services: ReadonlyArray<Protocol> = [
@@ -223,36 +261,5 @@ export const services: ReadonlyArray<Protocol> = [
     ...sagas(["begin", "commit"].map((input) => ["outbox.service", input, { order: "order" }]), { prefix: "saga." }),
     milliseconds: () => 150,
   },
-  ...onBothNetworks((network) => {
-    const { definition } = service.shop({
-      orders: [book],
-      stock: { book: MANY },
-      money: { card: MANY },
-      services: 2,
-      inventory: paxosStore(1),
-      payment: paxosStore(1),
-      recoveries: "unbounded",
-      network,
-    })
-    const processes = definition.processes.map((one) =>
-      one.name === "c1" ? caller("balancer", service.KeyedMessage) : one
-    )
-    return {
-      suite: "service/shop",
-      system: { definition: { ...definition, processes } },
-      milliseconds: (name) => name.includes(".") ? { heartbeat: 100, election: 500 } : 300,
-      roles: ["balancer", "o1", "payment.s1"],
-      spare: ["o1"],
-      workload: (trial) =>
-        keyedRequests(
-          trial,
-          book,
-          (key, result) =>
-            ["inventory.s1", "payment.s1"].every((name) =>
-              (trial.state(name).applied.object.transactions[JSON.stringify(["c1", key])]?.state === "committed") ===
-                (result === "ordered")
-            ),
-        ),
-    }
-  }),
+  shop(),
 ]

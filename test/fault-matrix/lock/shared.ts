@@ -50,7 +50,7 @@ export const restartIsNoticed = (role: string, ...forfeits: ReadonlyArray<string
 export const sharedLockAssumptions = (...safety: ReadonlyArray<string>): ReadonlyArray<StatedAssumption> => [
   { text: "No client is paused.", brokenBy: ["pause of client"], forfeits: safety },
   { text: "Message delay is bounded.", brokenBy: ["partitions", "links"], forfeits: safety },
-  { text: "No message is lost.", brokenBy: ["loss"], forfeits: ["noDeadlock"] },
+  { text: "After a loss, a client has a request left and asks again.", brokenBy: ["loss"], forfeits: ["noDeadlock"] },
   someAttemptArrives,
   {
     text: "A grant arrives within its lease, since a restarted server resends only current grants.",

@@ -57,11 +57,11 @@ describe("Redlock", () => {
     expect(owners(run, nodes)).toEqual(Array(nodes).fill(null))
   })
 
-  it("defaults the node timeout to less than a tick", () => {
+  it("defaults the node timeout to its share of half the term", () => {
     const client = redlockClient(["n1"], 1, 5)
     const acquire = { _tag: "Input", input: "acquire", args: {} } as const
     expect(react("c1", client, client.start.state, acquire, { now: 0 })).toMatchObject({
-      commands: [{ _tag: "Send" }, { timer: "next", after: 0 }, { timer: "end", after: 5 }],
+      commands: [{ _tag: "Send" }, { timer: "next", after: 2 }, { timer: "end", after: 5 }],
     })
   })
 

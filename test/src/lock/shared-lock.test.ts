@@ -37,6 +37,42 @@ const message = (
   from: string,
 ) => run.dispatch(to, { _tag: "Message", message }, from)
 
+describe("a client of a shared lock that asks again", () => {
+  const losingGrant = (run: HandDriven, name: string): void => {
+    run.dispatch(name, { _tag: "Input", input: "acquire", args: {} })
+    run.deliverAll(({ to }) => to === name)
+  }
+
+  it.each([
+    ["c1", "c2", permitsOf(1, 2, 2)],
+    ["r1", "w1", new HandDriven(readerWriterLock({ readers: 1, writers: 1, requests: 2, ...times }).definition)],
+  ])("gets its lost grant: %s before %s", (first, second, run) => {
+    losingGrant(run, first)
+    choose(run, second, "acquire")
+    choose(run, first, "acquire")
+    expect(phases(run, first, second)).toEqual(["holding", "waiting"])
+  })
+
+  it("keeps its place in the queue, and asks as often as it has requests left", () => {
+    const run = permitsOf(1, 3, 2)
+    const asked = ["c1", "c2", "c3", "c2", "c2"].map((name) => choose(run, name, "acquire"))
+    expect(asked).toEqual([true, true, true, true, false])
+    expect(clientsIn(run, "queue")).toEqual(["c2", "c3"])
+  })
+
+  it("renews its lease only once while another client waits", () => {
+    const run = permitsOf(1, 2, 9)
+    const startsLease = (): boolean => {
+      run.after.clear()
+      losingGrant(run, "c1")
+      return run.after.has("server: c1")
+    }
+    expect([startsLease(), startsLease(), startsLease()]).toEqual([true, true, true])
+    choose(run, "c2", "acquire")
+    expect([startsLease(), startsLease()]).toEqual([true, false])
+  })
+})
+
 describe("a semaphore", () => {
   it("costs 2 messages to acquire a permit and 1 to release it", () => {
     const run = permitsOf(1, 1)

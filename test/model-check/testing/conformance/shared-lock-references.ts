@@ -40,8 +40,10 @@ const sharedLock = (seed: Seed, admits: Admission) => {
       })
       return {
         acquire() {
-          client.input("acquire")
-          return client.until(({ phase }) => phase === "holding")
+          const ask = () => client.input("acquire")
+          ask()
+          const asking = setInterval(ask, 700)
+          return client.until(({ phase }) => phase === "holding").finally(() => clearInterval(asking))
         },
         release: () => client.input("release"),
         isHeld: () => client.state().phase === "holding",
@@ -51,8 +53,8 @@ const sharedLock = (seed: Seed, admits: Admission) => {
   return { store, clientOf }
 }
 
-/** These protocols assume that no message is lost, and that neither a pause nor a delay outlasts the lease. */
-const TIMELY = { without: ["lost", "pause", "late"] } as const
+/** These protocols assume that no client is paused, and that a grant takes less than `lease - term`: here one tick. */
+const TIMELY = { without: ["pause", "late"] } as const
 
 export const semaphore: Reference = (seed, options) => {
   const { clientOf, store } = sharedLock(seed, (held) => held.length < 2)

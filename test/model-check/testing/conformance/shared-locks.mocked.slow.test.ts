@@ -19,6 +19,7 @@ describe.each<[string, Reference, Record<string, string>]>([
     "given-to-all": "mutualExclusion",
     endless: "mutualExclusion",
     "endless-lease": "progress",
+    "asks-once": "progress",
   }],
   ["lock/reader-writer-lock", (seed, options) => readerWriterLock(seed, options), {}],
   ["lock/leader-election", (seed, options) => leaderElection(seed, options), {
@@ -34,6 +35,10 @@ describe.each<[string, Reference, Record<string, string>]>([
   it.each(Object.entries(bugs))("with the bug %s violates %s", async (bug, property) => {
     expect((await reference(bugOf(suite, bug))).property).toBe(property)
   })
+})
+
+it("a shared lock violates mutualExclusion if a grant is late, as it documents", async () => {
+  expect((await readerWriterLock(unchanged, { without: ["pause"] })).property).toBe("mutualExclusion")
 })
 
 // The suite's servers have the lease of its model, so its admission rules are repeated here.
