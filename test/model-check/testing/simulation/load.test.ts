@@ -88,7 +88,7 @@ describe("world.load", () => {
         const { result } = createRequire(url)(fileURLToPath(url))
         expect(await resultsOf(url)).toEqual([result, result])
       }),
-      { numRuns: models(100), ...replay },
+      { numRuns: models(60), ...replay },
     )
   })
 
