@@ -148,7 +148,7 @@ const HEARTBEATS: Extension = {
   id: "heartbeats",
   title: "Heartbeats",
   about: "Servers detect failures by heartbeats, and keep a server with a faulty link out of the view.",
-  members: ["heartbeats.ts", "Heartbeat", "Ping", "Pong", "beatsUnanswered"],
+  members: ["heartbeats.ts", "Heartbeat", "Ping", "Pong", "beatsUnanswered", "probation", "applicants"],
 }
 
 /** By the name of a role: its extensions, and the name of what remains without them. */

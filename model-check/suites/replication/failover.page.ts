@@ -29,7 +29,8 @@ export const failoverPage: ProtocolPage = {
     "The primary and its replicas monitor each other. A server that suspects another asks the configuration manager for the next view, which goes to the first server that asks.",
   surprise: "Five products lost data or availability, each because one small check was missing.",
   promises: "The service is linearizable and loses no acknowledged write, even if a server is wrongly suspected.",
-  assumes: "The manager never fails; in practice it is replicated by consensus. Channels are FIFO.",
+  assumes:
+    "The manager keeps its disk, and restarts after a crash; in practice it is replicated by consensus. Channels are FIFO and reliable: a message arrives if its sender stays up.",
   doesNotPromise:
     "The state is in memory, so the service does not survive the failure of every server that has it. A wrongly suspected server counts as failed until it has rejoined.",
   costs:
@@ -37,7 +38,7 @@ export const failoverPage: ProtocolPage = {
   good: {
     configuration: "stops",
     title: "The primary stops, and its replica takes over",
-    reaches: (s) => s.status.s1 === "stopped" && s.history.c1?.completed.length === 1,
+    reaches: (s) => s.status.s1 === "stopped" && leads(s, "s2") && s.history.c1?.completed.length === 1,
   },
   look: (s, process) => leads(s, process) ? "done" : "free",
   looks: { done: "acts as the primary" },
@@ -95,8 +96,8 @@ export const failoverPage: ProtocolPage = {
     Heartbeat: ({ from, process }) => `${process} receives a heartbeat from ${from}.`,
     tick: "Time passes.",
     stop: ({ process }) => `${process} stops permanently.`,
-    crash: ({ process }) => `${process} crashes and loses its state.`,
-    restart: ({ process }) => `${process} restarts and asks to join.`,
+    crash: ({ process }) => isServer(process) ? `${process} crashes and loses its state.` : `${process} crashes.`,
+    restart: ({ process }) => isServer(process) ? `${process} restarts and asks to join.` : `${process} restarts.`,
   },
   claims: {
     linearizable: "the history is linearizable",
@@ -108,6 +109,8 @@ export const failoverPage: ProtocolPage = {
     leadsWithState: "no primary lacks the state",
     undisturbed: "there is no failover while all servers are up",
     regainsCopies: "every running server ends up with the state",
+    viewsStopChanging: "views stop changing while a link is down",
+    keepsReachableServers: "the view ends up with the servers that the primary can reach",
     nobodyWaits: "no client is waiting in a terminal state",
     answers: "every request eventually completes",
   },
@@ -134,6 +137,17 @@ export const failoverPage: ProtocolPage = {
     "deaf-joiner": { fails: "A joining server can send, but never receives" },
     "sabotage-deaf-replica-promoted": { fails: "The only replica cannot receive, and removes the primary" },
     "sabotage-deaf-joiner-stays": { fails: "A joining server that cannot receive keeps sending heartbeats" },
+    "link-down": { fails: "Two servers can reach the manager, but not each other" },
+    "link-down-one-way": { fails: "The replica's messages never reach the primary" },
+    "sabotage-rejoins-immediately": { fails: "An excluded server rejoins while its link is still down" },
+    "sabotage-stale-heartbeat-counted": {
+      fails: "An excluded server rejoins on a heartbeat from before its exclusion",
+    },
+    "joiner-unreachable": { fails: "The primary's messages never reach a joining server" },
+    "sabotage-any-heartbeat-counted": { fails: "A joining server takes a replica's heartbeats for the primary's" },
+    "heartbeats-rejoin": { fails: "A server restarts, with heartbeats" },
+    "manager-restarts": { fails: "A wrong suspicion, and the manager restarts and loses messages" },
+    "sabotage-view-not-repeated": { fails: "A restarted manager does not repeat a lost view" },
     "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "moved-behind-its-back": {
       fails: "A switchover with asynchronous replication, without notifying the old primary",

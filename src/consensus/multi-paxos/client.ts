@@ -10,7 +10,7 @@ import { survivingDataLoss } from "../../system/process/data-loss.ts"
 import { reportingLargeResults } from "../../system/process/large-result.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
-import { withSubjects } from "../../system/process/subjects.ts"
+import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { LogMessage } from "./message.ts"
 
 const client = machine({
@@ -97,7 +97,7 @@ export const multiPaxosClient = (definition: {
     },
   })
   return survivingDataLoss(
-    reportingLargeResults(withSubjects(rules, ({ _tag }) => _tag)),
+    reportingLargeResults(withSubjects(rules, byTag)),
     (state, floor) => state.floor === floor ? state : { ...state, asked: null, floor },
   )
 }

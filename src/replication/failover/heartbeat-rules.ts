@@ -18,7 +18,8 @@ export interface FailoverHeartbeatRules {
   readonly yieldsWhenUnanswered?: boolean | undefined
   /**
    * Whether a server checks that it can receive. It then exchanges `Ping` and `Pong` with the manager before it acts on
-   * a suspicion, and while it joins, it sends heartbeats only as long as it receives some.
+   * a suspicion, and while it joins, it sends heartbeats only as long as it receives the primary's. After an exclusion,
+   * it rejoins only when its link to the primary has worked in both directions for a timeout.
    */
   readonly checksReception?: boolean | undefined
   /** Whether a `Copy` or a `Chunk` counts as a heartbeat. On a slow link, the real heartbeats queue behind them. */

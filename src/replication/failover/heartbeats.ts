@@ -2,11 +2,15 @@
  * Failure detection by heartbeats. Every request waits for every member, so these rules, which the paper does not have,
  * keep a server with a faulty link out of the view.
  *
+ * An excluded server is on *probation*. The primary sends it heartbeats only in response to its own, and it rejoins
+ * when they have arrived for a whole timeout. The link then works in both directions.
+ *
  * @module
  */
 import { Struct } from "effect"
 import { andThen, ignore, type Next, type Reaction } from "../../system/process/process.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
+import { withoutState } from "../primary-backup/server.ts"
 import type { Replica } from "./replica.ts"
 import type { Handlers, State } from "./state.ts"
 
@@ -42,12 +46,18 @@ export const heard = (
 
 /** The handlers that heartbeats add to those of a replica, or replace. */
 export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers => {
-  const { handlers, lead, manager, others, server: { next, send }, watches } = replica
+  const { handlers, isPrimary, lead, manager, others, self, server: { next, send }, watch, watches } = replica
 
-  /** Broadcast `Heartbeat`, unless `beatsUnanswered` spans more than two timeouts. Set the timer again. */
-  const beat = (state: State): Next<State> =>
+  /**
+   * Broadcast `Heartbeat`, unless `beatsUnanswered` spans more than two timeouts. As the primary, send it only to the
+   * members and `applicants`, and clear the latter. Set the timer again.
+   */
+  const beat = ({ applicants = [], ...state }: State): Next<State> => {
+    const recipients = others.filter((name) => !isPrimary(state) || watches(state, name) || applicants.includes(name))
     // A joining server monitors nobody, so no suspicion would start the count.
-    sendHeartbeats(replica, timing, state.sessions === null ? waiting(state) : state, others)
+    const isJoining = state.sessions === null && state.probation === undefined
+    return sendHeartbeats(replica, timing, isJoining ? waiting(state) : state, recipients)
+  }
 
   /** A server that cannot receive suspects the healthy ones, and must not remove them. Compare Raft's pre-vote. */
   const ping = (suspect: string) => (state: State): Next<State> =>
@@ -62,13 +72,38 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
       /** If it is applied, also reset the primary's timer. On a slow link, the heartbeats queue behind the data. */
       Copy: (state, copy, context) =>
         andThen<State>(handlers.receive.Copy(state, copy, context), (after) => heard(replica, after, context.from)),
-      /** Also clear `beatsUnanswered`. */
+      /**
+       * Outside a newer view, discard the state and start a `probation`, instead of sending `Join`. Otherwise also clear
+       * any `beatsUnanswered`, and monitor a suspected server again.
+       */
       NewView: (state, announcement, context) => {
-        const adopt = (own: State) => handlers.receive.NewView(own, announcement, context)
-        return state.beatsUnanswered === undefined ? adopt(state) : andThen(next(answered(state)), adopt)
+        const { view } = announcement
+        if (view.number > state.view.number && !view.members.includes(self)) {
+          return watch({ ...withoutState(view), probation: 0 })
+        }
+        const adopted = handlers.receive.NewView(answered(state), announcement, context)
+        // A manager that repeats a view may have restarted, and lost its `Pong`.
+        return adopted._tag === "Ignored" && state.beatsUnanswered !== undefined ? watch(answered(state)) : adopted
       },
-      /** If the sender is monitored, reset its timer. Without a state, clear `beatsUnanswered`. */
-      Heartbeat: (state, _, { from }) => heard(replica, state, from),
+      /**
+       * If the sender is monitored, reset its timer. As the primary, add any other sender to `applicants`. Without a
+       * state, if the sender is the primary, clear `beatsUnanswered`, or increment `probation`. When that spans more
+       * than a timeout, send `Join`.
+       */
+      Heartbeat: (state, _, { from }) => {
+        const { applicants = [], probation, view } = state
+        if (watches(state, from)) return heard(replica, state, from)
+        if (isPrimary(state)) {
+          return next({ ...state, applicants: others.filter((name) => name === from || applicants.includes(name)) })
+        }
+        // The state comes from the primary, so the other links do not matter.
+        if (from !== view.members[0]) return ignore
+        if (probation === undefined) return heard(replica, state, from)
+        // The first heartbeats prove nothing: the primary may have sent them before it learned of the view.
+        return probation * timing.period < timing.timeout
+          ? next({ ...state, probation: probation + 1 })
+          : next(Struct.omit(state, ["probation"]), send(manager, { _tag: "Join", view: view.number }))
+      },
       /** If the sender is monitored, reset its timer. Without a state, clear `beatsUnanswered`. */
       Chunk: (state, _, { from }) => heard(replica, state, from),
       /** If `view` is current and `suspect` is still monitored, send `Lead`, asking for a view without it. */

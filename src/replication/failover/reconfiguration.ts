@@ -4,7 +4,7 @@
  * @module
  */
 import type { MachineRole } from "../../system/composition/role.ts"
-import { ignore } from "../../system/process/process.ts"
+import { andThen, ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { viewChanges, viewKeeperFields } from "../view-change.ts"
 import type { ReplicaView } from "../view.ts"
@@ -42,8 +42,15 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
     const recipients = servers.filter((name) => name === primary || !view.members.includes(name) || mustWatch(name))
     return next({ view }, broadcast([...recipients, ...subscribers], { _tag: "NewView", view }))
   }
+  const { inquireAgain, receive } = viewChanges({ install: announce, successors: ({ members }) => members.slice(1) })
 
   const handlers: ManagerHandlers = {
+    /** Repeat the messages that the crash may have lost: `NewView`, and during a `vacancy`, `StateQuery`. */
+    restart: (state) =>
+      andThen(
+        next(state, broadcast([...servers, ...subscribers], { _tag: "NewView", view: state.view })),
+        inquireAgain,
+      ),
     receive: {
       /**
        * If `view` is current, announce the next view, led by the sender and excluding `without`. Otherwise reply
@@ -61,7 +68,7 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
         if (server === primary || !complete.includes(server)) return ignore
         return next(state, send(primary, { _tag: "HandOver", view: number, to: server }))
       },
-      ...viewChanges({ install: announce, successors: ({ members }) => members.slice(1) }).receive,
+      ...receive,
     },
   }
   return { announce, handlers }

@@ -6,7 +6,9 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { overriding } from "../../system/composition/overriding.ts"
+import { withProbes } from "../../system/process/probes.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { withChunkedTransfer } from "../chunked-transfer.ts"
@@ -55,6 +57,8 @@ export const failoverServer = (
     readonly object: SequentialObject<any, any, any>
     readonly heartbeat?: HeartbeatTiming
     readonly safeguards?: Partial<Safeguards>
+    /** @internal */
+    readonly rejoinsAfterProbation?: boolean
   },
 ) => {
   const { heartbeat, manager, maxSessions, object, self, servers, view } = knownOptions(
@@ -71,6 +75,7 @@ export const failoverServer = (
       "object",
       "heartbeat",
       "safeguards",
+      "rejoinsAfterProbation",
     ],
     { safeguards: SAFEGUARD_KEYS },
   )
@@ -99,8 +104,11 @@ export const failoverServer = (
     ...serverVariant(handlers, rules, own),
     observed: ["sessions"],
   })
+  const chunked = rules.chunkedTransfer ? withChunkedTransfer(process, ["State"]) : process
   return withSettings(
-    rules.chunkedTransfer ? withChunkedTransfer(process, ["State"]) : process,
+    heartbeat === undefined
+      ? withProbes(chunked)
+      : withSubjects(chunked, ({ _tag }) => _tag === "Heartbeat" ? _tag : undefined),
     settings,
     (earlier): AnyProcess => failoverServer({ ...definition, ...earlier }),
   )

@@ -18,9 +18,13 @@ export const serverMachine = (timers: ReadonlyArray<string>) =>
       ...primaryBackupState.volatile,
       /**
        * The heartbeats that it has sent while waiting for the manager's response to a suspicion or, without a state,
-       * for a heartbeat.
+       * for a heartbeat of the primary.
        */
       beatsUnanswered: Schema.optionalKey(Schema.Int),
+      /** From its exclusion until it sends `Join`: the heartbeats that it has received from the primary. */
+      probation: Schema.optionalKey(Schema.Int),
+      /** On the primary: the servers outside the view whose heartbeats have arrived since it sent its own. */
+      applicants: Schema.optionalKey(Schema.Array(Schema.String)),
     },
     messages: FailoverMessage,
     timers,

@@ -11,20 +11,31 @@ import { andThen, type Context, ignore } from "../../system/process/process.ts"
 import type { RulesOf } from "../../system/rules/settings.ts"
 import type { HeartbeatTiming } from "../heartbeat.ts"
 import { latestResponse } from "../sessions.ts"
-import { answered, sendHeartbeats, waiting } from "./heartbeats.ts"
+import { answered, heard, sendHeartbeats, waiting } from "./heartbeats.ts"
 import { type Announce, ledBy, manager, type ManagerHandlers } from "./reconfiguration.ts"
 import type { Replica } from "./replica.ts"
 import type { Handlers, State } from "./state.ts"
 
 type Rules = RulesOf<"failoverServer">
 
-/** A joining server sends heartbeats whether or not it receives any. */
-const simpleJoins = (replica: Replica, timing: HeartbeatTiming): Handlers => {
-  const { handlers, others } = replica
-  const beat = (state: State) => sendHeartbeats(replica, timing, state, others)
+/**
+ * An excluded server rejoins immediately, and every server sends heartbeats to all others. With `checksReception`, a
+ * joining server does so only while it receives those of any peer.
+ */
+const simpleJoins = (replica: Replica, { checksReception }: Rules, timing: HeartbeatTiming): Handlers => {
+  const { handlers, others, server: { next } } = replica
+  const beat = (state: State) =>
+    sendHeartbeats(replica, timing, checksReception && state.sessions === null ? waiting(state) : state, others)
   return {
     start: () => andThen(handlers.start(), beat),
     restart: (state, context) => andThen(handlers.restart(state, context), beat),
+    receive: {
+      NewView: (state, announcement, context) => {
+        const adopt = (own: State) => handlers.receive.NewView(own, announcement, context)
+        return state.beatsUnanswered === undefined ? adopt(state) : andThen(next(answered(state)), adopt)
+      },
+      Heartbeat: (state, _, { from }) => heard(replica, state, from),
+    },
     timers: { beat },
   }
 }
@@ -55,7 +66,7 @@ export const heartbeatsVariant = (
   const { checksReception, chunkedTransfer, dataCountsAsHeartbeat, yieldsWhenUnanswered } = rules
   const { receive, ...handlers } = overriding(
     deployed,
-    checksReception ? {} : simpleJoins(replica, timing),
+    checksReception && rules.rejoinsAfterProbation ? {} : simpleJoins(replica, rules, timing),
     checksReception && yieldsWhenUnanswered ? {} : simpleSuspicions(replica, rules),
   )
   const isUsed = { Pong: checksReception, Copy: dataCountsAsHeartbeat, Chunk: dataCountsAsHeartbeat && chunkedTransfer }
@@ -109,7 +120,7 @@ export const serverVariant = (deployed: Handlers, rules: Rules, replica: Replica
   })
 }
 
-/** A manager without the safeguards that these rules turn off. */
+/** The manager under these rules. */
 export const managerVariant = (
   deployed: ManagerHandlers,
   rules: RulesOf<"failoverManager">,
@@ -122,7 +133,7 @@ export const managerVariant = (
     "safeguards.leadsWithState": leadsWithState,
     "safeguards.tellsRefused": tellsRefused,
   } = rules
-  return overriding<ManagerHandlers>(deployed, {
+  return overriding<ManagerHandlers>(rules.announcesAfterRestart ? deployed : Struct.omit(deployed, ["restart"]), {
     receive: {
       ...!(comparesViews && tellsRefused) && {
         Lead: ({ view: current }, { view, without }, { from }) =>

@@ -7,7 +7,7 @@ import {
   type Safeguards,
   TimeoutTooShort,
 } from "../../../src/replication/index.ts"
-import { VirtualCluster } from "../../support/virtual-cluster.ts"
+import { type Packet, VirtualCluster } from "../../support/virtual-cluster.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const READ = { _tag: "Read" } as const
@@ -256,5 +256,52 @@ describe("failover with two servers, one of which can send but not receive", () 
     const cluster = deafened(deaf)
     cluster.restart(deaf)
     expect(read(cluster)).toBe("v1")
+  })
+})
+
+describe("failover with three servers and heartbeats", () => {
+  /** Several heartbeats are in flight on each link. */
+  const started = (isLost: (packet: Packet) => boolean = () => false) => {
+    const timing = { period: 10, timeout: 60, clock: {}, network: fifo({ delay: { min: 0, max: 25 } }) }
+    const system = failoverByHeartbeats({ ...optionsOf(names("s", 3)), ...timing, profile: "full" })
+    const cluster = new VirtualCluster(system, { latency: (packet) => isLost(packet) ? Infinity : 25 })
+    const viewLater = () => {
+      cluster.run(1_000)
+      return cluster.state("manager").view
+    }
+    return { cluster, viewLater }
+  }
+
+  it.each(["s1 → s3", "s3 → s1", "s1 → s3 → s1"])("keeps one server out for as long as %s is down", (link) => {
+    let isDown = true
+    const { viewLater } = started(({ from, to }) => isDown && link.includes(`${from} → ${to}`))
+    expect(viewLater()).toMatchObject({ number: 2, complete: { length: 2 } })
+    isDown = false
+    expect(viewLater()).toMatchObject({ number: 3, complete: { length: 3 } })
+  })
+
+  it("removes a joining server that receives only a replica's heartbeats", () => {
+    const { cluster, viewLater } = started(({ from, to }) => from === "s1" && to === "s3")
+    cluster.restart("s3")
+    cluster.input("c1", "ask", { operation: READ })
+    expect([viewLater().members, cluster.replies.length]).toEqual([["s1", "s2"], 1])
+  })
+
+  it("readmits a server whose exclusion was lost in a crash of the manager", () => {
+    const { cluster, viewLater } = started()
+    cluster.crash("s3")
+    expect(viewLater().complete).toEqual(["s1", "s2"])
+    cluster.restart("manager")
+    cluster.restart("s3")
+    expect(viewLater().complete).toEqual(["s1", "s2", "s3"])
+  })
+
+  it("repeats a suspicion whose Pong was lost in a crash of the manager", () => {
+    let pongs = 0
+    const { cluster, viewLater } = started(({ message }) => message._tag === "Pong" && ++pongs === 1)
+    cluster.crash("s3")
+    cluster.run(200, () => pongs === 1)
+    cluster.restart("manager")
+    expect(viewLater()).toMatchObject({ number: 2, members: ["s1", "s2"] })
   })
 })
