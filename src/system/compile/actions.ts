@@ -16,6 +16,7 @@ import { merged, type Update } from "../../model/actions/update.ts"
 import type { AnyModel } from "../../model/model.ts"
 import { fair } from "../../model/properties/fairness.ts"
 import { equivariantGiven, premiseOf } from "../../model/reduction/equivariant.ts"
+import { isMarkedGenerated, markGenerated } from "../../model/reduction/generated.ts"
 import { distinctNames } from "../../model/validation/definition.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { absenceTest } from "../environment/absence-tests.ts"
@@ -81,6 +82,7 @@ const withFaultOrFairness = (name: string, action: Action<any>): Action<any> => 
 /** Lets the audit of a guard tell the action's reads from the guard's own. */
 const interceptable = (name: string, action: Action<any>): Action<any> => {
   const run: Action<any>["run"] = (s, args) => absenceTest({ action: name, args }, s, () => action.run(s, args))
+  if (isMarkedGenerated(action.run)) markGenerated(run)
   const premise = premiseOf(action.run)
   return { ...action, run: premise === undefined ? run : equivariantGiven(premise, run) }
 }

@@ -8,6 +8,7 @@
  */
 import type { AnyState } from "../../model/actions/action.ts"
 import { FAULT, type Update } from "../../model/actions/update.ts"
+import { handlerWatch } from "../../model/reduction/generated.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { Timer } from "../environment/clock.ts"
 import { isBroken } from "../environment/connection.ts"
@@ -80,6 +81,7 @@ export class SystemGuards {
 
   /** Whether a timer is set and has reached its deadline, even if it may still fire later. */
   #isDue(s: AnyState, process: string, timer: string): boolean {
+    handlerWatch.current?.readTime()
     return s.timers.where({ process, timer }).some(({ at }: Timer) => at !== null && this.now(s, process) >= at)
   }
 
@@ -211,6 +213,7 @@ export class SystemGuards {
     const context = this.#contextOf(from)
     const discarded: Array<string> = []
     this.#running = running
+    handlerWatch.current?.consult(name, from, state, event._tag === "Message" ? event.message : event)
     const reaction = memoizedReaction(name, processes.get(name)!, state, event, context, discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
     // A handler that was impure when the system was defined may look pure by now.
@@ -229,6 +232,7 @@ export class SystemGuards {
     const context: Context = Object.freeze({
       // Lazy, so that the clock enters the read set only if the handler reads it.
       get now() {
+        handlerWatch.current?.readTime()
         return readClock()
       },
       isDue: (timer: string) => this.#isDue(this.#running!.s, this.#running!.name, timer),

@@ -6,6 +6,7 @@
 import type { Actions, AnyState } from "../../model/actions/action.ts"
 import { merged, type Update } from "../../model/actions/update.ts"
 import { equivariantGiven } from "../../model/reduction/equivariant.ts"
+import { markGenerated } from "../../model/reduction/generated.ts"
 import { byName, functions, range } from "../../model/variables/domain.ts"
 import type { Blueprint } from "../blueprint.ts"
 import type { PlannedClock, Timer } from "../environment/clock.ts"
@@ -38,6 +39,7 @@ export class TimeActions {
       (s: AnyState, { by = evenly }: { readonly by?: Elapsed } = {}) =>
         this.#mayAdvance(s, clock) && this.#tickUpdate(s, clock, by),
     )
+    markGenerated(tick)
     const moved = (s: AnyState, process: string, by: number) => ({ offset: { [process]: s.offset[process] + by } })
     return {
       tick: min === max ? action(tick) : action({ by: functions(names, range(min, max)) }, tick),
