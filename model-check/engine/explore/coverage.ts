@@ -20,7 +20,10 @@ export class Coverage implements Observer {
   }
 
   found(_state: number, from: number, instance: number): void {
-    if (from >= 0) this.#fresh[instance] = (this.#fresh[instance] ?? 0) + 1
+    if (from < 0) return
+    // An array with large gaps becomes a hash table, and every progress report reads all of it.
+    while (this.#fresh.length <= instance) this.#fresh.push(0)
+    this.#fresh[instance]++
   }
 
   /** Merges the coverage of another search of the same model. */

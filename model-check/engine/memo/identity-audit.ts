@@ -188,7 +188,7 @@ export class IdentityAudit {
   compareElementsWithConstants(before: number): void {
     const { constants } = this.#orders
     if (constants.known.size === this.#compared) return
-    for (const key of constants.known.keys().drop(this.#compared)) {
+    for (const key of constants.encodings.slice(this.#compared)) {
       const element = this.#inElements.get(key)
       if (element === undefined) continue
       this.#recorder.hasEqualElements[element.slot] = true

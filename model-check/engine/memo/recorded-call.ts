@@ -128,8 +128,8 @@ export class RecordedCall implements AuditedCall<Input> {
   restoreLog(): void {
     if (this.#log === undefined) return
     const { log } = this.#caller.recorder
-    log.length = 0
-    for (const entry of this.#log) log.push(entry)
+    while (log.length > this.#log.length) log.pop()
+    for (let at = 0; at < this.#log.length; at++) log[at] = this.#log[at]
     for (let at = 0; at < log.length; at += 2) this.#deviating?.delete(log[at])
     for (const read of this.#deviating ?? []) this.further.push(read)
     this.#log = this.#deviating = undefined

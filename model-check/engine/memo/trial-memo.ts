@@ -30,11 +30,15 @@ interface Node {
 
 type Log = Reads["log"]
 
-const answers = (collection: unknown, lookUps: ReadonlyArray<LookUp>): boolean =>
-  (collection instanceof Set || collection instanceof Map) &&
-  lookUps.every(({ answer, key, method }) =>
-    answer === (method === "size" ? collection.size : (collection as Map<unknown, unknown>)[method]?.(key))
-  )
+type Collection = Pick<Set<unknown>, "has" | "size"> & { readonly get?: (key: unknown) => unknown }
+
+const answers = (collection: Collection, lookUps: ReadonlyArray<LookUp>): boolean => {
+  for (const { answer, key, method } of lookUps) {
+    const found = method === "has" ? collection.has(key) : method === "get" ? collection.get?.(key) : collection.size
+    if (found !== answer) return false
+  }
+  return true
+}
 
 const isSameList = (one: ReadonlyArray<LookUp>, other: ReadonlyArray<LookUp>): boolean =>
   one.length === other.length &&
@@ -48,8 +52,11 @@ const matches = (node: Node | undefined, log: Log, at: number, values: ReadonlyM
   if (at === log.length) return node.isEnd
   if (node.read !== log[at]) return false
   if (matches(node.byNumber?.get(log[at + 1]), log, at + 2, values)) return true
-  for (const { lookUps, next } of node.byLookUps ?? []) {
-    if (answers(values.get(log[at]), lookUps) && matches(next, log, at + 2, values)) return true
+  if (node.byLookUps === undefined) return false
+  const collection = values.get(log[at])
+  if (!(collection instanceof Set || collection instanceof Map)) return false
+  for (const { lookUps, next } of node.byLookUps) {
+    if (answers(collection, lookUps) && matches(next, log, at + 2, values)) return true
   }
   return false
 }

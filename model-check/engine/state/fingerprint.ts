@@ -34,6 +34,24 @@ const bytes = (encoded: string): Uint8Array =>
     ? utf8.encode(encoded)
     : Uint8Array.from({ length: 2 * encoded.length }, (_, at) => encoded.charCodeAt(at >> 1) >> (8 * (at & 1)))
 
+/** Node's native hash function. A browser has only an asynchronous one. */
+const nativeHash = globalThis.process?.getBuiltinModule?.("node:crypto")?.hash
+
+/** The encoded seed and path of each variable, for the seed that was used last. */
+const names = new WeakMap<object, { readonly seed: number; readonly name: string }>()
+
+const nameOf = (seed: number, variable: ReadonlyArray<string | number>): string => {
+  const known = names.get(variable)
+  if (known?.seed === seed) return known.name
+  const name = encode([seed, variable])
+  names.set(variable, { seed, name })
+  return name
+}
+
+/** Reads a little-endian word from a string of bytes. */
+const wordAt = (text: string, at: number): number =>
+  text.charCodeAt(at) | text.charCodeAt(at + 1) << 8 | text.charCodeAt(at + 2) << 16 | text.charCodeAt(at + 3) << 24
+
 /**
  * Hashes a variable and its value to a 64-bit key. A state's fingerprint is the XOR of such keys.
  *
@@ -41,7 +59,11 @@ const bytes = (encoded: string): Uint8Array =>
  * @param value - already encoded.
  */
 export const key = (seed: number, variable: ReadonlyArray<string | number>, value: string): Key => {
-  const name = encode([seed, variable])
+  const name = nameOf(seed, variable)
+  if (nativeHash !== undefined && name.isWellFormed() && value.isWellFormed()) {
+    const hashed = nativeHash("sha256", name + value, "binary")
+    return [wordAt(hashed, 0), wordAt(hashed, 4)]
+  }
   const hash = EMPTY._cloneInto(reused)
   // Use the shared buffer if the text is sure to fit. One UTF-16 code unit takes at most 3 bytes in UTF-8.
   if (3 * (name.length + value.length) <= input.length && name.isWellFormed() && value.isWellFormed()) {

@@ -62,12 +62,14 @@ const copy = (value: object, part: (value: unknown) => unknown): object => {
   // than `Array.from` with a mapping function.
   if (Array.isArray(value)) return [...value].map(part)
   if (value instanceof Set) {
-    const members = new Set(Array.from(value, part))
+    const members = new Set()
+    for (const member of value) members.add(part(member))
     forbid(members, ["add", "delete", "clear"])
     return members
   }
   if (value instanceof Map) {
-    const entries = new Map(Array.from(value, ([key, item]) => [part(key), part(item)]))
+    const entries = new Map()
+    for (const [key, item] of value) entries.set(part(key), part(item))
     forbid(entries, ["set", "delete", "clear"])
     return entries
   }

@@ -96,6 +96,16 @@ const objectCheck = (ast: SchemaAST.Objects): QuickCheck => {
   return memoized((value) => isExactlyPlain(value) && Object.keys(value).every((key) => item(value[key])))
 }
 
+/** Walks Effect's `ReadonlySet` and `ReadonlyMap`, and leaves other declarations to Effect. */
+const declarationCheck = (ast: SchemaAST.Declaration): QuickCheck => {
+  const { id } = (ast.annotations?.["representation"] ?? {}) as { readonly id?: unknown }
+  if (id !== "effect/schema/ReadonlySet" && id !== "effect/schema/ReadonlyMap") return decoded(ast)
+  const [key, item] = ast.typeParameters.map(checkOf)
+  return id === "effect/schema/ReadonlySet"
+    ? memoized((value) => value instanceof Set && [...value].every(key))
+    : memoized((value) => value instanceof Map && [...value].every((entry) => key(entry[0]) && item(entry[1])))
+}
+
 /** The tests of the tagged structs in a union, by tag. A value's own member is tried first. */
 const taggedMembers = (ast: SchemaAST.AST): ReadonlyArray<readonly [tag: unknown, check: QuickCheck]> => {
   if (ast._tag === "Union") return isBare(ast) && ast.options?.mode !== "oneOf" ? ast.types.flatMap(taggedMembers) : []
@@ -150,6 +160,8 @@ const compiled = (ast: SchemaAST.AST): QuickCheck => {
       return objectCheck(ast)
     case "Union":
       return unionCheck(ast)
+    case "Declaration":
+      return declarationCheck(ast)
     default:
       return decoded(ast)
   }

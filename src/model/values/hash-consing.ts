@@ -76,8 +76,8 @@ export class HashConser {
 
   /**
    * The hash-consing key of a value. For an array: its length, then the IDs of its elements. For a record: −1, then
-   * pairs of key ID and value ID, sorted by key ID. For a `Set`: −2, then the sorted IDs of its members. Undefined for
-   * other objects, and for those with extra properties.
+   * pairs of key ID and value ID, sorted by key ID. For a `Set`: −2, then the sorted IDs of its members. For a `Map`:
+   * −3, then its sorted pairs. Undefined for other objects, and for those with extra properties.
    */
   #partsOf(value: object, encode: (value: unknown) => string): ReadonlyArray<number> | undefined {
     // A snapshot is known to have nothing but its contents, and listing an object's keys is slow.
@@ -92,6 +92,11 @@ export class HashConser {
     }
     if (prototype === Set.prototype) {
       return isSnapshot || !hasOwnData(value) ? this.#membersOf(value as ReadonlySet<unknown>, encode) : undefined
+    }
+    if (prototype === Map.prototype) {
+      const map = value as ReadonlyMap<unknown, unknown>
+      // Equal maps have equal sizes, so both are identified in the same way.
+      return map.size <= FEW_MEMBERS && (isSnapshot || !hasOwnData(map)) ? this.#entriesOf(map, encode) : undefined
     }
     if (prototype !== Object.prototype && prototype !== null) return undefined
     const keys = Object.keys(value)
@@ -120,6 +125,23 @@ export class HashConser {
       let to = from
       for (; parts[to - 1] > id; to--) parts[to] = parts[to - 1]
       parts[to] = id
+    }
+    return parts
+  }
+
+  #entriesOf(map: ReadonlyMap<unknown, unknown>, encode: (value: unknown) => string): ReadonlyArray<number> {
+    const parts = [-3]
+    for (const [key, item] of map) {
+      const id = this.#intern(key, encode)
+      const part = this.#intern(item, encode)
+      let at = parts.length
+      // Two keys may be distinct objects with equal contents, so ties are broken by the value.
+      for (; at > 1 && (parts[at - 2] > id || (parts[at - 2] === id && parts[at - 1] > part)); at -= 2) {
+        parts[at] = parts[at - 2]
+        parts[at + 1] = parts[at - 1]
+      }
+      parts[at] = id
+      parts[at + 1] = part
     }
     return parts
   }

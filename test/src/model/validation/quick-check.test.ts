@@ -49,7 +49,12 @@ const { any } = fc.letrec<{ any: Described; compound: Described }>((tie) => ({
   compound: fc.tuple(tie("any"), tie("any")).chain(([a, b]) => {
     const [pairs, arrays] = [fc.tuple(a.values, b.values), fc.array(a.values, { maxLength: 3 })]
     const records = altered(fc.record({ a: a.values, b: b.values }))
+    const sets = arrays.map((members) => new Set(members))
+    const maps = fc.array(pairs, { maxLength: 3 }).map((entries) => new Map(entries))
     return fc.constantFrom(
+      described(Schema.ReadonlySet(a.schema), fc.oneof(sets, maps, arrays)),
+      described(Schema.ReadonlySet(a.schema).check(Schema.isMaxSize(1)), sets),
+      described(Schema.ReadonlyMap(a.schema, b.schema), fc.oneof(maps, sets)),
       described(Schema.Array(a.schema), arrays),
       described(Schema.Array(a.schema).check(Schema.isMaxLength(1)), arrays),
       described(Schema.Tuple([a.schema, b.schema]), fc.oneof(pairs, arrays)),

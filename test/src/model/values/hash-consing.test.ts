@@ -13,7 +13,7 @@ const values = fc.letrec<{ value: unknown }>((tie) => ({
     fc.array(tie("value"), { maxLength: 2 }),
     fc.dictionary(fc.constantFrom("a", "b", "1", "__proto__"), tie("value"), { maxKeys: 2 }),
     tie("value").map((value) => new Set([value])),
-    tie("value").map((value) => new Map([[value, 1]])),
+    fc.array(fc.tuple(tie("value"), fc.boolean()), { maxLength: 3 }).map((entries) => new Map(entries)),
     fc.constantFrom(0, 1).map((time) => new Date(time)),
   ),
 })).value
@@ -36,6 +36,14 @@ it("gives two values the same ID if and only if they have the same encoding, sna
       taken.add(name)
     }
   }))
+})
+
+it.each([2, 40])("identifies a Map of %i equal object keys by its entries, in any order", (size) => {
+  const table = new HashConser(new Memory())
+  const idOf = (items: ReadonlyArray<number>) => table.name(new Map(items.map((item) => [{ key: 1 }, item])), encode)
+  const items = Array.from({ length: size }, (_, index) => index)
+  expect(idOf(items.toReversed())).toBe(idOf(items))
+  expect(idOf(items.with(0, 1))).not.toBe(idOf(items))
 })
 
 it("rejects unencodable values", () => {
