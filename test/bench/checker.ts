@@ -1,5 +1,5 @@
 /**
- * `npm run bench -- checker [--rounds N] [--release FOLDER] [--twin] [NAME…]`: measures the checker on one thread, on the models
+ * `npm run bench -- checker [--rounds N] [--release FOLDER] [--twin] [NAME…]`: measures the command on one thread, on the models
  * of the corpus whose names contain a `NAME`, or on all. `FOLDER` is a built checkout of another version.
  *
  * Every run has its own process, and the checkers take turns, so that a change in the machine's speed affects all of
@@ -9,11 +9,11 @@
  */
 import { mkdtempSync, rmSync } from "node:fs"
 import { cpus, tmpdir } from "node:os"
-import { join, resolve } from "node:path"
+import { join } from "node:path"
 import { parseArgs } from "node:util"
 import { columns } from "../../model-check/report/text/table.ts"
+import { command, type Measurement } from "./command.ts"
 import { corpus, type Entry } from "./corpus.ts"
-import type { Measurement } from "./measure.ts"
 import { spin } from "./spin.ts"
 import { type Run, timed } from "./timed.ts"
 import { tlc } from "./tlc.ts"
@@ -27,44 +27,46 @@ if (!/^[1-9]\d*$/.test(rounds)) throw new Error(`--rounds must be a positive int
 const node = (script: string, ...parameters: ReadonlyArray<string>) =>
   timed(import.meta.dirname, process.execPath, script, ...parameters)
 
-const touchstone = (by: string, { name }: Entry): Run & Measurement => {
-  const { output, seconds } = node("measure.ts", by, name)
-  return { ...JSON.parse(output) as Measurement, seconds }
+const unaudited = (by: "plain" | "twin", { name }: Entry) => (): Run => {
+  const [distinct, seconds] = node("unaudited.ts", by, name).output.split(" ").map(Number)
+  return { distinct, seconds }
 }
 
 const median = (numbers: ReadonlyArray<number>): number =>
   numbers.toSorted((one, other) => one - other)[numbers.length >> 1]
 
 /** The other checkers that can check this model here. */
-const rivalsOf = (entry: Entry, folder: string): Record<string, ((() => Run) | undefined) | false> => ({
-  release: release !== undefined && (() => touchstone(resolve(release), entry)),
+const rivalsOf = async (entry: Entry, folder: string): Promise<Record<string, (() => Run) | undefined | false>> => ({
+  release: release !== undefined && await command(folder, release, entry),
+  plain: entry.design !== undefined && unaudited("plain", entry),
   "by hand": entry.byHand !== undefined && (() => {
     const { output, seconds } = node("by-hand.ts", entry.byHand!)
     return { distinct: Number(output), seconds }
   }),
   SPIN: entry.promela !== undefined && spin(folder, entry.promela, entry.distinct),
   TLC: entry.tla !== undefined && tlc(folder, entry.tla),
-  twin: twin === true && entry.twin === true && (() => touchstone("twin", entry)),
+  twin: twin === true && entry.twin === true && unaudited("twin", entry),
 })
 const ONCE = new Set(["TLC", "twin"])
 
 interface Row {
   readonly entry: Entry
-  readonly own: ReadonlyArray<Run & Measurement>
+  readonly own: ReadonlyArray<Measurement>
   /** Per rival, its CPU time divided by ours. */
   readonly ratios: ReadonlyMap<string, number>
 }
 
-const measured = (entry: Entry, folder: string): Row => {
+const measured = async (entry: Entry, folder: string): Promise<Row> => {
   const confirmed = <R extends Run>(by: string, run: R): R => {
     if (run.distinct === entry.distinct) return run
     throw new Error(`${entry.name}: ${by} found ${run.distinct} states, not ${entry.distinct}`)
   }
-  const rivals = Object.entries(rivalsOf(entry, folder))
-  const own: Array<Run & Measurement> = []
+  const touchstone = await command(folder, join(import.meta.dirname, "../.."), entry)
+  const rivals = Object.entries(await rivalsOf(entry, folder))
+  const own: Array<Measurement> = []
   const seconds = new Map<string, Array<number>>()
   for (let round = 0; round < Number(rounds); round++) {
-    own.push(confirmed("Touchstone", touchstone("../..", entry)))
+    own.push(confirmed("Touchstone", touchstone()))
     for (const [name, run] of rivals) {
       if (!run || (round > 0 && ONCE.has(name))) continue
       seconds.set(name, [...seconds.get(name) ?? [], confirmed(name, run()).seconds])
@@ -83,7 +85,6 @@ const table = (rows: ReadonlyArray<Row>): string => {
   const rivals = [...new Set(rows.flatMap(({ ratios }) => [...ratios.keys()]))]
   const costs = rows.map(({ entry: { distinct }, own }) => [
     median(own.map((run) => run.seconds)),
-    median(own.map((run) => run.searchSeconds)),
     median(own.map((run) => run.bytes)) / distinct,
     own[0].userCalls / distinct,
   ])
@@ -93,7 +94,7 @@ const table = (rows: ReadonlyArray<Row>): string => {
     ...costs[0].map((_, column) => number(ofCosts(costs.map((row) => row[column])))),
     ...rivals.map((name) => number(ofRatios(rows.flatMap(({ ratios }) => ratios.get(name) ?? [])))),
   ]
-  return columns(["model", "states", "CPU s", "search", "bytes/state", "calls/state", ...rivals], [
+  return columns(["model", "states", "CPU s", "bytes/state", "calls/state", ...rivals], [
     ...rows.map(({ entry, ratios }, row) => [
       entry.name,
       entry.distinct.toLocaleString("en"),
@@ -111,21 +112,21 @@ if (chosen.length === 0) throw new Error(`no such model; there are:\n${corpus.ma
 const folder = mkdtempSync(join(tmpdir(), "touchstone-bench-"))
 try {
   // A model that fails does not discard the measurements of the others.
-  const rows = chosen.flatMap((entry) => {
+  const rows: Array<Row> = []
+  for (const entry of chosen) {
     console.error(`measuring ${entry.name}`)
     try {
-      return [measured(entry, folder)]
+      rows.push(await measured(entry, folder))
     } catch (error) {
       console.error(error)
       process.exitCode = 1
-      return []
     }
-  })
+  }
   if (rows.length === 0) throw new Error("no model could be measured")
   console.log(`Node ${process.version}, ${cpus()[0]?.model}, one thread
 ${table(rows)}
 
-CPU s: the whole process. search: the same without startup. bytes/state: peak memory beyond the loaded modules.
+CPU s: the whole command. bytes/state: the peak memory that it reports. plain and twin are timed without startup.
 Under another checker: its CPU time divided by Touchstone's, so that Touchstone is faster above 1.
 SPIN needs spin and cc on the PATH. TLC needs TLC_CLASSPATH and TLA_SOURCES (see test/bench/tlc.ts).`)
 } finally {

@@ -6,6 +6,7 @@
  */
 import type { AnyModel } from "../../src/index.ts"
 import type { ByHand } from "./by-hand.ts"
+import type { Design } from "./plain-search.ts"
 import { twoPhaseInPromela } from "./spin.ts"
 import type { TlaModel } from "./tlc.ts"
 
@@ -14,9 +15,10 @@ export interface Entry {
   readonly name: string
   /** Every checker must find this number of states. */
   readonly distinct: number
-  /** Imports the model's module, so that a process loads no other model. */
-  readonly load: () => Promise<() => AnyModel>
+  /** Imports the model's module, so that a process loads no other model. A shipped configuration has only its name. */
+  readonly load?: () => Promise<() => AnyModel>
   readonly symmetry?: boolean
+  readonly design?: () => Promise<Design>
   readonly byHand?: ByHand
   readonly promela?: string
   readonly tla?: TlaModel
@@ -30,21 +32,23 @@ const checking = (model: AnyModel, ...names: ReadonlyArray<string>): AnyModel =>
   properties: Object.fromEntries(names.map((name) => [name, model.properties[name]])),
 })
 
-const from = <M>(module: () => Promise<M>) => (build: (module: M) => AnyModel): Entry["load"] => async () => {
-  const loaded = await module()
-  return () => build(loaded)
-}
+const from =
+  <M>(module: () => Promise<M>) => (build: (module: M) => AnyModel): NonNullable<Entry["load"]> => async () => {
+    const loaded = await module()
+    return () => build(loaded)
+  }
 const hard = from(() => import("./hard-models.ts"))
 const termination = from(() => import("./termination-detection.ts"))
 const tla = from(() => import("../../spec/tla/index.ts"))
 const user = from(() => import("./user-models.ts"))
 
-/** A shipped configuration, as the list of all suites has it. */
-const shipped = (name: string, distinct: number): Entry => ({
-  name,
-  distinct,
-  load: from(() => import("./shipped.ts"))(({ shippedConfiguration }) => shippedConfiguration(name).model),
-})
+const designed = (name: "jobQueue" | "cachedRows" | "orderTable", size: number): Pick<Entry, "design" | "load"> => {
+  const designs = () => import("./application-designs.ts")
+  return {
+    design: async () => (await designs())[name](size),
+    load: from(designs)((module) => module.modelOf(module[name](size))),
+  }
+}
 
 const EXAMPLES = "Examples/specifications"
 
@@ -232,9 +236,12 @@ export const corpus: ReadonlyArray<Entry> = [
     distinct: 170_705,
     load: user(({ wholeLogRaft }) => wholeLogRaft({ servers: 3, candidates: 2, terms: 2, entries: 1 })),
   },
-  shipped("stateright/paxos-register/3-clients", 1_194_428),
-  shipped("commit/three-phase-commit/recover-3", 465_601),
-  shipped("consensus/multi-paxos/leader-change", 775_892),
-  shipped("replication/raft-cluster/leads-again", 217_568),
-  shipped("replication/abd-register/replica-crashes", 157_418),
+  { name: "application: jobs in Sets and a Map", distinct: 24_832, ...designed("jobQueue", 8) },
+  { name: "application: rows in Maps", distinct: 32_768, ...designed("cachedRows", 5) },
+  { name: "application: orders in arrays", distinct: 38_016, ...designed("orderTable", 5) },
+  { name: "stateright/paxos-register/3-clients", distinct: 1_194_428 },
+  { name: "commit/three-phase-commit/recover-3", distinct: 465_601 },
+  { name: "consensus/multi-paxos/leader-change", distinct: 775_892 },
+  { name: "replication/raft-cluster/leads-again", distinct: 217_568 },
+  { name: "replication/abd-register/replica-crashes", distinct: 157_418 },
 ]
