@@ -8,8 +8,9 @@ import type { AnyModel } from "../../src/model/model.ts"
 import type { Search } from "../engine/explore/search.ts"
 import type { CallCache } from "../engine/memo/call-cache.ts"
 import { Profiler } from "../engine/memo/profiler.ts"
-import type { FunctionProfile } from "../engine/report.ts"
+import type { FunctionProfile, UnsplitVariable } from "../engine/report.ts"
 import { handlerOf } from "../report/diagnosis/handler-names.ts"
+import { unsplitVariables } from "../report/diagnosis/unsplit-variables.ts"
 import type { CheckOptions } from "./options.ts"
 
 /** The first window opens after this many seconds, and each later one after twice as many as the previous one. */
@@ -20,16 +21,23 @@ const WINDOW = 1
 const DOMINANT_SHARE = 1 / 3
 const DOMINANT_CALLS = 20
 
+/** A search that can say why it is slow. */
+export interface ProfiledSearch extends Search {
+  readonly unsplit: () => ReadonlyArray<UnsplitVariable>
+}
+
 /** Creates a search with `searchOf`, and adds `profile` and `bottleneck` to its reports. */
 export const profiledSearch = (
   model: AnyModel,
   options: CheckOptions,
   searchOf: (model: AnyModel, options: CheckOptions) => Search,
-): Search => {
+): ProfiledSearch => {
   const { onCall: given, profile = false } = options
   const newProfiler = () => new Profiler(model.processes === undefined ? undefined : handlerOf)
   let profiler = profile ? newProfiler() : undefined
+  let calls: CallCache | undefined
   const onCall = (call: ModelCall, caller?: CallCache): unknown => {
+    if (calls === undefined && caller?.isAbstract === false) calls = caller
     const onReturn: unknown = given?.(call)
     if (profiler === undefined) return onReturn
     const exit = profiler.enter(call, caller)
@@ -65,6 +73,8 @@ export const profiledSearch = (
       if (profile) return { ...report, profile: profiler!.profile(report.seconds + setUp) }
       return bottleneck === undefined ? report : { ...report, bottleneck }
     },
+    // The variables of a system are not the user's to declare.
+    unsplit: () => calls === undefined || model.processes !== undefined ? [] : unsplitVariables(calls.layout),
     get loading() {
       return search.loading ?? 0
     },
