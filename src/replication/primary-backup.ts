@@ -31,9 +31,10 @@
  * | a client retries in a new view, and remembers the view across a crash | its request never completes | `sabotage-asks-once`, `sabotage-view-forgotten` |
  * | servers deduplicate requests, also those of expired sessions | a counter is incremented twice | `sabotage-no-deduplication`, `sabotage-expired-executed-again` |
  * | a client never reuses a sequence number | after a restart it receives an old result | `sabotage-numbers-reused` |
+ * | a restarted view service announces the view again | no backup takes over | `sabotage-view-announced-once` |
  * | the view service keeps a restarted primary's `Join`, and asks the backups for their state | no backup is ever promoted | `sabotage-join-dropped`, `sabotage-complete-lost` |
  *
- * **Assumes** that the view service never fails (in practice it is replicated by consensus); that a message arrives if
+ * **Assumes** that the view service restarts after a crash, with its disk; that a message arrives if
  * its sender stays up, even if the receiver restarts in between; that servers and clients keep their disks, which hold
  * the view and the client's sequence numbers; and that a client has one outstanding request. Safety needs neither
  * clocks nor an accurate failure detector.

@@ -27,7 +27,7 @@ export const chainReplicationPage: ProtocolPage = {
   promises:
     "The service is linearizable, and retried updates execute once. No acknowledged write is lost while one server that has the state stays up.",
   assumes:
-    "The failure detector is perfect, unless reads also travel down the chain. The view service that configures the chain never fails.",
+    "The failure detector is perfect, unless reads also travel down the chain. The view service that configures the chain restarts after a crash.",
   doesNotPromise:
     "Update latency grows with the length of the chain. The state is in memory, so it is lost if every server that has it fails. A wrongly suspected server counts as failed until it has rejoined.",
   costs:

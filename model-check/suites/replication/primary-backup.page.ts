@@ -28,7 +28,7 @@ export const primaryBackupPage: ProtocolPage = {
   promises:
     "The service is linearizable, and retried requests execute once. No acknowledged write is lost while one server that has the state stays up.",
   assumes:
-    "The view service never fails; in practice it is replicated by consensus. Its failure detector may suspect a slow server.",
+    "The view service restarts after a crash; in practice it is replicated by consensus. Its failure detector may suspect a slow server.",
   doesNotPromise:
     "The state is in memory, so it is lost if every server that has it fails. A wrongly suspected server counts as failed until it has rejoined. Requests stall until the view service suspects a dead backup.",
   costs: "With n servers, each request takes 2n messages and 4 message delays, reads included.",

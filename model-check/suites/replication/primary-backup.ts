@@ -110,6 +110,11 @@ const joinsInChunks: Scenario = {
 }
 const counts = amended(serversStop, { counts: true })
 const afterJoin: Scenario = { ...leaderFailsAfterJoin, members: ["s1"] }
+/** The primary stops after s2 has joined, and a crash of the view service may lose its `NewView` or `StateQuery`. */
+const viewsRestart: Scenario = {
+  ...afterJoin,
+  faults: { crashRecovery: { total: 1, of: ["views"] }, crashStop: { total: 1, of: ["s1"] } },
+}
 const allFaults = (constants: Constants): Scenario => ({
   ...busy(serversOf(constants), constants),
   members: names("s", constants.servers - 1),
@@ -158,6 +163,11 @@ const promotedWithoutState = (process: AnyProcess, name: string): AnyProcess => 
   if (name === "views") return changed(process, { receive: { Join: promotes } })
   return name.startsWith("s") ? changed(process, { receive: { NewView: joins } }) : process
 }
+
+/** A restarted process does not repeat a message that its crash may have lost. */
+const restartsWithout = (tag: string): Change => ({
+  restart: (original) => without(original(), ({ message }) => message?._tag === tag),
+})
 
 /** The suite `replication/primary-backup`. */
 export const primaryBackupSuite: Suite = suite({
@@ -231,6 +241,7 @@ export const primaryBackupSuite: Suite = suite({
       "join + crashStop",
       "join + crashRecovery",
     ),
+    holds("view-service-restarts", writes, modelWith(viewsRestart, safe, answers)),
     fuzzed(
       "all-faults-5",
       { ...twice, servers: 5, writers: 2 },
@@ -246,6 +257,16 @@ export const primaryBackupSuite: Suite = suite({
       forgets: ["view"],
     }, clientRestarts),
     broken("sabotage-expired-executed-again", expiring, "linearizable", 10, "s", forgetsExpiry, expires),
+    broken("sabotage-view-announced-once", writes, "nobodyWaits", 6, "views", restartsWithout("NewView"), viewsRestart),
+    broken(
+      "sabotage-state-queried-once",
+      writes,
+      "nobodyWaits",
+      11,
+      "views",
+      restartsWithout("StateQuery"),
+      viewsRestart,
+    ),
     broken("sabotage-join-dropped", writes, "nobodyWaits", 9, "views", dropsJoin, afterJoin),
     broken(
       "sabotage-complete-lost",

@@ -7,10 +7,10 @@ import {
   detectorIn,
   FAILURES,
   hasThrown,
+  keeperRestarts,
   linearizability,
   memberStaysUp,
   messagesArrive,
-  neverFails,
   object,
   responsiveness,
   serviceIn,
@@ -49,7 +49,7 @@ export const matrices = [faultMatrix({
   assumptions: [
     messagesArrive,
     { ...clientRuns, brokenBy: ["crashStop of client + crashStop of client"] },
-    neverFails("view service", FAILURES),
+    keeperRestarts("view service", FAILURES),
     memberStaysUp(FAILURES),
     {
       text: "A suspected server has really failed, unless reads travel down the chain.",

@@ -12,10 +12,10 @@ import {
   detectorIn,
   FAILURES,
   hasThrown,
+  keeperRestarts,
   linearizability,
   memberStaysUp,
   messagesArrive,
-  neverFails,
   responsiveness,
   serviceIn,
 } from "./view-based-service.ts"
@@ -39,7 +39,7 @@ export const matrices = [faultMatrix({
   assumptions: [
     messagesArrive,
     clientRuns,
-    neverFails("view service", FAILURES),
+    keeperRestarts("view service", FAILURES),
     memberStaysUp(FAILURES),
   ],
   limits: { safety: { maxStates: 6_000, walks: 30 } },

@@ -87,6 +87,13 @@ export const neverFails = (role: string, failures: ReadonlyArray<string>): State
   forfeits: PROGRESS,
 })
 
+/** The process that decides the views does not stop for good. Safety does not depend on that. */
+export const keeperRestarts = (role: string, failures: ReadonlyArray<string>): StatedAssumption => ({
+  text: `The ${role} restarts after a crash.`,
+  brokenBy: pairs([`crashStop of ${role}`], failures),
+  forfeits: PROGRESS,
+})
+
 /** Of two servers, one does not crash while the other suffers one of these failures. */
 export const memberStaysUp = (failures: ReadonlyArray<string>): StatedAssumption => ({
   text: "A member of the latest view that has the state stays up. A suspected server is none until it has rejoined.",
