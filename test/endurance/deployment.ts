@@ -11,6 +11,7 @@ import {
   inMemoryStore,
   type NodeOptions,
   type ProcessNode,
+  type RecordedEvent,
   type RunnableSystem,
   start,
   Store,
@@ -20,7 +21,6 @@ import type { AnswerPeer } from "../../src/runtime/ports.ts"
 
 const MESSAGE_BYTES = 2 ** 20
 const MAX_BUFFERED = 16 * MESSAGE_BYTES
-const LATENCY = 1
 
 /** A system, and the options of its nodes. */
 export interface Deployable {
@@ -28,6 +28,9 @@ export interface Deployable {
   readonly milliseconds: (name: string) => NonNullable<NodeOptions["milliseconds"]>
   /** Whether the workload begins an instance for each request. Otherwise each process runs `main`. */
   readonly hasInstances?: boolean
+  readonly trace?: boolean
+  /** The runtime of another release. */
+  readonly start?: typeof start
 }
 
 /** One run of a process, from its start to its crash. */
@@ -45,6 +48,9 @@ type OnWire<A> = (from: string, to: string, text: string) => A
 /** The nodes of a system, their disks, and the network between them. */
 export class Deployment {
   now = 0
+  /** It applies to the nodes that start from now on. */
+  deployable: Deployable
+  latency = 1
   bytesPerMillisecond = Infinity
   drops: OnWire<boolean> = () => false
   onSend: OnWire<unknown> = () => {}
@@ -54,7 +60,6 @@ export class Deployment {
   readonly stops: Array<string> = []
   readonly bytes = { sent: 0, written: 0 }
   readonly names: ReadonlyArray<string>
-  readonly #deployable: Deployable
   readonly #disks: ReadonlyMap<string, Map<string, string>>
   readonly #runs = new Map<string, Run>()
   readonly #agenda = new Map<number, Set<() => void>>()
@@ -65,7 +70,7 @@ export class Deployment {
   })
 
   constructor(deployable: Deployable) {
-    this.#deployable = deployable
+    this.deployable = deployable
     this.names = deployable.system.definition.processes.map(({ name }) => name)
     this.#disks = new Map(this.names.map((name) => [name, new Map()]))
   }
@@ -86,11 +91,11 @@ export class Deployment {
   }
 
   start(...names: ReadonlyArray<string>): void {
-    const { hasInstances, milliseconds, system } = this.#deployable
+    const { hasInstances, milliseconds, start: startNode = start, system, trace = false } = this.deployable
     for (const name of names) {
       const run: Run = { busyUntil: new Map() }
       this.#runs.set(name, run)
-      run.fiber = start(system, { name, milliseconds: milliseconds(name), trace: false }).pipe(
+      run.fiber = startNode(system, { name, milliseconds: milliseconds(name), trace }).pipe(
         Effect.flatMap((node) => (run.node = node).stopped),
         Effect.scoped,
         Effect.catch(({ message }) =>
@@ -140,6 +145,14 @@ export class Deployment {
     return this.#call(name, (node) => node.choose(input, args, instance)) === true
   }
 
+  trace(name: string): ReadonlyArray<RecordedEvent> {
+    return this.#call(name, (node) => node.trace()) ?? []
+  }
+
+  end(name: string, instance: string): void {
+    this.#call(name, (node) => node.end(instance))
+  }
+
   diskBytes(name: string): number {
     return this.#disks.get(name)!.values().reduce((sum, { length }) => sum + length, 0)
   }
@@ -181,7 +194,7 @@ export class Deployment {
     const delay = queued + text.length / this.bytesPerMillisecond
     sender.busyUntil.set(receiver, this.now + delay)
     this.bytes.sent += text.length
-    this.#after(delay + LATENCY, () => {
+    this.#after(delay + this.latency, () => {
       if (this.#runs.get(from) !== sender || this.#runs.get(to) !== receiver) return
       this.onDelivery(from, to, text)
       Queue.offerUnsafe(receiver.inbox!, [from, text])

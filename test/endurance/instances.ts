@@ -27,7 +27,7 @@ export const instances = (trial: Trial, { begin, isConsistent, succeeded }: Inst
       if (outcome === undefined) continue
       open.delete(instance)
       outcomes.set(instance, outcome)
-      trial.served += Number(outcome)
+      trial[outcome ? "served" : "failed"]++
     }
   }
   return {

@@ -50,6 +50,8 @@ const numberOf = (frame: string): number => Number(/^\{"_tag":"Message".*?"numbe
 /** A deployment that has served requests for a while. */
 export class Trial extends Deployment {
   served = 0
+  /** The requests that have completed without success, such as aborted transactions. */
+  failed = 0
   valueBytes = 10
   readonly failures = new Map<Check, string>()
   readonly #protocol: Protocol
@@ -90,12 +92,13 @@ export class Trial extends Deployment {
    * this checks instead that the messages which wait for `absent` do not grow with time.
    */
   outage(absent: string, isTolerated: boolean, repair: () => void): void {
-    const [lastSent, backlogs, before] = [new Map<string, number>(), new Map<string, Set<number>>(), this.served]
+    const [lastSent, backlogs] = [new Map<string, number>(), new Map<string, Set<number>>()]
+    const before = this.served + this.failed
     this.onSend = (from, to, frame) =>
       to === absent && lastSent.set(from, Math.max(lastSent.get(from) ?? 0, numberOf(frame)))
     this.run(4_000)
     this.serves("availability", 8_000, isTolerated ? 0.4 : 0)
-    const allowed = 20 + (this.#protocol.backlogPerRequest ?? 0) * (this.served - before)
+    const allowed = 20 + (this.#protocol.backlogPerRequest ?? 0) * (this.served + this.failed - before)
     this.onSend = () => {}
     this.onDelivery = (from, to, frame) =>
       to === absent && numberOf(frame) <= lastSent.get(from)! &&

@@ -150,6 +150,8 @@ export const primaryBackupPage: ProtocolPage = {
     },
     "sabotage-view-forgotten": { fails: "A restarted client forgets the current view" },
     "sabotage-expired-executed-again": { fails: "A duplicate from an expired session is executed again" },
+    "sabotage-view-announced-once": { fails: "A crash of the view service loses its announcement of a view" },
+    "sabotage-state-queried-once": { fails: "A crash of the view service loses its query for the backup's state" },
     "sabotage-complete-lost": {
       fails: "The primary's crash loses the report that its backup has the state, and the backup never reports it",
     },
