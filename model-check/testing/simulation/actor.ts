@@ -10,6 +10,7 @@ import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
 import type { SimulationError } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
+import type { PackageSite } from "./source-place.ts"
 
 /** A FIFO channel. Only its first event is enabled. */
 export type Lane = Array<PendingEvent>
@@ -57,8 +58,8 @@ interface EventFields {
   readonly stack?: string | undefined
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
-  /** The package whose timer this is, if the execution does not wait for it for that reason. */
-  readonly housekeeper?: string | undefined
+  /** Present for a timer that may only do a package's housekeeping. See `package-timers.ts`. */
+  readonly housekeeper?: PackageSite | undefined
   /** Present for a late message, and for the end of a pause or downtime. */
   held?: Delay | undefined
   /** The fault injected into a message between nodes, for the report. */
@@ -95,6 +96,8 @@ export interface Environment {
   readonly isLegacy: boolean
   /** Varies the random values of actors. It is 0 except in a swarm search. */
   readonly seed: number
+  /** Whether the scenario has called `world.server`. */
+  readonly hasServer: boolean
   /** The current stack, if the execution is traced. */
   stack(): string | undefined
   /** Whether the code of an actor is being explored, rather than being part of the setup, the check or a call. */

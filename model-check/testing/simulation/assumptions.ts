@@ -37,6 +37,8 @@ export interface SimulationAssumption {
 const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
   `const db = world.remote("db", client).`
 
+const CHECK_THE_ADDRESS = "The code must connect to the address that world.server is given."
+
 const FIXED_NUMBERS = "Random numbers, and ids of a few random bytes, are the same in every execution; to explore " +
   `others, use world.choose or { search: "swarm" }.`
 
@@ -45,7 +47,7 @@ const ISOLATION = "The processes share no memory with each other or with a fake,
 const OUTSIDE_VIRTUAL_TIME = "Virtual time does not reach a Date.now that a module saved when it was loaded, or a " +
   "promise from outside the simulation that races a timer."
 
-const USE_A_DRIVER = "world.postgres and world.redis lift this."
+const USE_A_DRIVER = "world.server, world.postgres and world.redis lift this."
 
 /** Watches all executions of a simulation. */
 export class Assumptions {
@@ -66,6 +68,7 @@ export class Assumptions {
   #hasSeveralProcesses = false
   #hasSchedulingPoints = false
   #hasNullCheck = false
+  #hasServer = false
   #hasTimers = false
   /** Whether a message arrived while a timer was pending. */
   #hasBeatenTimer = false
@@ -96,7 +99,7 @@ export class Assumptions {
     const cause = this.isDisconnected
       ? `no process ever called ${[...this.#declared].join(" or ")}.`
       : "nothing interleaved: each process ran in a single step. Put each service behind world.remote."
-    return { kind: "noInterleaving", message: `${cause} ${WRAP_THE_CLIENT}` }
+    return { kind: "noInterleaving", message: `${cause} ${this.#hasServer ? CHECK_THE_ADDRESS : WRAP_THE_CLIENT}` }
   }
 
   /** Why the final check may have passed by mistake, as `row && row.paid` does without a row. */
@@ -142,7 +145,10 @@ export class Assumptions {
       ...each(
         "uncalled",
         this.isDisconnected ? [] : this.#declared.difference(this.#called),
-        (name) => `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
+        (name) =>
+          this.#hasServer && !this.#proxied.has(name)
+            ? `${name} is never called.`
+            : `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
       ),
       ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
       ...each("isolated", this.#settings.isolated ? [ISOLATION] : [], String),
@@ -181,7 +187,8 @@ export class Assumptions {
     this.#delayLimit = Math.min(this.#delayLimit, length)
   }
 
-  started({ caveats, processes, proxied, remotes, services }: Population): void {
+  started({ caveats, processes, proxied, remotes, scenario, services }: Population): void {
+    this.#hasServer ||= scenario.environment.hasServer
     for (const caveat of caveats) this.add(caveat)
     this.#hasSeveralProcesses ||= processes.length > 1
     for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)

@@ -18,6 +18,7 @@ export interface Controller extends Network {
   readonly agenda: Agenda
   readonly monitors: Monitors
   readonly scenario: Actor
+  readonly isTearingDown: boolean
   readonly trace: Trace | undefined
   /** Present in a swarm search. */
   readonly sample: Sample | undefined

@@ -5,12 +5,12 @@
  */
 import { type Actor, keepsAlive } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
-import { declaredIn } from "./control/addresses.ts"
+import { linesIn, timedOut } from "./control/addresses.ts"
+import { isInProgram } from "./program.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { isError } from "./remote/reflection.ts"
-import { members } from "./seam/load.ts"
-import { atPlace } from "./source-place.ts"
+import { atPlace, isInProject } from "./source-place.ts"
 import type { Trace } from "./trace.ts"
 import type { Population } from "./world.ts"
 
@@ -21,6 +21,7 @@ interface Stopped {
   readonly trace: Trace | undefined
   readonly step: number
   readonly isIsolated: boolean
+  readonly hasServer: boolean
 }
 
 interface Waiting {
@@ -30,19 +31,11 @@ interface Waiting {
 }
 
 /** Formats an error's source location and message. */
-export const thrown = ({ trace }: Stopped, error: unknown): string =>
-  isError(error)
-    ? `${atPlace(trace && error.stack)}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
-    : `: ${shown(error)}`
-
-/** How to bring the I/O with this stack under control. */
-export const remedyForIo = (stack: string): string => {
-  if (/node_modules[\\/]pg(?:-pool)?[\\/]/.test(stack)) {
-    return "Give the pool to world.postgres, so that its statements are scheduled."
-  }
-  return /node_modules[\\/](?:ioredis|@redis)[\\/]/.test(stack)
-    ? "Give the client to world.redis, so that its commands are scheduled."
-    : "Put the client behind world.remote, so that its calls are scheduled."
+export const thrown = ({ hasServer, trace }: Stopped, error: unknown): string => {
+  if (!isError(error)) return `: ${shown(error)}`
+  // The line at which a client has parsed the server's error explains nothing.
+  const place = trace && (!hasServer || isInProject(error.stack ?? "")) ? atPlace(error.stack) : ""
+  return `${place}: ${error.name}: ${error.message.trimEnd() || shown({ ...error })}`
 }
 
 /** The call or `await` on which each unfinished process is blocked, with its stack. */
@@ -68,16 +61,21 @@ export const whyStale = ({ openCalls, population }: Stopped): string | undefined
       `${stale.request.message.label()}; reset that memory with the option restart of world.fetch`
 }
 
-/** Likewise for a process without a connection, whose pool may have lent its last one to a process that has crashed. */
-export const whyStarved = (execution: Stopped): string | undefined => {
-  const lines = [...declaredIn.get(execution)?.values() ?? []].flatMap((server) => server.lines)
-  const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !members.has(holder))?.holder
+/**
+ * Likewise for a process without a connection, whose pool may have lent its last one to a process that has crashed.
+ *
+ * @param isStuck - whether it still waits. Otherwise the pool's timeout has ended the wait.
+ */
+export const whyStarved = (execution: Stopped, isStuck: boolean): string | undefined => {
+  const lines = linesIn(execution)
+  const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !isInProgram(holder))?.holder
   if (crashed === undefined) return undefined
-  const starved = waitingIn(execution).find(({ actor }) =>
+  const starved = execution.population.processes.find((actor) =>
+    (isStuck ? actor.status === "running" && !actor.isDaemon : timedOut.has(actor)) && actor !== crashed &&
     (!execution.isIsolated || actor.history === crashed.history) &&
-    !lines.some(({ holder, isOpen }) => isOpen && holder === actor)
+    !lines.some(({ holder, isOpen }) => holder === actor && (isOpen || !isStuck))
   )
-  return starved && `${starved.actor.label} may wait for a connection that ${crashed.name} held when it crashed; ` +
+  return starved && `${starved.label} may wait for a connection that ${crashed.name} held when it crashed; ` +
       "create the pool in a module, and load that with world.load"
 }
 

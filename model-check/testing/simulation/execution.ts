@@ -7,10 +7,11 @@
 import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "./actor.ts"
 import { Agenda, type Choice, type Hazard } from "./agenda.ts"
 import type { Assumptions } from "./assumptions.ts"
+import { declaredIn } from "./control/addresses.ts"
 import { expectStragglers } from "./control/stragglers.ts"
 import type { Controller } from "./controller.ts"
 import type { Delay } from "./delay.ts"
-import { remedyForIo, thrown } from "./diagnosis.ts"
+import { thrown } from "./diagnosis.ts"
 import type { SimulatedViolation } from "./ending.ts"
 import type { EventLoop } from "./event-loop.ts"
 import { NO_FAULTS } from "./fault-profile.ts"
@@ -18,6 +19,7 @@ import type { Granularity } from "./granularity.ts"
 import { mix, type SequenceHash } from "./hash.ts"
 import { Monitors } from "./monitors.ts"
 import { FAULTS, type Settings } from "./options.ts"
+import type { PackageTimer, PackageTimers } from "./package-timers.ts"
 import { RealTime } from "./real-time.ts"
 import type { OpenCall, OpenConnection } from "./remote/connection.ts"
 import type { Sample } from "./sample.ts"
@@ -25,7 +27,7 @@ import type { Scenario } from "./scenario.ts"
 import type { SimulatedFault } from "./simulated-fault.ts"
 import type { SimulationError } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
-import { atPlace, captureLazily, captureStack } from "./source-place.ts"
+import { atPlace, captureLazily, captureStack, isInProject } from "./source-place.ts"
 import { addStep } from "./state-key.ts"
 import type { Timeline } from "./timeline.ts"
 import { Trace } from "./trace.ts"
@@ -40,6 +42,7 @@ export interface Session {
   readonly loop: EventLoop
   readonly assumptions: Assumptions
   readonly warnings: Warnings
+  readonly packageTimers: PackageTimers
   readonly timeline: Timeline
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
@@ -84,6 +87,9 @@ export class Execution implements Controller {
   violation: SimulatedViolation | undefined
   readonly teardowns: Array<() => unknown> = []
   isTearingDown = false
+  /** The timers of packages that were pending at the final check. */
+  unfired: ReadonlyArray<PackageTimer> = []
+  isLookingAhead = false
   /** Whether the scenario has ended the execution early. */
   isStopped = false
   /** Whether the strategy gave up in the middle of a step. */
@@ -133,6 +139,10 @@ export class Execution implements Controller {
     return this.session.settings.isolated
   }
 
+  get hasServer(): boolean {
+    return declaredIn.has(this)
+  }
+
   get hasEscaped(): boolean {
     return this.session.error?.reason === "escaped"
   }
@@ -150,7 +160,11 @@ export class Execution implements Controller {
   }
 
   stack(): string | undefined {
-    return this.trace !== undefined || this.watchdog.needsStacks ? captureStack() : undefined
+    if (this.trace === undefined && !this.watchdog.needsStacks) return undefined
+    const stack = captureStack()
+    if (!this.hasServer || isInProject(stack)) return stack
+    // Most clients write from a later tick, where only the pending `await` still shows the user's line.
+    return this.trace?.awaitOf(currentActor() ?? this.scenario) ?? ""
   }
 
   explores(actor: Actor): boolean {
@@ -284,7 +298,11 @@ export class Execution implements Controller {
       if (this.realTime.hasWaited) this.session.assumptions.repeatedIo(actor, this.agenda.events)
     }
     if (actor.kind === "process" || this.explores(actor)) {
-      this.watchdog.escaped(actor, what, advice ?? remedyForIo(captureStack()))
+      this.watchdog.escaped(
+        actor,
+        what,
+        advice ?? "Put the client behind world.remote, so that its calls are scheduled.",
+      )
     } else this.realTime.hasIo = true
   }
 
@@ -307,7 +325,7 @@ export class Execution implements Controller {
   }
 
   pick(count: number): number {
-    if (count === 1 || this.hasFailed || this.isOver) return 0
+    if (count === 1 || this.hasFailed || this.isOver || this.isLookingAhead) return 0
     this.signature = mix(this.signature, -count)
     const index = this.strategy(Array.from({ length: count }, () => ({ action: "choose" })), this)
     if (index === undefined) this.isAbandoned = true

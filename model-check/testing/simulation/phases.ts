@@ -3,12 +3,14 @@
  *
  * @module
  */
-import { declaredIn } from "./control/addresses.ts"
+import { linesIn } from "./control/addresses.ts"
 import { expectStragglers } from "./control/stragglers.ts"
 import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import type { Idleness } from "./idleness.ts"
+import { lookAhead } from "./look-ahead.ts"
+import { isPackageTimer } from "./package-timers.ts"
 import { shown } from "./remote/payload.ts"
 import { Scheduler, type Stop } from "./scheduler.ts"
 import { invalid } from "./simulation-error.ts"
@@ -89,19 +91,15 @@ const checkHistories = (execution: Execution): string | undefined => {
   return undefined
 }
 
-/** Names the packages whose timers would have kept Node alive, since one of them may have had work left. */
-const noteHousekeeping = (execution: Execution): void => {
-  const names = execution.agenda.events.flatMap(({ housekeeper, isBackground }) =>
-    isBackground ? [] : housekeeper ?? []
-  )
-  for (const name of new Set(names)) {
-    execution.assume(`Executions end without waiting for the timers of ${name}; a process that sleeps lets them fire.`)
-    execution.trace?.note(undefined, `the execution ends without waiting for a timer of ${name}`)
-  }
+/** Restarts the search if the execution has ended before a timer that does work. */
+const checkUnfired = async (execution: Execution): Promise<void> => {
+  const { packageTimers } = execution.session
+  const work = await lookAhead(execution, execution.unfired.filter((timer) => !packageTimers.isEndless(timer)))
+  if (work.length > 0 && execution.session.error === undefined) packageTimers.restartWith(work)
 }
 
 /** Runs all phases before the teardown. */
-const runPhases = async (execution: Execution): Promise<Ending> => {
+const runPhases = async (execution: Execution, firesAll: boolean): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
   const { assumptions, loop, scenario } = session
   session.timeline.setupStarted()
@@ -116,17 +114,22 @@ const runPhases = async (execution: Execution): Promise<Ending> => {
   let stop: Stop
   while ((stop = await loop.repeat(() => scheduler.next())) === "server") await realTime.servers(openCalls)
   const isStuck = stop === "deadlock" || stop === "idle"
-  const staleness = isStuck ? whyStale(execution) ?? whyStarved(execution) : undefined
+  const staleness = isStuck ? whyStale(execution) ?? whyStarved(execution, true) : undefined
   if (isStuck && staleness === undefined) {
     await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
   }
   if (stop === "abandoned") return { type: "abandoned" }
-  if (stop === "finished") noteHousekeeping(execution)
+  if (stop === "finished" && !execution.isStopped) {
+    execution.unfired = agenda.events.filter(isPackageTimer)
+    for (const line of linesIn(execution)) line.checkForLeak()
+  }
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
+  if (firesAll) await lookAhead(execution, execution.unfired)
   if (stop === "finished" && check !== undefined) await runCheck(execution, check)
   const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
+  if (!firesAll && execution.unfired.length > 0) await checkUnfired(execution)
   return reason === undefined ? { type: "passed" } : { type: "cut", reason }
 }
 
@@ -141,7 +144,7 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
     await realTime.unscheduled("a remote", scenario, () => {}).catch(() => {})
   }
   // A real pool's `end` waits for the connections that crashed or unfinished processes hold.
-  const mayHang = declaredIn.has(execution)
+  const mayHang = execution.hasServer
   for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
     const cleanup = next
     const outcome = await realTime
@@ -155,21 +158,24 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
 /**
  * Runs a scenario once.
  *
+ * @param firesAll - fires the remaining timers of packages before the final check.
  * @throws {@link SimulationError}, or any error of the setup or a teardown.
  */
-export const runExecution = async (execution: Execution): Promise<Ending> => {
+export const runExecution = async (execution: Execution, firesAll = false): Promise<Ending> => {
   try {
-    const ending = await runPhases(execution).catch(async (error) => {
+    const ending = await runPhases(execution, firesAll).catch(async (error) => {
       await tearDown(execution)
       throw error
     })
     const { violation } = execution
+    const starvation = violation && whyStarved(execution, false)
     const errors = await tearDown(execution)
     if (execution.timeline.needsRestart) execution.abort(invalid("the search must restart with other clocks"))
     if (execution.session.error !== undefined) throw execution.session.error
     // A teardown may fail because of the violation, and must not hide it.
     if (violation === undefined && errors.length > 0) throw errors[0]
     if (execution.isAbandoned) return { type: "abandoned" }
+    if (starvation !== undefined) return { type: "cut", reason: starvation }
     return violation === undefined ? ending : { type: "violated", violation }
   } finally {
     execution.isOver = true

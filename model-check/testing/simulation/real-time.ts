@@ -198,7 +198,7 @@ export class RealTime {
     for (let waited = 0;; waited += await this.#loop.sleep(SLICE)) {
       await this.#loop.repeat(() => this.runDeferred() ? undefined : true)
       if (this.#holds === 0) return
-      if (waited >= this.#limit) throw this.#stalled("a crypto or zlib operation has not finished")
+      if (waited >= this.#limit) throw this.#stalled("a server, or a crypto or zlib operation, has not finished")
     }
   }
 

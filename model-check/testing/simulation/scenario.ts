@@ -106,9 +106,10 @@ export interface World {
    * stays in memory, and each request on it is a scheduled call, whatever the client. Create the clients in the
    * scenario, or load them with `load`.
    *
-   * @param url - a `postgres://` or `redis://` URL, with the password if the server needs one.
+   * @param url - a `postgres://` or `redis://` URL, with the password if the server needs one. It is an error
+   *   if it is `undefined`, as an environment variable may be.
    */
-  readonly server: (url: string | URL, options?: ServerOptions) => void
+  readonly server: (url: string | URL | undefined, options?: ServerOptions) => void
   /**
    * Evaluates a module afresh, with all modules of the project that it imports, and returns its exports. Each call starts
    * a new program. The processes that use the same one crash together.

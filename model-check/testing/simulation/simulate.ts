@@ -12,6 +12,7 @@ import type { SimulatedViolation } from "./ending.ts"
 import { EventLoop } from "./event-loop.ts"
 import type { Execution, Session } from "./execution.ts"
 import { FAULTS, settingsOf, type SimulationOptions } from "./options.ts"
+import { PackageTimers, withRestarts } from "./package-timers.ts"
 import { shown } from "./remote/payload.ts"
 import { count, diagramOf, scheduleLines } from "./report.ts"
 import type { Scenario } from "./scenario.ts"
@@ -154,6 +155,10 @@ const replayed = async (session: Session, { checksum, granularity, plan, schedul
   // On another day, the payloads that contain the date differ.
   const fits = checksumOf(run) === checksum || (!session.timeline.isRecorded && run.ending.type === "violated")
   if (run.schedule.length < schedule.length || !fits) {
+    // The search may have waited for a timer that does work in other schedules only.
+    const timers = execution.unfired.filter((timer) => !session.packageTimers.isEndless(timer))
+    const [next] = timers.toSorted((one, other) => one.timer.due - other.timer.due)
+    if (next !== undefined) session.packageTimers.restartWith([next])
     throw invalid(
       "the replay token does not fit this scenario: the scenario has changed, or a correction in a later version of " +
         "Touchstone removed the schedule; search again without it",
@@ -319,11 +324,12 @@ export const explore = async (
         loop: new EventLoop(),
         assumptions: new Assumptions(settings),
         warnings: new Warnings(),
+        packageTimers: new PackageTimers(),
         timeline,
       }
       const found = await underControl(
         session.loop,
-        () => replay ? replayed(session, replay) : searched(session, signal),
+        () => withRestarts(() => replay ? replayed(session, replay) : searched(session, signal)),
       )
       if (session.error !== undefined) throw session.error
       return found

@@ -10,10 +10,13 @@ import { isInPackage, parseStack } from "../../../src/model/stack-frames.ts"
 /** The simulation, and the conformance kits that drive it. */
 const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
 
+/** The frames between the caller of a global function and the capture of its stack. */
+const SUBSTITUTES = ["control", "source-place"].map((name) => fileURLToPath(new URL(name, import.meta.url)))
+
 /** Enough frames to get through the simulation and a library to the user's code. */
 const FRAMES = 40
 /** Enough to get through the simulation. */
-const NEAR_FRAMES = 10
+const NEAR_FRAMES = 12
 
 /** The current stack, deep enough to reach the user's code. V8 formats it only when it is read, which is slow. */
 export const captureLazily = (frames: number = FRAMES): { readonly stack?: string } => {
@@ -23,6 +26,9 @@ export const captureLazily = (frames: number = FRAMES): { readonly stack?: strin
   Error.stackTraceLimit = limit
   return error
 }
+
+/** The top of the current stack, which has the caller of a substituted function. */
+export const captureNear = (): { readonly stack?: string } => captureLazily(NEAR_FRAMES)
 
 /** The current stack as text. */
 export const captureStack = (): string => captureLazily().stack ?? ""
@@ -45,10 +51,18 @@ export const placesIn = (stack: string): Array<string> => {
 /** Whether a stack has a frame in the user's own code. */
 export const isInProject = (stack: string): boolean => placesIn(stack)[0]?.includes("node_modules") === false
 
-/** The name of the package whose code has called the simulation, unless that is the user's own. */
-export const callingPackage = (): string | undefined => {
-  const caller = parseStack(captureLazily(NEAR_FRAMES).stack ?? "").find(({ path }) => !path.startsWith(OWN_FOLDER))
-  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(caller?.path.replaceAll("\\", "/") ?? "")?.[1]
+/** A line of an installed package. */
+export interface PackageSite {
+  readonly name: string
+  readonly place: string
+}
+
+/** The caller of a substituted function, if it is in a package other than this one. */
+export const callingPackage = (origin: { readonly stack?: string } = captureNear()): PackageSite | undefined => {
+  const caller = parseStack(origin.stack ?? "").find(({ path }) => !SUBSTITUTES.some((own) => path.startsWith(own)))
+  if (caller === undefined || caller.path.startsWith(OWN_FOLDER)) return undefined
+  const name = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(caller.path.replaceAll("\\", "/"))?.[1]
+  return name === undefined ? undefined : { name, place: `${caller.path}:${caller.line}:${caller.column}` }
 }
 
 /** The innermost of these places. */

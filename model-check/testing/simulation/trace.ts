@@ -44,6 +44,8 @@ const textOf = ({ action, actor, event }: Taken): string => {
   return `${event.fate === "partitioned" ? "" : "FAULT "}${event.fate}: ${event.describe()}`
 }
 
+const synchronous = (stack = ""): string => stack.replaceAll(/^\s*at async .*$/gm, "")
+
 /** Collects the steps of one execution. */
 export class Trace {
   readonly steps: Array<TracedStep> = []
@@ -62,7 +64,7 @@ export class Trace {
     this.stop = promiseHooks.createHook({
       init: (promise) => {
         const actor = currentActor()
-        if (actor?.environment === environment && !actor.isDaemon) {
+        if (actor?.environment === environment && (!actor.isDaemon || environment.hasServer)) {
           this.#unsettled.set(promise, { actor, origin: captureLazily() })
         }
       },
@@ -92,7 +94,7 @@ export class Trace {
 
   /** Notes a value of `world.choose`, if the user's own code asked for it. */
   chose(describe: () => string): void {
-    const place = this.#placeIn(captureStack().replaceAll(/^\s*at async .*$/gm, ""))
+    const place = this.#placeIn(synchronous(captureStack()))
     if (place !== undefined) this.note(currentActor(), describe(), "note", place)
   }
 
@@ -104,6 +106,11 @@ export class Trace {
   /** The stack of the latest `await` of an actor that has not completed, preferring the user's own code. */
   awaitOf(actor: Actor): string | undefined {
     const own = [...this.#unsettled.values()].filter((promise) => promise.actor === actor)
-    return own.findLast(({ origin }) => placeIn(origin.stack)?.includes("node_modules") === false)?.origin.stack
+    const isInProject = (stack: string | undefined): boolean => this.#placeIn(stack)?.includes("node_modules") === false
+    // A library that calls the user's code back has promises of its own, which the user's outer call awaits.
+    const direct = this.#environment.hasServer
+      ? own.findLast(({ origin }) => isInProject(synchronous(origin.stack)))
+      : undefined
+    return (direct ?? own.findLast(({ origin }) => isInProject(origin.stack)))?.origin.stack
   }
 }

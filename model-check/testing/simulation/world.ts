@@ -16,6 +16,7 @@ import { checkNotIsolated, type Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
 import { pgliteCaveats } from "./pglite.ts"
 import { interceptPool } from "./postgres/pool.ts"
+import type { Role } from "./program.ts"
 import { Recording } from "./recording.ts"
 import { interceptRedis, watchRealClock } from "./redis/client.ts"
 import { Client } from "./remote/client.ts"
@@ -23,7 +24,7 @@ import type { Network } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
 import { Service, type ServiceTraits } from "./remote/service.ts"
 import type { ProcessOptions, World } from "./scenario.ts"
-import { loadProgram, type Role } from "./seam/load.ts"
+import { loadProgram } from "./seam/load.ts"
 import { declareServer } from "./seam/server.ts"
 import { checkKeys, invalid, type SimulationError } from "./simulation-error.ts"
 import { steeringOf } from "./steering.ts"
@@ -178,8 +179,8 @@ export class Population {
       }),
     server: (url, options = {}) =>
       this.#validated(() => {
-        checkTypes("server", options, { name: "string", volatile: "boolean" })
-        declareServer(this.#network, (name) => this.#remoteNamed(name), url, options)
+        checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean" })
+        declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
       }),
     load: (url) => loadProgram(this.#network, (actor) => this.#roleOf(actor), url),
     record: (object) =>

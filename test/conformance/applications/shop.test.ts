@@ -56,5 +56,5 @@ it.each<[string, (version: string) => Scenario, SimulationOptions, RegExp]>([
 
 it("points to world.postgres if a process uses the real pool", async () => {
   await expect(simulate((world) => world.process("a", () => shop.pool.query("select 1")))).rejects
-    .toThrow("Give the pool to world.postgres")
+    .toThrow("declare the address with world.server")
 })

@@ -28,6 +28,10 @@ interface ConnectOptions {
 
 const FETCH_ADVICE = "Give it a handler with world.fetch, and use the fetch that this returns."
 
+const SERVER_ADVICE =
+  "For PostgreSQL or Redis, declare the address with world.server, and then create the client, or " +
+  "load its module with world.load. Put any other client behind world.remote."
+
 const LISTENING: Operation = { what: "listens on a real port" }
 const QUERY: Operation = { what: "makes a real DNS query" }
 
@@ -48,6 +52,7 @@ const connecting = ({ host, path, port, servername }: ConnectOptions): Operation
   return {
     what: `connects to ${address}`,
     address,
+    advice: SERVER_ADVICE,
     peer: { hosts: path ? [] : [host || "localhost", servername], port },
   }
 }
@@ -57,6 +62,7 @@ const writing = (socket: Socket | undefined): Operation => {
   return {
     what: "writes to a real socket",
     address: port === undefined ? undefined : `${host ?? remoteAddress}:${port}`,
+    advice: SERVER_ADVICE,
     peer: { hosts: [host, remoteAddress, servername], port },
   }
 }
@@ -85,7 +91,7 @@ type Guard = (holder: object, key: string, describe: (self: any, args: Array<any
 const guardSockets = (interception: Interception, guard: Guard): void => {
   interception.guard(Socket.prototype, "connect", (actor, args, original, socket: Socket) => {
     const options = optionsOf(args)
-    const server = serverAt(actor, options.host, options.port)
+    const server = options.path ? undefined : serverAt(actor, options.host, options.port)
     if (server !== undefined) {
       const listener = args.flat().at(-1)
       inMemory.add(socket)

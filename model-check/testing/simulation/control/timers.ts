@@ -5,36 +5,60 @@
  */
 import timers from "node:timers"
 import timersPromises from "node:timers/promises"
+import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
-import { housekeeperOf } from "./addresses.ts"
+import { type Program, programOf } from "../program.ts"
+import { callingPackage, captureNear, type PackageSite } from "../source-place.ts"
+import { timedOut } from "./addresses.ts"
 import type { Interception } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
 
 /** Node's `TIMEOUT_MAX`. A longer delay becomes 1 ms, as does one below 1 ms. */
 const TIMEOUT_MAX = 2 ** 31 - 1
 
+/** A shorter timeout of a package counts as work: a reconnection, a retry, or the flush of a batch. */
+const HOUSEKEEPING = 1_000
+
 /** Node's `Timeout` and `Immediate`. An immediate has no delay. */
 export class VirtualTimer {
   /** The timers that were converted to a number, which `clearTimeout` accepts too. */
   static readonly #numbered = new WeakMap<object, Array<VirtualTimer>>()
+  /** The long timers that each setup has set before it declared a server, with their stacks. */
+  static readonly #early = new WeakMap<Actor, Map<VirtualTimer, { readonly stack?: string }>>()
   readonly #actor: Actor
   readonly #callback: () => void
   readonly #delay: number | undefined
   readonly #repeats: boolean
   readonly #stack: string | undefined
-  readonly #housekeeper: string | undefined
+  readonly #package: PackageSite | undefined
+  readonly #program: Program | undefined
   #event: PendingEvent | undefined
   #hasRef = true
   #isClosed = false
 
-  constructor(actor: Actor, callback: () => void, delay: number | undefined, repeats = false, housekeeper?: string) {
+  constructor(actor: Actor, callback: () => void, delay: number | undefined, repeats = false) {
     this.#actor = actor
     this.#callback = inCurrentContext(callback)
     this.#delay = delay
     this.#repeats = repeats
-    this.#housekeeper = housekeeper
+    this.#package = delay !== undefined && actor.environment.hasServer ? callingPackage() : undefined
+    this.#program = programOf(actor)
+    this.#program?.onCrash(() => this.close())
     this.#stack = actor.environment.stack()
+    const { hasServer, isScheduling } = actor.environment
+    if (actor.kind === "scenario" && !hasServer && !isScheduling && !this.#program && (delay ?? 0) >= HOUSEKEEPING) {
+      getOrInsert(VirtualTimer.#early, actor, () => new Map()).set(this, captureNear())
+    }
     this.refresh()
+  }
+
+  /** Clears those of the early timers that packages have set, and returns the names of the packages. */
+  static clearEarly(scenario: Actor): Array<string> {
+    return [...VirtualTimer.#early.get(scenario) ?? []].flatMap(([timer, origin]) => {
+      const name = timer.#event && callingPackage(origin)?.name
+      if (name !== undefined) timer.close()
+      return name ?? []
+    })
   }
 
   /** The virtual timer that an argument of `clearTimeout` denotes, if any. */
@@ -50,6 +74,7 @@ export class VirtualTimer {
     const actor = this.#actor
     const delay = this.#delay
     const { environment } = actor
+    if (this.#program?.crashedBy && environment.isScheduling) return this
     if (delay === undefined && !environment.explores(actor)) {
       // Clients and fakes use immediates to batch writes or to appear asynchronous. That is part of the call.
       environment.defer(actor, () => this.#isClosed || this.#callback())
@@ -61,7 +86,7 @@ export class VirtualTimer {
       serial: actor.nextSerial(),
       stack: this.#stack,
       isBackground: !this.#hasRef,
-      housekeeper: this.#housekeeper,
+      housekeeper: this.#repeats || (delay ?? 0) >= HOUSEKEEPING ? this.#package : undefined,
       run: () => this.#fire(),
       describe: () => `${actor.name}: ${delay === undefined ? "immediate" : `timer of ${delay} ms`} fires`,
       ...delay === undefined
@@ -105,6 +130,7 @@ export class VirtualTimer {
   #fire(): void {
     this.#event = undefined
     if (this.#repeats) this.refresh()
+    else if (this.#package !== undefined && this.#actor.status === "running") timedOut.add(this.#actor)
     this.#callback()
   }
 
@@ -181,7 +207,6 @@ export const interceptTimers = (interception: Interception): void => {
           () => callback.apply(timer, rest),
           delay,
           name === "Interval",
-          housekeeperOf(actor.environment, delay ?? 0),
         )
         return timer
       })

@@ -7,7 +7,7 @@
 import type { Actor, PendingMessage } from "../actor.ts"
 import { type Connection, connectionLost, type OpenCall } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
-import { invalid } from "../simulation-error.ts"
+import { invalid, SimulationError } from "../simulation-error.ts"
 import { SessionClock } from "./clock.ts"
 import type { PoolClient, QueryConfig } from "./driver.ts"
 import type { Server } from "./server.ts"
@@ -235,9 +235,10 @@ export class Link implements Carrier {
     })
   }
 
-  #abort(error: AggregateError): void {
+  #abort(error: AggregateError | SimulationError): void {
     const { network } = this.connection
-    network.abort(invalid(`world.postgres cannot connect to the server: ${shown(error.errors?.[0] ?? error)}`))
+    if (error instanceof SimulationError) network.abort(error)
+    else network.abort(invalid(`world.postgres cannot connect to the server: ${shown(error.errors?.[0] ?? error)}`))
     network.wake()
   }
 }

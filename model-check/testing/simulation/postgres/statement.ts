@@ -31,6 +31,9 @@ const comparable = (value: unknown): string => {
   }
 }
 
+/** An ORM lists every column, and the conditions and locks come last. */
+const abridged = (sql: string): string => sql.length > 400 ? `${sql.slice(0, 150)} … ${sql.slice(-240)}` : sql
+
 const summaryOf = ({ command, rowCount, rows }: QueryResult): string =>
   command === "SELECT" || rows.length > 0 ? shown(rows) : `${command} ${rowCount ?? ""}`.trim()
 
@@ -88,7 +91,7 @@ export class Statement extends Call {
     this.#sql = sql.replace(/(?<=\bsavepoint ).*/i, "")
     this.name = remote.name
     this.label = sql.split(" ", 1)[0]
-    const describe = (): string => `${this.name}: ${sql}${values.length > 0 ? ` ${shown(values)}` : ""}`
+    const describe = (): string => `${this.name}: ${abridged(sql)}${values.length > 0 ? ` ${shown(values)}` : ""}`
     this.carry(this.label, [this.#comparable([this.#sql, values])], describe)
     const others = pending.get(network) ?? new Set<Statement>()
     if (others.values().some((other) => !other.#carrier.session.isClosed)) {

@@ -6,7 +6,7 @@
 import { outside } from "../actor.ts"
 import type { Network } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
-import { invalid } from "../simulation-error.ts"
+import { invalid, SimulationError } from "../simulation-error.ts"
 import { EPOCH } from "../timeline.ts"
 import type { Wire } from "./driver.ts"
 import { Scripts } from "./scripts.ts"
@@ -54,7 +54,11 @@ export class Backend {
         for (const server of this.#servers) await server.expire(now)
         await job(now)
       } catch (error) {
-        network.abort(invalid(`world.redis cannot use the real server: ${shown(error)}`))
+        network.abort(
+          error instanceof SimulationError
+            ? error
+            : invalid(`the simulation cannot use the real Redis: ${shown(error)}`),
+        )
         network.wake()
       }
       settled?.()

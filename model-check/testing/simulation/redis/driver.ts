@@ -59,7 +59,7 @@ export interface Driver<Client extends object = any> {
 }
 
 /** The remedy for a subscription. */
-export const USE_A_FAKE_CHANNEL = "put a fake channel behind world.remote, with { callbacks: true }"
+export const USE_A_FAKE_CHANNEL = "subscribe under world.server, or put a fake channel behind world.remote"
 
 /** The options of `duplicate` that lead to another server or database. */
 const ADDRESS = ["host", "port", "path", "url", "socket", "sentinels", "db", "database"]

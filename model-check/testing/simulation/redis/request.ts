@@ -73,9 +73,8 @@ export class Request extends Call implements Waiter {
     backend: Backend,
     channel: Channel,
     onLoss: (batch: ReadonlyArray<Pending>, error: Error) => void,
-    stack?: string,
   ) {
-    super(connection, caller, stack)
+    super(connection, caller)
     this.name = connection.remote.name
     this.#backend = backend
     this.#channel = channel

@@ -1,8 +1,10 @@
 /**
- * The messages of PostgreSQL's protocol, version 3.
+ * The messages of PostgreSQL's protocol, version 3. The package `pg-protocol` does not fit a relay: it parses only the
+ * messages of a server, and decodes their values as text.
  *
  * @module
  */
+import { ProtocolError } from "./real-connection.ts"
 
 /** A message without its length. The first message of a client has no type. */
 export interface Message {
@@ -11,6 +13,9 @@ export interface Message {
   /** Whether the simulation has added it, so that the client must not see the response. */
   readonly isHidden?: boolean
 }
+
+/** PostgreSQL's own limit. Four letters of a textual protocol exceed it. */
+const MAX_LENGTH = 2 ** 30
 
 const int32 = (value: number): Buffer => Buffer.of(value >>> 24, value >>> 16, value >>> 8, value)
 
@@ -30,7 +35,7 @@ export const hidden = (own: Message): Message => ({ ...own, isHidden: true })
 export const encode = (messages: ReadonlyArray<Message>): Buffer =>
   Buffer.concat(messages.flatMap(({ body, type }) => [Buffer.from(type), int32(body.length + 4), body]))
 
-/** Splits a stream into messages. */
+/** Splits a stream into messages, or throws a {@link ProtocolError}. */
 export class Framer {
   #rest: Buffer = Buffer.alloc(0)
 
@@ -39,16 +44,18 @@ export class Framer {
     for (this.#rest = Buffer.concat([this.#rest, bytes]); this.#rest.length >= 5;) {
       // A message without a type is short, so its length starts with a zero.
       const start = Number(this.#rest[0] !== 0)
-      const end = start + Math.max(4, this.#rest.readInt32BE(start))
+      const [type, length] = [this.#rest.toString("latin1", 0, start), this.#rest.readInt32BE(start)]
+      if (length < 4 || length > MAX_LENGTH || /\W/.test(type)) throw new ProtocolError()
+      const end = start + length
       if (end > this.#rest.length) break
-      messages.push({ type: this.#rest.toString("latin1", 0, start), body: this.#rest.subarray(start + 4, end) })
+      messages.push({ type, body: this.#rest.subarray(start + 4, end) })
       this.#rest = this.#rest.subarray(end)
     }
     return messages
   }
 }
 
-/** Reads the fields of a message in order. */
+/** Reads the fields of a message in order, or throws a {@link ProtocolError}. */
 export class Fields {
   rest: Buffer
 
@@ -57,6 +64,7 @@ export class Fields {
   }
 
   readonly bytes = (length: number): Buffer => {
+    if (length > this.rest.length) throw new ProtocolError()
     const bytes = this.rest.subarray(0, length)
     this.rest = this.rest.subarray(length)
     return bytes
@@ -73,12 +81,23 @@ export class Fields {
   }
 }
 
+/** The user and the database that a client names in its first message. */
+export const loginIn = ({ body }: Message): { readonly user: string; readonly database: string } => {
+  const { string } = new Fields(body.subarray(4))
+  const settings = new Map<string, string>()
+  for (let name; (name = string());) settings.set(name, string())
+  const user = settings.get("user") ?? ""
+  return { user, database: settings.get("database") || user }
+}
+
+const BOOLEAN = 16
 const INTEGERS = new Set([20, 21, 23])
 const TEXTS = new Set([19, 25, 114, 1042, 1043])
 
 /** A value for reports and for comparing executions. Other binary values may be generated, as timestamps are. */
 export const readable = (value: Buffer | null, type: number, format = 0): unknown => {
   if (value === null) return null
+  if (type === BOOLEAN) return value[0] === 1 || /^(?:[ty1]|on)/i.test(value.toString())
   if (!INTEGERS.has(type)) return format === 0 || TEXTS.has(type) ? value.toString() : `(${value.length} bytes)`
   return Number(format === 0 ? value : BigInt.asIntN(value.length * 8, BigInt(`0x0${value.toString("hex")}`)))
 }

@@ -4,17 +4,29 @@
  *
  * @module
  */
+import type { Socket } from "node:net"
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, outside } from "../actor.ts"
 import { Link } from "../postgres/link.ts"
 import { Server } from "../postgres/server.ts"
-import type { Outcome } from "../postgres/session.ts"
+import { CLEAN, type Outcome } from "../postgres/session.ts"
 import { statementsOf, syntaxAt, type Tokens } from "../postgres/sql.ts"
 import { Statement } from "../postgres/statement.ts"
 import { Call } from "../remote/call.ts"
-import { encode, Fields, Framer, hidden, type Message, message, readable, withError } from "./postgres-messages.ts"
+import type { Host, Line, Peer } from "./line.ts"
+import {
+  encode,
+  Fields,
+  Framer,
+  hidden,
+  loginIn,
+  type Message,
+  message,
+  readable,
+  withError,
+} from "./postgres-messages.ts"
 import { type Relayed, type WireClient, WirePool } from "./postgres-wire.ts"
-import type { Host, Line, Peer } from "./socket.ts"
+import { credentialsOf, ProtocolError } from "./real-connection.ts"
 
 const CANCEL_REQUEST = 80_877_102
 const SSL_REQUEST = 80_877_103
@@ -44,10 +56,12 @@ const pools = new Map<string, WirePool>()
 
 /** What the connections to one server share during an execution. */
 interface Shared {
-  readonly serverOf: (pool: WirePool, line: Line) => Server
+  readonly serverOf: (pool: WirePool) => Server
   readonly listeners: Set<WireClient>
   /** The function that cancels the running statement of each backend. */
   readonly cancels: Map<number, () => unknown>
+  /** The statements that take no step. The first is running. */
+  readonly direct: Array<() => void>
 }
 
 interface QueryText {
@@ -71,7 +85,7 @@ class Cancel extends Call {
   readonly #cancel: (() => unknown) | undefined
 
   constructor(line: Line, caller: Actor, cancel: (() => unknown) | undefined) {
-    super(line.connection(), caller, line.stackOf(caller))
+    super(line.connection(), caller)
     this.name = line.host.remote.name
     this.#line = line
     this.#cancel = cancel
@@ -110,14 +124,26 @@ class PostgresPeer implements Peer {
     this.#shared = shared
   }
 
-  get isIdle(): boolean {
-    return this.#queue.length === 0
+  get waiting(): ReadonlyArray<Actor> {
+    return this.#queue.map(({ caller }) => caller)
+  }
+
+  get holding(): string | undefined {
+    const { hasLock, status } = this.#link?.state ?? CLEAN
+    if (status !== "I") return "an open transaction"
+    return hasLock ? "a session advisory lock" : undefined
+  }
+
+  async handOver(): Promise<Socket> {
+    const statements = Array.from(this.#prepared, ([name, { text, types }]) => message("P", name, text, types))
+    return (await this.#pool!.connect()).handOver(statements)
   }
 
   receive(bytes: Buffer, actor: Actor): void {
     for (const received of this.#framer.split(bytes)) {
       const { type } = received
       if (type === "") this.#start(received, actor)
+      else if (this.#pool === undefined) throw new ProtocolError()
       else if (type === "X") this.end(actor)
       else {
         if ("PBEQ".includes(type) && this.#messages.some((other) => other.type === "E")) this.#cut(actor)
@@ -129,7 +155,7 @@ class PostgresPeer implements Peer {
 
   end(actor: Actor): void {
     this.#isEnding = true
-    if (!this.isIdle) return
+    if (this.#queue.length > 0) return
     this.close(actor)
     this.#line.host.network.defer(actor, () => this.#line.deliver(null))
   }
@@ -139,19 +165,22 @@ class PostgresPeer implements Peer {
     if (this.#client && this.#shared.listeners.delete(this.#client)) network.touchShared()
     this.#client?.removeAllListeners("notification")
     // After the last step, a statement may still wait for a lock. The teardown of its server cancels it.
-    if (network.isScheduling || this.isIdle) this.#link?.close(actor)
+    if (network.isScheduling || this.#queue.length === 0) this.#link?.close(actor)
     this.#link = this.#client = undefined
   }
 
   /** The client needs no password and gets no encryption, so that connecting takes no steps. */
   #start(startup: Message, actor: Actor): void {
     const line = this.#line
-    const { network, url } = line.host
-    const code = startup.body.readInt32BE()
+    const { network, urls } = line.host
+    const { int32 } = new Fields(startup.body)
+    const code = int32()
     if (code === SSL_REQUEST) return network.defer(actor, () => line.deliver(Buffer.from("S")))
     if (code === CANCEL_REQUEST) {
-      return void new Cancel(line, actor, this.#shared.cancels.get(startup.body.readInt32BE(4)))
+      return void new Cancel(line, actor, this.#shared.cancels.get(int32()))
     }
+    const { user } = loginIn(startup)
+    const url = urls.find((given) => credentialsOf(given).user === user) ?? urls[0]
     this.#pool = getOrInsert(pools, `${url} ${startup.body}`, () => new WirePool(url, startup))
     this.#connect(actor, ({ greeting }) => line.deliver(encode([message("R", 0), ...greeting])))
   }
@@ -159,7 +188,7 @@ class PostgresPeer implements Peer {
   #connect(actor: Actor, connected: (client: WireClient) => void): void {
     const [line, pool] = [this.#line, this.#pool!]
     const { network } = line.host
-    const server = this.#shared.serverOf(pool, line)
+    const server = this.#shared.serverOf(pool)
     const link: Link = this.#link = new Link({
       connection: line.connection({ blocked: () => Statement.areBlocked(network, server) }),
       server,
@@ -181,7 +210,7 @@ class PostgresPeer implements Peer {
 
   #cut(caller: Actor): void {
     const { faults, network, remote } = this.#line.host
-    const request = { messages: this.#messages.splice(0), caller, stack: this.#line.stackOf(caller), response: [] }
+    const request = { messages: this.#messages.splice(0), caller, stack: network.stack(), response: [] }
     if (this.#queue.push(request) === 1) this.#sendNext()
     else if (faults.lost || faults.crash) {
       network.assume(`A pipelined statement reaches ${remote.name} only after the reply to the one before it.`)
@@ -210,22 +239,33 @@ class PostgresPeer implements Peer {
     this.#runDirectly(link, config, caller)
   }
 
-  /** Runs a request within the current step. Real replies arrive in any order, and deferred ones in a repeatable one. */
+  /** Runs a request within the current step. Such requests take turns, so that their order is repeatable. */
   #runDirectly(link: Link, config: Relayed, caller: Actor): void {
     const { network } = this.#line.host
-    const [outcomes, holds] = [new Array<Outcome>(), [network.holdStep()]]
+    const { direct } = this.#shared
+    const outcomes: Array<Outcome> = []
     const deliver = (): void => outcomes.splice(0).forEach((outcome) => link.receive(outcome))
-    const release = (): void => holds.pop()?.()
-    // It may wait for another statement of the setup.
-    const probe = outside(() =>
-      setInterval(() => void link.session.wait().then((wait) => wait && release(), release), PROBE)
-    )
-    network.defer(caller, deliver)
-    void link.execute(config, (outcome) => outcomes.push(outcome)).then(() => {
-      clearInterval(probe)
-      if (holds.length === 0) network.defer(caller, deliver)
+    const release = network.holdStep()
+    const endTurn = (): void => {
+      if (direct[0] !== start) return
+      direct.shift()
+      direct[0]?.()
       release()
-    })
+    }
+    const start = (): void => {
+      if (link.session.isClosed) return endTurn()
+      // It may wait for the lock of another session of the setup.
+      const probe = outside(() =>
+        setInterval(() => void link.session.wait().then((wait) => wait && endTurn(), endTurn), PROBE)
+      )
+      void caller.enter(() => link.execute(config, (outcome) => outcomes.push(outcome))).then(() => {
+        clearInterval(probe)
+        if (direct[0] === start) endTurn()
+        else network.defer(caller, deliver)
+      })
+    }
+    network.defer(caller, deliver)
+    if (direct.push(start) === 1) start()
   }
 
   /** Finds the statement of a request. It is parsed again for each use, since `now()` becomes a constant in it. */
@@ -285,12 +325,12 @@ class PostgresPeer implements Peer {
 }
 
 /** Returns the function that accepts the connections of one execution. */
-export const postgresPeers = ({ network, remote, url }: Host): (line: Line) => Peer => {
-  network.timeline.startAt("present")
+export const postgresPeers = ({ network, remote, virtualTime }: Host): (line: Line) => Peer => {
+  network.timeline.startAt(virtualTime ? "present" : "moving")
   const servers = new Map<WirePool, Server>()
-  const serverOf: Shared["serverOf"] = (pool, line) =>
+  const serverOf: Shared["serverOf"] = (pool) =>
     getOrInsert(servers, pool, () => {
-      const server = new Server(pool, `${url.username}@${url.host}${url.pathname}`, line.connection())
+      const server = new Server(pool, pool.login, { network, remote }, virtualTime)
       network.teardown(() => {
         // A teardown of the scenario may connect again.
         servers.delete(pool)
@@ -299,6 +339,6 @@ export const postgresPeers = ({ network, remote, url }: Host): (line: Line) => P
       })
       return server
     })
-  const shared = { serverOf, listeners: new Set<WireClient>(), cancels: new Map() }
+  const shared = { serverOf, listeners: new Set<WireClient>(), cancels: new Map(), direct: [] }
   return (line) => new PostgresPeer(line, shared)
 }

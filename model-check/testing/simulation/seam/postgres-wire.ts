@@ -4,11 +4,23 @@
  *
  * @module
  */
-import { createHash, createHmac, pbkdf2Sync, randomUUID } from "node:crypto"
 import { EventEmitter } from "node:events"
-import { connect, type Socket } from "node:net"
+import type { Socket } from "node:net"
+import { addressOf } from "../control/addresses.ts"
 import type { PoolClient, QueryConfig, QueryResult, RealPool } from "../postgres/driver.ts"
-import { encode, errorOf, Fields, Framer, hidden, type Message, message, readable } from "./postgres-messages.ts"
+import { authenticator } from "./postgres-login.ts"
+import {
+  encode,
+  errorOf,
+  Fields,
+  Framer,
+  hidden,
+  loginIn,
+  type Message,
+  message,
+  readable,
+} from "./postgres-messages.ts"
+import { cannotConnect, closedByServer, credentialsOf, dial } from "./real-connection.ts"
 
 /** A request of a simulated client. */
 export interface Relayed extends QueryConfig {
@@ -27,25 +39,6 @@ const LAST: Record<string, string> = { "": "Z", Q: "Z", S: "Z", P: "1", B: "2", 
 
 /** How long an unused connection waits for the next execution, in real milliseconds. */
 const LINGER = 1_000
-
-const hmac = (key: Buffer, text: string): Buffer => createHmac("sha256", key).update(text).digest()
-
-/** Answers the server's requests for a password: in clear, or with SCRAM (RFC 5802). */
-const authenticator = (password: string): (request: Buffer) => Array<Message> => {
-  const first = `n=,r=${randomUUID()}`
-  return (request) => {
-    const [kind, challenge] = [request.readInt32BE(), request.toString("utf8", 4)]
-    if (kind === 0 || kind === 12) return []
-    if (kind === 3) return [message("p", password)]
-    if (kind === 10) return [message("p", "SCRAM-SHA-256", first.length + 3, Buffer.from(`n,,${first}`))]
-    if (kind !== 11) throw new Error("the server must use the method trust, password or scram-sha-256")
-    const [nonce, salt, rounds] = challenge.split(",").map((field) => field.slice(2))
-    const key = hmac(pbkdf2Sync(password, Buffer.from(salt, "base64"), Number(rounds), 32, "sha256"), "Client Key")
-    const signature = hmac(createHash("sha256").update(key).digest(), `${first},${challenge},c=biws,r=${nonce}`)
-    const proof = Buffer.from(key.map((byte, index) => byte ^ signature[index])).toString("base64")
-    return [message("p", Buffer.from(`c=biws,r=${nonce},p=${proof}`))]
-  }
-}
 
 const resultsOf = (response: ReadonlyArray<Message>): Array<QueryResult> => {
   const results: Array<QueryResult> = []
@@ -87,17 +80,17 @@ export class WireClient extends EventEmitter implements PoolClient {
   /** Whether a statement has started an implicit transaction, which any `Sync` or simple query would commit. */
   #awaitsSync = false
 
-  constructor(pool: WirePool, { hostname, password, port }: URL) {
+  constructor(pool: WirePool, url: URL, user: string) {
     super()
     const framer = new Framer()
-    const authenticate = authenticator(decodeURIComponent(password))
+    const authenticate = authenticator(user, credentialsOf(url).password || (process.env["PGPASSWORD"] ?? ""))
     this.#pool = pool
-    this.socket = connect({ host: hostname.replaceAll(/[[\]]/g, ""), port: Number(port), noDelay: true }).unref()
+    this.socket = dial(url)
     this.socket.on("error", (error) => this.#failure = error).on("close", () => this.#answered?.())
-    this.socket.on("timeout", () => this.socket.destroy()).on("data", (bytes: Buffer) => {
+    this.socket.on("data", (bytes: Buffer) => {
       try {
         for (const received of framer.split(bytes)) {
-          if (received.type === "R") this.socket.write(encode(authenticate(received.body)))
+          if (received.type === "R") this.socket.write(encode(authenticate(received)))
           else if (received.type === "A") this.emit("notification", received)
           else this.#receive(received)
         }
@@ -110,6 +103,13 @@ export class WireClient extends EventEmitter implements PoolClient {
   async start(startup: Message): Promise<void> {
     this.greeting = this.#checked(await this.#exchange([startup]))
     this.processID = this.greeting.find(({ type }) => type === "K")!.body.readInt32BE()
+    this.socket.setTimeout(0)
+  }
+
+  /** Gives the connection away, with these statements prepared. One of them may no longer be valid. */
+  async handOver(statements: ReadonlyArray<Message>): Promise<Socket> {
+    for (const parse of statements) await this.#exchange([parse, message("S")])
+    return this.socket
   }
 
   async query(given: QueryConfig | string): Promise<QueryResult> {
@@ -156,10 +156,11 @@ export class WireClient extends EventEmitter implements PoolClient {
         this.#expected = messages.filter(({ type }) => type in LAST)
         this.#answered = () => {
           this.#answered = undefined
+          this.socket.unref()
           resolve(this.#response.splice(0))
         }
         if (this.socket.destroyed || this.#expected.length === 0) this.#answered()
-        else this.socket.write(encode(messages))
+        else this.socket.ref().write(encode(messages))
       })
     )
   }
@@ -185,7 +186,7 @@ export class WireClient extends EventEmitter implements PoolClient {
   #checked(response: Array<Message>): Array<Message> {
     const error = response.find(({ type }) => type === "E")
     if (error !== undefined) throw errorOf(error)
-    if (this.socket.destroyed) throw this.#failure ?? new Error("the server has closed the connection")
+    if (this.socket.destroyed) throw this.#failure ?? closedByServer()
     return response
   }
 }
@@ -195,18 +196,25 @@ export class WirePool implements RealPool {
   readonly idle: Array<WireClient> = []
   /** The open connections, by the id of their backend. */
   readonly clients = new Map<number, WireClient>()
+  /** The role, the address and the database. */
+  readonly login: string
   readonly #url: URL
   readonly #startup: Message
 
   constructor(url: URL, startup: Message) {
+    const { database, user } = loginIn(startup)
+    this.login = `${user}@${addressOf(url.hostname, url.port)}/${database}`
     this.#url = url
     this.#startup = startup
   }
 
   async connect(): Promise<WireClient> {
     for (let idle; (idle = this.idle.pop());) if (!idle.socket.setTimeout(0).destroyed) return idle
-    const client = new WireClient(this, this.#url)
-    await client.start(this.#startup)
+    const client = new WireClient(this, this.#url, loginIn(this.#startup).user)
+    await client.start(this.#startup).catch((error) => {
+      client.socket.destroy()
+      throw cannotConnect(this.#url, "PostgreSQL", error)
+    })
     this.clients.set(client.processID, client)
     client.socket.on("close", () => this.clients.delete(client.processID))
     return client

@@ -5,8 +5,9 @@
  * @module
  */
 import { isUtf8 } from "node:buffer"
+import type { Socket } from "node:net"
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
-import type { Actor } from "../actor.ts"
+import type { Actor, PendingTimer } from "../actor.ts"
 import type { Backend, Waiter } from "../redis/backend.ts"
 import { backendOf, clockObserver } from "../redis/client.ts"
 import { nameOf, remedyFor, timeoutOf } from "../redis/commands.ts"
@@ -16,14 +17,16 @@ import { isEvalSha } from "../redis/scripts.ts"
 import type { ClockObserver, Server } from "../redis/server.ts"
 import { Session } from "../redis/session.ts"
 import { SpareWires } from "../redis/spare-wires.ts"
-import { encode, Framer, RedisWire, ReplyError, Verbatim } from "./redis-wire.ts"
-import type { Host, Line, Peer } from "./socket.ts"
+import type { Host, Line, Peer } from "./line.ts"
+import { ProtocolError } from "./real-connection.ts"
+import { RedisWire } from "./redis-wire.ts"
+import { encode, Framer, ReplyError, Verbatim } from "./resp.ts"
 
 const SUBSCRIPTION = /^[PS]?(?:UN)?SUBSCRIBE$/
 /** They set a connection up, or load scripts, and take no step. */
 const GREETING = /^(?:HELLO|AUTH|SELECT|CLIENT|INFO|SCRIPT)$/
 /** They would affect the real connection, which all clients share. */
-const UNSUPPORTED = /^CLIENT (?:REPLY|TRACKING|KILL|UNBLOCK|PAUSE)$/
+const UNSUPPORTED = /^(?:MONITOR|CLIENT (?:REPLY|TRACKING|KILL|UNBLOCK|PAUSE))$/
 
 const OK: Command = { args: ["EVAL_RO", `return { ok = "OK" }`, "0"] }
 
@@ -32,10 +35,25 @@ const wires = new Map<string, { readonly wire: Wire; readonly spares: SpareWires
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
-/** The package `uuid` keeps a stock of random bytes, which outlives an execution. */
+/** A reply that the client waits for. `null` ends the connection. */
+interface Slot {
+  readonly actor: Actor
+  bytes?: Buffer | null
+  blocking?: Request
+}
+
+const isCommand = (value: unknown): value is Array<Buffer> => Array.isArray(value) && value.every(Buffer.isBuffer)
+
 class WireRequest extends Request {
+  /** The package `uuid` keeps a stock of random bytes, which outlives an execution. */
   protected override comparable(value: unknown): unknown {
     return String(value).replaceAll(UUID, "")
+  }
+
+  /** The long poll of an idle worker is a heartbeat. */
+  protected override startTimeout(delay: number, text: string, run: () => void, isBackground?: boolean): PendingTimer {
+    const housekeeper = { name: this.callee, place: this.callee }
+    return Object.assign(super.startTimeout(delay, text, run, isBackground), { housekeeper })
   }
 }
 
@@ -77,8 +95,7 @@ class RedisPeer implements Peer {
   readonly #backend: Backend
   readonly #servers: Map<Wire, Server>
   readonly #framer = new Framer()
-  /** The replies that the client waits for, in order. `null` ends the connection. */
-  readonly #replies: Array<{ bytes?: Buffer | null; blocking?: Request }> = []
+  readonly #replies: Array<Slot> = []
   #channel: Channel & { readonly session: Subscriber; readonly server: Server } | undefined
   #database = "0"
   #protocol = "2"
@@ -90,18 +107,23 @@ class RedisPeer implements Peer {
     this.#servers = servers
   }
 
-  get isIdle(): boolean {
-    return this.#replies.length === 0
+  get waiting(): ReadonlyArray<Actor> {
+    return this.#replies.map(({ actor }) => actor)
+  }
+
+  handOver(): Promise<Socket> {
+    return new RedisWire(this.#line.host.urls[0], this.#database, this.#protocol).handOver()
   }
 
   receive(bytes: Buffer, actor: Actor): void {
     let add: ((pending: Pending) => void) | undefined
-    for (const args of this.#framer.split(bytes) as Array<Array<Buffer>>) {
+    for (const args of this.#framer.split(bytes)) {
+      if (!isCommand(args)) throw new ProtocolError()
       const given = { args: args.map((arg) => isUtf8(arg) ? arg.toString() : arg) }
       const name = nameOf(given)
       const command = this.#translated(given)
       if (command === undefined) return
-      const slot: { bytes?: Buffer | null } = {}
+      const slot: Slot = { actor }
       this.#replies.push(slot)
       const answer = (reply: unknown): void => {
         // Any other error says that a blocking command has ended with its connection.
@@ -112,13 +134,13 @@ class RedisPeer implements Peer {
       if (add === undefined || !this.#isInTransaction) add = this.#request(actor, command, isGreeting)
       add({ command, result: { resolve: answer, reject: answer } })
       this.#isInTransaction = name === "MULTI" || (this.#isInTransaction && name !== "EXEC" && name !== "DISCARD")
-      if (name === "QUIT") return void this.#replies.push({ bytes: null })
+      if (name === "QUIT") return void this.#replies.push({ actor, bytes: null })
     }
   }
 
   end(actor: Actor): void {
     this.close()
-    this.#replies.push({ bytes: null })
+    this.#replies.push({ actor, bytes: null })
     this.#line.host.network.defer(actor, () => this.#flush())
   }
 
@@ -136,7 +158,7 @@ class RedisPeer implements Peer {
   /** The command for the real server, unless it is refused. */
   #translated(command: Command): Command | undefined {
     const [name, first] = [nameOf(command), String(command.args[1] ?? "")]
-    const full = `${name} ${first.toUpperCase()}`
+    const full = `${name} ${first.toUpperCase()}`.trim()
     if (name === "AUTH" || full.startsWith("CLIENT SET")) return OK
     const session = this.#channel?.session
     const canSwitch = !this.#isInTransaction && !session?.isWatching && !session?.onMessage
@@ -152,7 +174,7 @@ class RedisPeer implements Peer {
   }
 
   #open(observer: ClockObserver) {
-    const { url } = this.#line.host
+    const [url] = this.#line.host.urls
     const { spares, wire } = getOrInsert(wires, `${url} ${this.#database} ${this.#protocol}`, () => {
       const own = new RedisWire(url, this.#database, this.#protocol)
       return { wire: own, spares: new SpareWires(own) }
@@ -175,22 +197,33 @@ class RedisPeer implements Peer {
       session.onMessage = (message) => send(encode(message, this.#protocol), [message].flat().join(" "))
       backend.waiters.add(session)
     }
-    // A worker that a module starts blocks during the setup. Its request waits for the first step.
     const blocks = !this.#isInTransaction && timeoutOf(first) !== undefined
-    if (blocks || (network.isScheduling && !isGreeting)) {
-      const onLoss = (_: unknown, error: Error): void => line.reset(error)
-      const request = new WireRequest(line.connection(), actor, backend, channel, onLoss, line.stackOf(actor))
-      if (blocks) this.#replies.at(-1)!.blocking = request
+    const slot = this.#replies.at(-1)!
+    const schedule = (): Request => {
+      const request = new WireRequest(line.connection(), actor, backend, channel, (_, error) => line.reset(error))
+      if (blocks) slot.blocking = request
+      return request
+    }
+    if (network.isScheduling && !isGreeting) {
+      const request = schedule()
       return (pending) => request.add(pending)
     }
     const batch: Array<Pending> = []
     let replies: ReadonlyArray<unknown> | undefined
     backend.enqueue(async (now) => {
       const commands = batch.map(({ command }) => command)
-      replies = await (isGreeting ? server.run(server.wire, commands, now, observer) : session.run(commands, now))
+      if (blocks) replies = [await session.attempt(first, now)]
+      else replies = await (isGreeting ? server.run(server.wire, commands, now, observer) : session.run(commands, now))
       if (!isGreeting) await backend.wakeWaiters(now)
     }, network.holdStep())
-    network.defer(actor, () => replies && settle(batch, replies))
+    network.defer(actor, () => {
+      if (replies === undefined) return
+      if (!blocks || replies[0] !== null) return settle(batch, replies)
+      // A worker that a module starts blocks during the setup. Its request waits for the first step.
+      if (network.step === 0) return schedule().add(batch[0])
+      const timeout = timeoutOf(first)!
+      if (timeout < Infinity) setTimeout(() => settle(batch, [null]), timeout)
+    })
     return (pending) => batch.push(pending)
   }
 

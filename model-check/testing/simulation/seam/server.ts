@@ -6,11 +6,13 @@
  */
 import type { Actor } from "../actor.ts"
 import { addressOf, type Declared, declaredIn } from "../control/addresses.ts"
+import { VirtualTimer } from "../control/timers.ts"
 import type { Controller } from "../controller.ts"
+import type { Role } from "../program.ts"
 import { invalid } from "../simulation-error.ts"
+import { Line } from "./line.ts"
 import { postgresPeers } from "./postgres-peer.ts"
 import { redisPeers } from "./redis-peer.ts"
-import { Line } from "./socket.ts"
 
 /**
  * How the requests to a server appear in a simulation.
@@ -22,35 +24,55 @@ export interface ServerOptions {
   readonly name?: string
   /** Allows requests and replies to differ between executions. Control flow must not depend on the difference. */
   readonly volatile?: boolean
+  /** For PostgreSQL: whether `now()` and the like follow the simulation's clock. The default is `true`. */
+  readonly virtualTime?: boolean
 }
 
 const PROTOCOLS = [
   { scheme: /^postgres(?:ql)?:$/, name: "postgres", port: "5432", peersOf: postgresPeers },
-  { scheme: /^redis:$/, name: "redis", port: "6379", peersOf: redisPeers },
+  { scheme: /^rediss?:$/, name: "redis", port: "6379", peersOf: redisPeers },
 ]
 
 /** Makes the requests to an address calls of a remote, until the execution ends. */
 export const declareServer = (
   network: Controller,
   remoteNamed: (name: string) => Actor,
-  given: string | URL,
-  { name, volatile = false }: ServerOptions,
+  roleOf: Role,
+  given: string | URL | undefined,
+  { name, virtualTime = true, volatile = false }: ServerOptions,
 ): void => {
   const url = URL.parse(String(given))
   const protocol = PROTOCOLS.find(({ scheme }) => scheme.test(url?.protocol ?? ""))
   // The message leaves the URL out, since it may contain a password.
-  if (!url?.hostname || !protocol) throw invalid("world.server needs a postgres:// or redis:// URL with a host")
+  if (!url || !protocol) {
+    const got = given === undefined ? ", but got undefined" : "; put the client of any other server behind world.remote"
+    throw invalid(`world.server needs a postgres:// or redis:// URL${got}`)
+  }
+  if (/^(?:$|\/|%2f)/i.test(url.searchParams.get("host") ?? url.hostname)) {
+    throw invalid("world.server needs a URL with a host; connect through TCP instead of a Unix socket")
+  }
+  if (!virtualTime && protocol.name === "redis") throw invalid("Redis always runs on virtual time; remove virtualTime")
   url.port ||= protocol.port
   const address = addressOf(url.hostname, url.port)
   const servers = declaredIn.get(network) ?? new Map<string, Declared>()
-  if (servers.has(address)) return
+  if (servers.has(address)) return void servers.get(address)!.urls.push(url)
+  // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
+  for (const owner of network.isScheduling ? [] : VirtualTimer.clearEarly(network.scenario)) {
+    network.assumeIfClockIsRead(`The timers that ${owner} has set before world.server never fire.`)
+  }
   const remote = remoteNamed(name ?? protocol.name)
   remote.isReal = true
   const { crash, late, lost } = network.agenda.budgets
-  const host = { network, remote, url, volatile, faults: { crash: crash > 0, late: late > 0, lost: lost > 0 } }
+  const faults = { crash: crash > 0, late: late > 0, lost: lost > 0 }
+  const urls = [url]
+  const host = { network, remote, urls, roleOf, virtualTime, volatile, faults }
   const peerOf = protocol.peersOf(host)
   const lines: Array<Line> = []
-  servers.set(address, { lines, accept: (socket, actor) => void lines.push(new Line(host, socket, actor, peerOf)) })
+  servers.set(address, {
+    urls,
+    lines,
+    accept: (socket, actor) => void lines.push(new Line(host, socket, actor, peerOf)),
+  })
   declaredIn.set(network, servers)
   network.teardown(() => {
     for (const line of lines) line.freeze(network.scenario)

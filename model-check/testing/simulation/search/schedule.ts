@@ -72,10 +72,20 @@ export const execute = async (
     sample,
   )
   const ending = await runExecution(execution)
-  return {
-    run: { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers },
-    execution,
-  }
+  const run = { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers }
+  return { run: execution.unfired.length === 0 ? run : await confirmed(run, execution), execution }
+}
+
+/** Withdraws a violation that does not occur if the remaining timers of packages fire before the final check. */
+const confirmed = async (run: Run, { session, unfired }: Execution): Promise<Run> => {
+  const { ending, granularity, sample, schedule, signatures } = run
+  if (ending.type !== "violated") return run
+  const again = new Execution(session, following(schedule, signatures), false, granularity, sample?.rewound())
+  if ((await runExecution(again, true)).type !== "passed") return run
+  const names = [...new Set(unfired.map(({ housekeeper }) => housekeeper.name))].join(" and ")
+  const reason = `the final check passes only after the timers of ${names} have fired; add a process that sleeps ` +
+    "until then, or call world.stop() to check without them"
+  return { ...run, ending: { type: "cut", reason } }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */

@@ -5,6 +5,7 @@ import { Assumptions } from "../../../../model-check/testing/simulation/assumpti
 import { underControl } from "../../../../model-check/testing/simulation/control/control.ts"
 import { EventLoop } from "../../../../model-check/testing/simulation/event-loop.ts"
 import { settingsOf } from "../../../../model-check/testing/simulation/options.ts"
+import { PackageTimers } from "../../../../model-check/testing/simulation/package-timers.ts"
 import { byDeviations } from "../../../../model-check/testing/simulation/search/deviation-bounding.ts"
 import { byPartialOrder } from "../../../../model-check/testing/simulation/search/partial-order.ts"
 import { Progress } from "../../../../model-check/testing/simulation/search/progress.ts"
@@ -37,6 +38,7 @@ const outcomesOf = (
     loop,
     assumptions: new Assumptions(settings),
     warnings: new Warnings(),
+    packageTimers: new PackageTimers(),
     timeline: new Timeline(),
   }
   const progress = new Progress(session, undefined)

@@ -1,0 +1,224 @@
+/**
+ * A connection in memory, between the socket of a client and the peer that speaks the protocol of its server.
+ *
+ * @module
+ */
+import type { Socket } from "node:net"
+import { type Actor, currentActor, type Lane } from "../actor.ts"
+import { timedOut } from "../control/addresses.ts"
+import { checkNotIsolated, type Controller } from "../controller.ts"
+import { mixText } from "../hash.ts"
+import { crashWith, type Program, programOf, type Role } from "../program.ts"
+import { type Connection, connectionLost } from "../remote/connection.ts"
+import { invalid } from "../simulation-error.ts"
+import { atPlace, captureStack } from "../source-place.ts"
+import { ProtocolError } from "./real-connection.ts"
+import { MemorySocket } from "./socket.ts"
+
+/** The server's end of a line, which speaks its protocol. */
+export interface Peer {
+  /** The senders of the requests that have no reply yet. */
+  readonly waiting: ReadonlyArray<Actor>
+  /** What the end of the session would roll back or free, if anything. */
+  readonly holding?: string | undefined
+  /** @throws {@link ProtocolError} */
+  receive(bytes: Buffer, actor: Actor): void
+  /** The client will send nothing more. */
+  end(actor: Actor): void
+  /** Ends the session. A later request starts another. */
+  close(actor: Actor): void
+  /** Opens a real connection on which the client can continue. It is called outside the simulation. */
+  handOver(): Promise<Socket>
+}
+
+/** A server that an execution has declared. */
+export interface Host {
+  readonly network: Controller
+  readonly remote: Actor
+  /** The URLs under which it was declared, which may differ in their users. */
+  readonly urls: ReadonlyArray<URL>
+  readonly roleOf: Role
+  readonly virtualTime: boolean
+  readonly volatile: boolean
+  /** The faults that the search may inject. */
+  readonly faults: { readonly lost: boolean; readonly late: boolean; readonly crash: boolean }
+}
+
+/** Connects a socket to a peer. A request belongs to the actor that writes it, and so does its reply. */
+export class Line {
+  /** The actor that has written last. */
+  holder: Actor
+  /** Whether the session has ended without the client's knowledge: in a crash, or with the execution. */
+  isFrozen = false
+  readonly host: Host
+  readonly #socket: MemorySocket
+  readonly #peer: Peer
+  readonly #lanes: { readonly requests: Lane; readonly replies: Lane } = { requests: [], replies: [] }
+  readonly #users = new Set<Actor>()
+  readonly #programs = new Set<Program>()
+  #hasEnded = false
+
+  constructor(host: Host, socket: Socket, actor: Actor, peerOf: (line: Line) => Peer) {
+    this.host = host
+    this.holder = actor
+    this.#socket = new MemorySocket(socket, this)
+    this.#peer = peerOf(this)
+    this.#noteProgram(actor)
+    host.network.defer(actor, () => this.isOpen && !this.#isShutOut(actor) && this.#socket.establish())
+  }
+
+  get isOpen(): boolean {
+    return !this.isFrozen && !this.#hasEnded
+  }
+
+  /** The connection for its calls. All actors share its order, as in TCP. */
+  connection(options: Connection["options"] = {}): Connection {
+    const { network, remote, volatile } = this.host
+    return { network, remote, options: { ...options, volatile }, lanesOf: () => this.#lanes }
+  }
+
+  written(bytes: Buffer | null): void {
+    const { network, remote, roleOf } = this.host
+    // The test's own pool may also have real sockets, whose callbacks belong to no actor.
+    const actor = currentActor() ?? (network.isOver ? undefined : network.scenario)
+    if (actor?.environment !== network) return this.#outlived(bytes, actor)
+    if (this.#isShutOut(actor) || this.#hasEnded) return
+    if (this.isFrozen && this.#peer.waiting.length > 0) {
+      // A reset would make the client send its requests again.
+      if (network.isTearingDown) return
+      this.#checkSharing(actor, this.holder)
+      if (roleOf(actor) === "crashes") return crashWith(network, actor, this.holder)
+      const message = `${actor.label} uses the connection to ${remote.name} on which ${this.holder.name} has crashed`
+      return this.#abort(`${message}; give it a client of its own, with another world.load`)
+    }
+    this.isFrozen = false
+    this.#usedBy(actor)
+    try {
+      if (bytes === null) this.#peer.end(actor)
+      else this.#peer.receive(bytes, actor)
+    } catch (error) {
+      if (!(error instanceof ProtocolError)) throw error
+      this.#abort(
+        `a client of ${remote.name}${atPlace(captureStack())} speaks another protocol; check the scheme and the port ` +
+          "that world.server is given",
+      )
+    }
+  }
+
+  /** Gives data to the client, or the end of the data. The client's parser is not reentrant, so never in a write. */
+  deliver(bytes: Buffer | null): void {
+    if (!this.isOpen) return
+    this.#hasEnded = bytes === null
+    this.#socket.push(bytes)
+  }
+
+  /** Returns the function that sends what an actor has subscribed to. Each such message is a step. */
+  subscription(actor: Actor): (bytes: Buffer, text: string, content?: string) => void {
+    const { network, remote, volatile } = this.host
+    // A serial that was drawn in the sender's step would depend on the order of independent steps.
+    const serial = actor.nextSerial()
+    let ordinal = 0
+    return (bytes, text, content = text) => {
+      const run = (): void => this.deliver(bytes)
+      if (!network.isScheduling) return this.#isShutOut(actor) ? undefined : network.defer(actor, run)
+      network.reply({
+        kind: "reply",
+        actor,
+        serial,
+        content: volatile ? 0 : mixText(0, content),
+        lane: this.#lanes.replies,
+        describe: () => `${actor.name} ← ${remote.name}: ${text}`,
+        message: { remote, ordinal: ++ordinal, label: () => text, lose: () => this.reset(connectionLost(remote)) },
+        run,
+      })
+    }
+  }
+
+  reset(error: Error): void {
+    if (this.isOpen) this.#socket.destroy(error)
+  }
+
+  destroyed(): void {
+    this.#hasEnded = true
+    if (!this.host.network.isOver) this.#peer.close(currentActor() ?? this.holder)
+  }
+
+  /** The client hears nothing, since it would run its error handlers, and reconnect. */
+  freeze(actor: Actor): void {
+    this.isFrozen = true
+    this.holder = actor
+    this.#peer.close(actor)
+  }
+
+  checkForLeak(): void {
+    const { network, remote: { name } } = this.host
+    const { holding } = this.#peer
+    if (holding === undefined || !this.isOpen || this.holder.isDaemon || this.holder.kind === "scenario") return
+    const message = `A connection to ${name} still has ${holding} when all processes have returned. If it belongs to ` +
+      "a pool, it was not released, or its next user inherits that."
+    network.warn({ kind: "leakedSession", target: name, message })
+  }
+
+  refuse(feature: string, remedy: string): void {
+    this.#abort(`${feature} of ${this.host.remote.name}${atPlace(captureStack())} cannot be simulated; ${remedy}`)
+  }
+
+  #abort(message: string): void {
+    this.host.network.abort(invalid(message))
+    this.host.network.wake()
+  }
+
+  /** The test's own client may have connected in a setup or a check. It continues on a real connection. */
+  #outlived(bytes: Buffer | null, actor: Actor | undefined): void {
+    const isOwn = actor === undefined || (actor.kind === "scenario" && !actor.environment.isScheduling)
+    if (isOwn && this.#peer.waiting.length === 0) {
+      actor?.environment.didIo(actor, "writes to a real socket")
+      return this.#socket.forward(bytes, () => this.#peer.handOver())
+    }
+    if (actor === undefined) return this.#socket.destroy()
+    actor.environment.abort(invalid(
+      `a connection to ${this.host.remote.name} of an earlier execution is used${
+        atPlace(captureStack())
+      }; create the ` +
+        "client in the scenario, or load its module with world.load",
+    ))
+  }
+
+  #isShutOut(actor: Actor): boolean {
+    if (actor.status === "crashed") return true
+    return this.host.network.isScheduling ? programOf(actor)?.crashedBy !== undefined : actor.kind === "process"
+  }
+
+  #checkSharing(actor: Actor, other: Actor): void {
+    const { network, remote } = this.host
+    if (other.history === actor.history || actor.kind === "scenario") return
+    checkNotIsolated(network, `the connection to ${remote.name} that ${other.name} and ${actor.name} share`)
+  }
+
+  #noteProgram(actor: Actor): void {
+    const program = programOf(actor)
+    if (program === undefined || this.#programs.has(program)) return
+    this.#programs.add(program)
+    program.onCrash((first) => this.isOpen && this.freeze(first))
+  }
+
+  #usedBy(actor: Actor): void {
+    this.holder = actor
+    timedOut.delete(actor)
+    if (actor.kind === "scenario") return this.#noteProgram(actor)
+    if (this.#users.has(actor)) return
+    for (const other of this.#users) this.#checkSharing(actor, other)
+    this.#users.add(actor)
+    actor.onCrash(() => this.#crashed(actor))
+  }
+
+  #crashed(actor: Actor): void {
+    const { network, roleOf } = this.host
+    for (const other of roleOf(actor) === undefined ? [] : this.#users) {
+      if (other.status !== "crashed" && roleOf(other) === "crashes") crashWith(network, other, actor)
+    }
+    // A pool may have lent the connection to an actor that survives, such as another request of a stateless handler.
+    const isLent = this.holder !== actor && this.holder.kind !== "scenario" && !this.#peer.waiting.includes(actor)
+    if (this.isOpen && !isLent) this.freeze(actor)
+  }
+}

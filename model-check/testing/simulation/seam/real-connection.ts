@@ -1,0 +1,52 @@
+/**
+ * Reaches a declared server, and explains why that fails. No message contains the URL, which may have a password.
+ *
+ * @module
+ */
+import { connect, type Socket } from "node:net"
+import { unescape } from "node:querystring"
+import { invalid, type SimulationError } from "../simulation-error.ts"
+
+/** A server of another protocol may wait for more input instead of closing. In real milliseconds. */
+const HANDSHAKE = 10_000
+
+/** The bytes are not those of the expected protocol. */
+export class ProtocolError extends Error {
+  override readonly message: string = "it speaks another protocol"
+}
+
+/** The error of a connection that has closed without one. */
+export const closedByServer = (): Error => new Error("it has closed the connection")
+
+/** The user and the password of a URL. Either may be empty. */
+export const credentialsOf = (url: URL): { readonly user: string; readonly password: string } => ({
+  user: url.searchParams.get("user") ?? unescape(url.username),
+  password: url.searchParams.get("password") ?? unescape(url.password),
+})
+
+/** Opens a socket. The caller clears its timeout once the server has accepted the login. */
+export const dial = ({ hostname, port }: URL): Socket => {
+  const host = hostname.replaceAll(/[[\]]/g, "")
+  const socket = connect({ host, port: Number(port), noDelay: true, timeout: HANDSHAKE })
+  return socket.on("timeout", () => socket.destroy(new Error("it does not respond")))
+}
+
+const ALLOW_PLAIN = "accept connections without TLS; your clients may keep it on"
+
+/** @param code - of Node, or PostgreSQL's SQLSTATE. */
+const remedyFor = ({ code, message, syscall }: NodeJS.ErrnoException, product: string): string => {
+  if (syscall === "connect" || syscall === "getaddrinfo") return "Start the server, or correct the address"
+  if (code === "28P01" || /^(?:NOAUTH|WRONGPASS) /.test(message)) {
+    return "Put the user and the password in the URL of world.server"
+  }
+  if (/no encryption|\b(?:SSL|TLS)\b/.test(message)) return `Let the server ${ALLOW_PLAIN}`
+  if (/^[\dA-Z]{2}\w\d\d$/.test(code ?? "")) return "Correct the client's user, database or settings"
+  return `The server at that port must be ${product}, and ${ALLOW_PLAIN}`
+}
+
+/** The error of a simulation that cannot log in to its server. */
+export const cannotConnect = ({ host }: URL, product: string, error: Error): SimulationError => {
+  const cause: Error = Object(error).errors?.[0] ?? error
+  const reason = cause.message.replace(/\.$/, "")
+  return invalid(`world.server cannot connect to ${host}: ${reason}. ${remedyFor(cause, product)}.`)
+}
