@@ -17,6 +17,7 @@ const BENCHMARKS = [
   "oracle",
   "quorums",
   "scaling",
+  "servers",
   "simulation",
   "start",
   "store",

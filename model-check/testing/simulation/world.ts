@@ -12,6 +12,7 @@ import { Cluster } from "./cluster/cluster.ts"
 import type { NodeContext, SimulatedNode } from "./cluster/node.ts"
 import { serve } from "./control/fetch.ts"
 import { runFiber } from "./control/fibers.ts"
+import { VirtualTimer } from "./control/timers.ts"
 import { checkNotIsolated, type Controller } from "./controller.ts"
 import { SequenceHash } from "./hash.ts"
 import { pgliteCaveats } from "./pglite.ts"
@@ -180,6 +181,10 @@ export class Population {
     server: (url, options = {}) =>
       this.#validated(() => {
         checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean" })
+        // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
+        for (const owner of this.#isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
+          this.caveats.push(`The timers that ${owner} has set before world.server never fire.`)
+        }
         declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
       }),
     load: (url) => loadProgram(this.#network, (actor) => this.#roleOf(actor), url),

@@ -6,7 +6,6 @@
  */
 import type { Actor } from "../actor.ts"
 import { addressOf, type Declared, declaredIn } from "../control/addresses.ts"
-import { VirtualTimer } from "../control/timers.ts"
 import type { Controller } from "../controller.ts"
 import type { Role } from "../program.ts"
 import { invalid } from "../simulation-error.ts"
@@ -56,10 +55,6 @@ export const declareServer = (
   const address = addressOf(url.hostname, url.port)
   const servers = declaredIn.get(network) ?? new Map<string, Declared>()
   if (servers.has(address)) return void servers.get(address)!.urls.push(url)
-  // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
-  for (const owner of network.isScheduling ? [] : VirtualTimer.clearEarly(network.scenario)) {
-    network.assumeIfClockIsRead(`The timers that ${owner} has set before world.server never fire.`)
-  }
   const remote = remoteNamed(name ?? protocol.name)
   remote.isReal = true
   const { crash, late, lost } = network.agenda.budgets

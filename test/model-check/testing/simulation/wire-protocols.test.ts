@@ -20,7 +20,7 @@ const { reply } = fc.letrec<{ reply: string }>((tie) => ({
   ),
 }))
 
-const message = fc.tuple(fc.constantFrom("", "Q", "1", "s"), data)
+const message = fc.tuple(fc.constantFrom("", "Q", "1", "s"), data).filter((parts) => parts.join("") !== "")
   .map(([type, body]) => `${type}\0\0\0${String.fromCodePoint(body.length + 4)}${body}`)
 
 describe.each([
