@@ -184,7 +184,7 @@ describe("a function with an invalid result is rejected by name", () => {
   })
 
   it.each([
-    ["null", () => null, /action count returns null where an object with some of/],
+    ["0", () => 0, /action count returns 0 where an object with some of/],
     ["true", () => true, /action count returns true where an object with some of/],
     ["a promise", async () => ({ n: 1 }), /action count is async/],
   ])(

@@ -83,8 +83,8 @@ export const withFaults = (model: AnyModel, property: string, { count, inSteps }
     ...action,
     ...(fault !== undefined && { fault }),
     run: (s, args) => {
-      const update = run(s, args) as Update | false | undefined
-      if (update === false || update === undefined) return update
+      const update = run(s, args) as Update | false | null | undefined
+      if (!update) return update
       if (fault === undefined && update[FAULT] !== true) return update
       const faults = fault === "in a step" && !inSteps ? count + 1 : s[counter] + 1
       if (faults > count && model.properties[property]?.about !== "ends") return false

@@ -126,8 +126,8 @@ type UpdateErrors<V, R, Path extends string = ""> = {
     : OrElse<ChildPath<Path, k>, VariableError<V[KeyWritten<V, k>], R[k], ChildPath<Path, k>>>
 }
 
-/** The results of an action other than a single update: a sequence, or `false` or `undefined` if it is disabled. */
-type OtherResult<V> = Sequence<V> | false | undefined
+/** The results of an action other than a single update: a sequence, or `false`, `null` or `undefined` if it is disabled. */
+type OtherResult<V> = Sequence<V> | false | null | undefined
 
 /**
  * The contextual return type of an action, which drives editor completion. {@link Returned} does the checking.
