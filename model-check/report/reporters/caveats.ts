@@ -4,6 +4,7 @@
  * @module
  */
 import { describeCorrections, describeRules, hasReducedProfile } from "../../../src/model/shipped-rules.ts"
+import { STANDARD_FAIRNESS } from "../../../src/system/environment/standard-fairness.ts"
 import type { Vacuous } from "../../engine/report.ts"
 import { hintText } from "../diagnosis/hint.ts"
 import type { TextOutcome, TextReport } from "../outcome/rendered.ts"
@@ -70,9 +71,11 @@ export const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint
 export const remarkLines = ({ report: { remarks = [] }, subjects }: TextOutcome): ReadonlyArray<string> =>
   grouped(remarks, subjects).map((remark) => `  ${remark}`)
 
-/** The assumptions on which the verdicts depend. */
-export const assumptionLines = ({ assumptions = [] }: TextReport): ReadonlyArray<string> =>
-  assumptions.map(({ description, kind }) => `  assumes (${kind}): ${description}`)
+/** The assumptions on which the verdicts depend. Those of every system are listed only if `verbose`. */
+export const assumptionLines = ({ assumptions = [] }: TextReport, verbose = false): ReadonlyArray<string> =>
+  assumptions
+    .filter(({ description }) => verbose || STANDARD_FAIRNESS.every(([, standard]) => standard !== description))
+    .map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
 /** The rules that differ from a deployment's, and the corrections for which a checkpoint was searched again. */
 export const ruleLines = (report: TextReport): ReadonlyArray<string> =>

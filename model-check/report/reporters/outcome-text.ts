@@ -34,7 +34,7 @@ export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
  * If the whole state space was explored, warnings name vacuous properties, actions that were never enabled, and
  * milestones that were never reached.
  *
- * @param detailed - also prints the witness traces of `reachable` properties, and the coverage of each action.
+ * @param detailed - also prints what `--verbose` does, such as witness traces and the coverage of each action.
  *
  * @example
  * ```ts
@@ -54,7 +54,7 @@ export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
  * @category Reports
  */
 export const outcomeText = (outcome: Outcome, paint: Paint, detailed = false): string =>
-  renderedText(renderOutcome(outcome, textRenderer), paint, { detailed })
+  renderedText(renderOutcome(outcome, textRenderer), paint, { detailed, verbose: detailed })
 
 /**
  * Explains why a check did not finish. If an error ended it, the text includes the trace that led to the error.

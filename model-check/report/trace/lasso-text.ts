@@ -22,8 +22,7 @@ export const loopText = (trace: Trace): string | undefined =>
 export const lassoText = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
   const phrase = trace && loopText(trace)
   if (phrase === undefined) return undefined
-  if (fairness === undefined) return `${phrase}, which satisfies the fairness assumptions`
-  if (fairness.length > 0) return `${phrase}, which satisfies the fairness assumptions:`
+  if (fairness?.length !== 0) return `${phrase}, which satisfies the fairness assumptions`
   // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
   return `${phrase}: ${replay === undefined ? "no action is fair" : "no fair action is enabled there"}`
 }

@@ -16,6 +16,7 @@ import type { Timer } from "../environment/clock.ts"
 import { type DeliveryTracker, retainsDelivered } from "../environment/delivery-tracking.ts"
 import { ageOf, type InFlight, unqueued } from "../environment/in-flight.ts"
 import { type Channel, channelName, type Envelope } from "../environment/network.ts"
+import { STANDARD_FAIRNESS } from "../environment/standard-fairness.ts"
 import type { SystemGuards } from "./guards.ts"
 import { Horizon } from "./horizon.ts"
 import type { SystemSteps } from "./step.ts"
@@ -32,16 +33,6 @@ const delivery = ({ from, message, to }: Envelope): Obligation => ({
 
 /** The condition that a copy of a message is sent without being tracked in the variable `yet to arrive`. */
 const untrackedCopy = (envelope: Envelope): Obligation => ({ ...delivery(envelope), action: "send" })
-
-/** The assumption behind each fair action of a system. */
-const DESCRIPTIONS: ReadonlyArray<readonly [actions: ReadonlyArray<string>, description: string]> = [
-  [["deliver"], "a message is delivered unless it is lost, and one that is resent forever is not always lost"],
-  [["timeout"], "a timer fires unless it is cancelled or reset"],
-  [["tick"], "time passes"],
-  [["restart", "replace", "resume"], "a process that is down, wiped or paused comes back"],
-  [["heal", "healLink"], "a partition or a cut link heals"],
-  [["closed"], "a closed connection is noticed"],
-]
 
 /** The rules of one system, for the model in which it is checked. */
 class SystemFairness {
@@ -82,7 +73,7 @@ class SystemFairness {
       horizon !== undefined
     const hasPending = this.#pausing.length > 0 || this.#mayStayYoung || horizon !== undefined
     const due = this.#plan.names.flatMap((name) => this.#dueInputs(name))
-    const described = [...DESCRIPTIONS.flatMap(([actions]) => actions), ...due].filter((name) => this.#isOwn(name))
+    const described = [...STANDARD_FAIRNESS.flatMap(([actions]) => actions), ...due].filter((name) => this.#isOwn(name))
     const detector = this.#plan.detector !== undefined && this.#isOwn("timeout")
     return {
       refine: (declared) => this.#refine(declared),
@@ -93,9 +84,9 @@ class SystemFairness {
       }),
       described,
       descriptions: [
-        ...DESCRIPTIONS.filter(([actions]) => actions.some((name) => described.includes(name))).map(([, description]) =>
-          description
-        ),
+        ...STANDARD_FAIRNESS.filter(([actions]) => actions.some((name) => described.includes(name))).map((
+          [, description],
+        ) => description),
         ...horizon === undefined
           ? []
           : ["a reaction that is the same at sampled times beyond the horizon stays the same"],

@@ -76,7 +76,6 @@ describe("a report as text", () => {
         on: false → true
     no action is enabled in the last state
   2 distinct states, 2 generated, depth 2, 0.25 s, 1 MiB, 7 calls to model functions
-  probability that a fingerprint collision hid a state: at most 5.4e-20
   as expected
 `)
   })

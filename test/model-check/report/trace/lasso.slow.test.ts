@@ -23,7 +23,7 @@ const found = (model: AnyModel) => {
 const { report, result } = found(retrying)
 
 const FOREVER = [
-  "then steps 1 to 3 repeat forever, which satisfies the fairness assumptions:",
+  "then steps 1 to 3 repeat forever, which satisfies the fairness assumptions",
   "  deliver(client → server: Ask) is taken in step 1",
   "  deliver(server → client: Busy) is taken in step 2",
   "  timeout(client.retry) is taken in step 3",
