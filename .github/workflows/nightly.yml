@@ -11,7 +11,7 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: { image: "node:24-bookworm", options: --init }
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -26,7 +26,7 @@ jobs:
   servers-and-site:
     runs-on: ubuntu-latest
     # The tests use Debian's servers and Chromium.
-    container: node:24-bookworm
+    container: { image: "node:24-bookworm", options: --init }
     timeout-minutes: 360
     steps:
       - uses: actions/checkout@v7
@@ -42,7 +42,7 @@ jobs:
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:
     runs-on: ubuntu-latest
-    container: node:24-bookworm
+    container: { image: "node:24-bookworm", options: --init }
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v7

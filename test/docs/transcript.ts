@@ -92,6 +92,7 @@ const run = (command: string, folder: string, node: string): Promise<Run> =>
       NO_COLOR: "1",
       npm_config_prefer_offline: "true",
     }
+    // oxlint-disable-next-line portability/no-linux-only -- only slow tests run commands
     const child = spawn("sh", ["-c", script], { cwd: folder, env, stdio: ["ignore", "pipe", "inherit", "pipe"] })
     let [output, after] = ["", ""]
     child.stdout?.on("data", (data: Buffer) => output += data.toString())

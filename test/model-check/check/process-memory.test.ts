@@ -1,3 +1,4 @@
+/* oxlint-disable portability/no-linux-only -- the paths are the keys of a fake file system */
 import os from "node:os"
 import v8 from "node:v8"
 import { afterEach, describe, expect, it, onTestFinished, vi } from "vitest"
