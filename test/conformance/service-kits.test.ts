@@ -104,21 +104,22 @@ describe("an outbox", () => {
     expect((await checkOutbox(subject, { replay: replay! })).property).toBe("noLostEvent")
   })
 
-  it("is incomplete if its events are stamped by the server's own clock", async () => {
-    const { report, verdict } = await checkOutbox({
+  it("passes if its events are stamped by a default", async () => {
+    const { verdict, warnings } = await checkOutbox({
       store: () => pool.query("delete from schedule").then(() => pool),
       service: (db) => (order) => db.query("insert into schedule (payload) values ($1)", [order]),
       relay: (db, publish) => async () => {
-        const recent = "select payload from schedule where created between now() - interval '1 hour' and now()"
+        const recent =
+          "select payload from schedule where created between now() - interval '1 day' and now() order by 1"
         for (const { payload } of (await db.query(recent)).rows) {
           await publish(payload)
           await db.query("update schedule set created = null where payload = $1", [payload])
         }
       },
-      committed: async (db) => (await db.query("select payload from schedule")).rows.map(({ payload }) => payload),
-    })
-    expect(report).toMatch(/the server's clock may be the cause.*schedule/)
-    expect(verdict).toBe("incomplete")
+      committed: async (db) =>
+        (await db.query("select payload from schedule order by 1")).rows.map(({ payload }) => payload),
+    }, { effort })
+    expect([verdict, warnings]).toEqual(["passed", undefined])
   })
 })
 

@@ -13,7 +13,7 @@ const OF_THE_WORKLOAD: ReadonlySet<SimulationWarning["kind"] | SimulationAssumpt
 /** Merges the caveats of several searches. */
 export class Caveats {
   readonly #warnings = new Map<string, { warning: SimulationWarning; searches: number }>()
-  readonly #assumptions = new Set<string>()
+  readonly #assumptions = new Map<string, SimulationAssumption>()
   readonly #limits = new Set<string>()
   #searches = 0
 
@@ -24,8 +24,8 @@ export class Caveats {
       .map(({ warning }) => warning)
   }
 
-  get assumptions(): ReadonlyArray<string> {
-    return [...this.#assumptions]
+  get assumed(): ReadonlyArray<SimulationAssumption> {
+    return [...this.#assumptions.values()]
   }
 
   get limits(): ReadonlyArray<string> {
@@ -35,7 +35,7 @@ export class Caveats {
   add({ assumed = [], limits = [], warnings = [] }: SimulationResult): void {
     this.#searches++
     for (const limit of limits) this.#limits.add(limit)
-    for (const { kind, message } of assumed) if (!OF_THE_WORKLOAD.has(kind)) this.#assumptions.add(message)
+    for (const one of assumed) if (!OF_THE_WORKLOAD.has(one.kind)) this.#assumptions.set(one.message, one)
     for (const warning of warnings) {
       if (OF_THE_WORKLOAD.has(warning.kind)) continue
       const { error, kind, message, target } = warning

@@ -24,10 +24,10 @@ import { checkFunction, checkShape } from "./validation.ts"
  * @typeParam Created - the result of `store`, such as `Promise<Store>`.
  * @category Idempotency
  */
-export interface IdempotencySubject<Store extends object, Created = Store> {
+export interface IdempotencySubject<Store extends object | string, Created = Store> {
   /**
-   * Returns a store without data, before each execution: a new fake, or a Redis client or `pg` Pool whose data it has
-   * reset. A fake's `effect` is synchronous, as if it were part of a transaction.
+   * Returns a store without data, before each execution: a new fake, or a Redis client, a `pg` Pool or the URL of a
+   * server, whose data it has reset. A fake's `effect` is synchronous, as if it were part of a transaction.
    */
   readonly store: (effect: (key: string) => string) => Created
   /**
@@ -224,7 +224,7 @@ async (world, reach) => {
  *
  * @category Idempotency
  */
-export const checkIdempotency = async <Store extends object>(
+export const checkIdempotency = async <Store extends object | string>(
   subject: IdempotencySubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -265,8 +265,8 @@ export const checkIdempotency = async <Store extends object>(
             HORIZON.milliseconds / 3_600_000
           } hours or ${HORIZON.steps} steps.`,
       ],
-      "There are at most four keys, so none is evicted. Requests have no payload that could differ.",
     ],
+    fixedLimits: ["There are at most four keys, so none is evicted. Requests have no payload that could differ."],
     connector,
     expiry: recovers ? {} : undefined,
     reference: "service/idempotency-key",
@@ -314,7 +314,7 @@ export const checkIdempotency = async <Store extends object>(
  *
  * @category Idempotency
  */
-export const assertIdempotency = <Store extends object>(
+export const assertIdempotency = <Store extends object | string>(
   subject: IdempotencySubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkIdempotency(subject, options))

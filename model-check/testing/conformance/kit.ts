@@ -6,9 +6,9 @@
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { tracePage } from "../../report/reporters/page.ts"
 import { legible } from "../../report/text/string.ts"
+import { currentExecution } from "../simulation/execution.ts"
 import {
   type Scenario,
-  simulate,
   SimulationError,
   type SimulationOptions,
   type SimulationResult,
@@ -17,12 +17,15 @@ import {
 } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
+import { explore } from "../simulation/simulate.ts"
 import { invalid } from "../simulation/simulation-error.ts"
 import { isReferenceError } from "../simulation/warnings.ts"
 import { Caveats } from "./caveats.ts"
 import { excerptOf } from "./diagram-excerpt.ts"
+import { Incidents } from "./incidents.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
+import type { StoreConnector } from "./store-connector.ts"
 
 /** The definition of a kit: its properties and its coverage requirements. */
 export interface Kit<Case extends string> {
@@ -36,8 +39,12 @@ export interface Kit<Case extends string> {
   readonly faults: ReadonlyArray<KitFault>
   /** The cases that some execution must reach. Each text continues "in no execution did …". */
   readonly cases: { readonly [Name in Case]?: string }
-  /** The horizons and other limits that can hide a bug, each as a sentence. A result without a violation lists them. */
+  /** The limits that can hide a bug of this subject, each as a sentence. A report without a violation lists them. */
   readonly limits?: ReadonlyArray<string>
+  /** The limits that all subjects have. Only the result lists them. */
+  readonly fixedLimits?: ReadonlyArray<string>
+  /** Present if the subject has a store. */
+  readonly connector?: StoreConnector
   /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
   readonly reference: string
 }
@@ -76,8 +83,9 @@ export class KitRun<Case extends string> {
   readonly #reached = new Set<string>()
   readonly #faults = new Map<string, number>()
   readonly #caveats = new Caveats()
+  readonly #incidents = new Incidents()
   #steps = 0
-  #cut: { readonly reason: string; readonly replay: string } | undefined
+  #cut: { readonly reason: string; readonly replay: string; readonly story?: ReadonlyArray<string> } | undefined
 
   constructor(kit: Kit<Case>, settings: KitSettings) {
     this.#kit = kit
@@ -87,14 +95,22 @@ export class KitRun<Case extends string> {
   /** @throws {@link SimulationError} if the implementation cannot be checked. */
   async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
     const reach = (reached: Case): void => void this.#reached.add(reached)
-    const result = await simulate((world) => scenario(world, reach), { ...SEARCH_LIMITS, ...options })
+    const { connector } = this.#kit
+    const watched: Scenario = (world) => {
+      if (connector !== undefined) this.#incidents.started(currentExecution())
+      return scenario(world, reach)
+    }
+    const { excused, result } = await explore(watched, { ...SEARCH_LIMITS, ...options }, undefined, connector?.timeline)
+    this.#incidents.ended()
     const { cut, executions, faults, reason, steps, violation } = result
     if (violation?.error instanceof SimulationError) throw violation.error
     this.executions += executions
     this.#steps += steps
     this.#caveats.add(result)
     for (const [fault, times] of Object.entries(faults)) this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
-    if (cut > 0 && violation === undefined) {
+    if (excused !== undefined) {
+      this.#cut ??= { reason: reason!, replay: this.#token(result, id), story: [...result.schedule!, excused.message] }
+    } else if (cut > 0 && violation === undefined) {
       this.#cut ??= { reason: reason!, replay: this.#token(result, id) }
     }
     return result
@@ -158,11 +174,17 @@ export class KitRun<Case extends string> {
    * @param workloads - a description of the workloads searched.
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
-    const { cases, faults, methods, name, properties } = this.#kit
+    const { cases, faults, fixedLimits = [], limits: particular = [], methods, name, properties } = this.#kit
     const { seed, without } = this.#settings
     const { executions } = this
-    const { assumptions, warnings } = this.#caveats
-    const limits = [...this.#kit.limits ?? [], ...this.#caveats.limits]
+    const { assumed } = this.#caveats
+    const { errors } = this.#incidents
+    const warnings = [...this.#caveats.warnings, ...this.#incidents.warnings]
+    const limits = [...particular, ...fixedLimits, ...this.#caveats.limits]
+    const assumptions = assumed.map(({ message }) => message)
+    // A kit's user can lift only those about a fake store.
+    const liftable = assumed.filter(({ kind }) => kind === "ordered" || kind === "atomicCall")
+    const omitted = limits.length - particular.length + assumed.length - liftable.length
     // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
     if (warnings.some(({ error }) => isReferenceError(error))) {
       const property = "noUncaughtError"
@@ -184,13 +206,19 @@ export class KitRun<Case extends string> {
         count(executions, "execution")
       } (${count(this.#steps, "step")}, seed ${seed})`,
       ...gaps.map((gap) => `  but ${gap}`),
+      ...cut?.story ?? [],
       ...warningLines(warnings),
+      ...listed(
+        "errors without any fault",
+        errors.map((one) => `${one.message} (${count(one.executions, "execution")})`),
+      ),
       `  properties: ${Object.keys(properties).join(", ")}`,
       ...methods ? [`  methods: ${[...methods].join(", ")}`] : [],
       `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
       `  workloads: ${workloads}`,
-      ...listed("limits", limits),
-      ...listed("assumptions", assumptions),
+      ...listed("limits", particular),
+      ...listed("assumptions", liftable.map(({ message }) => message)),
+      ...omitted > 0 ? [`  general limits: ${omitted}, in the result's limits and assumptions`] : [],
     ].join("\n")
     return {
       verdict,
@@ -198,6 +226,7 @@ export class KitRun<Case extends string> {
       report: legible(report),
       ...cut && { replay: cut.replay },
       ...warnings.length > 0 && { warnings },
+      ...errors.length > 0 && { errors },
       ...limits.length > 0 && { limits },
       ...assumptions.length > 0 && { assumptions },
     }

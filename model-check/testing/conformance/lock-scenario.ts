@@ -4,6 +4,7 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import { currentLog } from "./incidents.ts"
 import type { KitScenario } from "./kit.ts"
 import { LockCaller, type LockContext } from "./lock-caller.ts"
 import { LockMonitor, type LockTerms } from "./lock-monitor.ts"
@@ -63,6 +64,7 @@ const follow = async (
     for (const [part, duration] of turn.entries()) {
       if ((part > 0 && !await caller.extend()) || !await caller.work(duration)) break
     }
+    if (throws) currentLog().isDisturbed = true
     await caller.release(throws)
     if (isFaultyOnce) world.endFaults()
   }

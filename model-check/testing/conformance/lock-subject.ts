@@ -65,10 +65,10 @@ export interface LockClient<Handle> {
  * @typeParam Client - the result of `client`, such as `LockClient<Handle>`.
  * @category Locks
  */
-export interface LockSubject<Store extends object, Handle, Created = Store, Client = LockUnderTest<Handle>> {
+export interface LockSubject<Store extends object | string, Handle, Created = Store, Client = LockUnderTest<Handle>> {
   /**
    * Returns a store without data, before each execution: a new fake, each call of which is a request and a reply; or a
-   * Redis client or `pg` Pool, whose data it has reset; or an array of independent servers.
+   * Redis client, a `pg` Pool or the URL of a server, whose data it has reset; or an array of independent servers.
    */
   readonly store: () => Created
   /** Creates a client of the store. Each has its own `id`. */

@@ -214,6 +214,8 @@ const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads 
     mayPartition && workloadsOf({ method: "isHeld", losesRenewal: true })(["late"], [0, [0]], [90, [1]]),
     // A leader resigns, and its late deletion removes the key of its successor. It takes a third candidate to show that.
     workloadsOf({ method: "isHeld", resumesAtTakeover: true }, 2)(["late"], [0, [RESIGNATION]], [1, [0]], [2, [0]]),
+    // The lost renewal again, with a rival that already campaigns: a leader may trust only a part of its lease.
+    mayPartition && workloadsOf({ method: "isHeld", losesRenewal: true })(["late"], [0, [0]], [2, [60]]),
   )
 }
 

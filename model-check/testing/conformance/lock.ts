@@ -40,6 +40,9 @@ const MAX_PERMITS = 10
 
 const OVERSTAY = "Rivals arrive at a few fixed times, so an isHeld that outlasts its lease by a few per cent can pass."
 
+const ONE_LOCK =
+  "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked."
+
 const TO_CHECK = {
   withLock: "test it too, with a client that has no tryAcquire or acquire",
   isHeld: "add detectsLoss: true if it tells a holder that the lock is lost",
@@ -104,7 +107,6 @@ const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms)
     isLeased && detectsLoss && OVERSTAY,
     hasToken && `The lock is unused for at most ${IDLE.days} days or ${IDLE.steps} steps between two tokens.`,
     sharingLimit(sharing),
-    "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked.",
   ].filter((limit) => limit !== false)
 }
 
@@ -137,7 +139,7 @@ const referenceOf = ({ hasSharedMode, hasToken, methods, permits }: LockFeatures
  *
  * @category Locks
  */
-export const checkLock = async <Store extends object, Handle = any>(
+export const checkLock = async <Store extends object | string, Handle = any>(
   subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -172,6 +174,7 @@ export const checkLock = async <Store extends object, Handle = any>(
     faults: isLeased ? ["pause", "late", "crash", "lost"] : ["pause", "late"],
     cases: { contention: "two clients contend for the lock" },
     limits: limitsOf(features, terms),
+    fixedLimits: methods[0] === "isHeld" ? [] : [ONE_LOCK],
     reference: referenceOf(features),
     connector,
     fixed: fixedWorkloads(features),
@@ -205,7 +208,7 @@ export const checkLock = async <Store extends object, Handle = any>(
  *
  * @category Locks
  */
-export const assertLock = <Store extends object, Handle = any>(
+export const assertLock = <Store extends object | string, Handle = any>(
   subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkLock(subject, options))

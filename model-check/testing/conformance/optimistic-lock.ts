@@ -35,10 +35,11 @@ import { watchdog, type WatchedCall } from "./watchdog.ts"
  * @typeParam Created - the result of `store`, such as `Promise<Store>`.
  * @category Locks
  */
-export interface OptimisticLockSubject<Store extends object, Created = Store> {
+export interface OptimisticLockSubject<Store extends object | string, Created = Store> {
   /**
    * Returns a store whose record has the value 0, before each execution: a new fake, each call of which is a request and
-   * a reply; or a Redis client or `pg` Pool, whose data it has reset. Values grow to 10^15, so a column needs 64 bits.
+   * a reply; or a Redis client, a `pg` Pool or the URL of a server, whose data it has reset. Values grow to 10^15, so a
+   * column needs 64 bits.
    */
   readonly store: () => Created
   /** Creates a client of the store. Each has its own `id`. */
@@ -186,7 +187,7 @@ const addRivals = (world: World, timeout: number, recorded: ReturnType<typeof re
   })
 }
 
-const scenarioOf = <Store extends object>(
+const scenarioOf = <Store extends object | string>(
   subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   connector: StoreConnector,
   timeout: number,
@@ -254,7 +255,7 @@ async (world, reach) => {
  *
  * @category Locks
  */
-export const checkOptimisticLock = async <Store extends object>(
+export const checkOptimisticLock = async <Store extends object | string>(
   subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -278,10 +279,10 @@ export const checkOptimisticLock = async <Store extends object>(
     },
     faults: STORE_FAULTS,
     cases: { contention: "two updates overlap" },
-    limits: [
+    limits: [sharingLimit(sharing)],
+    fixedLimits: [
       `A delay lasts at most ${MAX_DELAY / 1_000} s, and a rival writes during at most ${MAX_RIVAL_UPDATES} attempts.`,
       "There is one record, which is never deleted, and whose value never repeats.",
-      sharingLimit(sharing),
     ],
     connector,
     reference: "lock/optimistic-lock",
@@ -323,7 +324,7 @@ export const checkOptimisticLock = async <Store extends object>(
  *
  * @category Locks
  */
-export const assertOptimisticLock = <Store extends object>(
+export const assertOptimisticLock = <Store extends object | string>(
   subject: OptimisticLockSubject<Store, CreatedStore<Store>>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkOptimisticLock(subject, options))

@@ -9,6 +9,7 @@ import type { Disk, World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { count } from "../simulation/report.ts"
 import { invalid } from "../simulation/simulation-error.ts"
+import { currentLog } from "./incidents.ts"
 import type { KitScenario } from "./kit.ts"
 import { type KitOptions, type KitSettings, settingsOf } from "./options.ts"
 import { type Async, attempt, described } from "./outcome.ts"
@@ -32,7 +33,7 @@ export type Publish = (order: string, ...metadata: Array<any>) => Promise<void>
  *
  * @category Transactional outbox
  */
-export interface OutboxSubject<Store extends object> {
+export interface OutboxSubject<Store extends object | string> {
   /** Creates or empties the store. */
   readonly store: () => CreatedStore<Store>
   /** Creates one instance of the service, as the function that writes an order and its event. */
@@ -87,7 +88,7 @@ interface Context {
   readonly subject: OutboxSubject<any>
   readonly plan: Plan
   readonly timeout: number
-  readonly store: object
+  readonly store: object | string
   readonly services: RemoteServices
   /** The orders whose write has started. */
   readonly placed: Set<unknown>
@@ -114,6 +115,7 @@ const addBroker = ({ broker, placed, plan, services, subject, world }: Context):
     return {
       async publish(order: string, ...metadata: Array<unknown>): Promise<void> {
         broker.lastStep = services.steps
+        if (broker.published.has(order)) currentLog().hasDuplicate = true
         // Only a plan that lingers is certain to have no faults.
         if (++broker.calls > MAX_PUBLICATIONS * placed.size && plan.lingers) {
           world.fail("progress", `nothing has failed, but ${shown(order)} is still published at ${world.now} ms`)
@@ -305,7 +307,7 @@ const WORKLOADS: ServiceWorkloads<Plan> = {
  *
  * @category Transactional outbox
  */
-export const checkOutbox = async <Store extends object>(
+export const checkOutbox = async <Store extends object | string>(
   subject: OutboxSubject<Store>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -331,7 +333,7 @@ export const checkOutbox = async <Store extends object>(
       progress: "Every write ends, and the relay eventually stops publishing an event.",
     },
     cases: { publication: "an order commit", overlap: "two writes overlap" },
-    limits: [
+    fixedLimits: [
       `The largest backlog has ${LARGE_BACKLOG} events.`,
       "The order of events is not checked.",
       "An event that precedes its commit is found only if the order then fails to commit.",
@@ -370,7 +372,7 @@ export const checkOutbox = async <Store extends object>(
  *
  * @category Transactional outbox
  */
-export const assertOutbox = <Store extends object>(
+export const assertOutbox = <Store extends object | string>(
   subject: OutboxSubject<Store>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkOutbox(subject, options))

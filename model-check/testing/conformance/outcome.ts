@@ -10,6 +10,7 @@ import { shown } from "../simulation/remote/payload.ts"
 import { isError } from "../simulation/remote/reflection.ts"
 import { atPlace } from "../simulation/source-place.ts"
 import { isProgrammingError } from "../simulation/warnings.ts"
+import { currentLog } from "./incidents.ts"
 
 /**
  * The return type of an implementation's method: a value, a promise, or an Effect that needs no services.
@@ -49,6 +50,7 @@ export const attempt = async <A>(call: () => Async<A>): Promise<Outcome<A>> => {
   } catch (error) {
     // Any other error is a legitimate way to refuse, or the result of a fault.
     network?.answered(CALLEE, isProgrammingError(error) ? { error } : undefined)
+    currentLog().errors.push(error)
     const outcome = { ok: false, error } as const
     if (isServerSideMistake(error)) {
       network?.warn({ kind: "programmingError", target: CALLEE, message: `${CALLEE} ${described(outcome)}`, error })

@@ -9,6 +9,7 @@ import type { Disk, Peer } from "../simulation/cluster/node.ts"
 import type { World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
 import { methodsOf } from "../simulation/remote/reflection.ts"
+import { currentLog } from "./incidents.ts"
 import { type KitSettings, MAX_DELAY } from "./options.ts"
 import { attempt, type Outcome } from "./outcome.ts"
 import { afterSteps } from "./step-limit.ts"
@@ -214,6 +215,7 @@ export class RemoteServices {
     if (outage?.target !== target || outage.left-- <= 0) return undefined
     if (now - outage.time > OUTAGE.milliseconds || this.steps - outage.step > OUTAGE.steps) return undefined
     this.lastFailure = now
+    currentLog().isDisturbed = true
     return planned
   }
 

@@ -29,6 +29,8 @@ export interface KitResult {
   readonly replay?: string
   /** Reasons to distrust the verdict, such as a `TypeError` that a method threw. Absent if there are none. */
   readonly warnings?: ReadonlyArray<SimulationWarning>
+  /** In a kit with a store, the commonest errors that methods threw in executions without a fault. Absent if none did. */
+  readonly errors?: ReadonlyArray<{ readonly message: string; readonly executions: number }>
   /** The horizons of the kit, beyond which a bug stays hidden. Absent after a violation. */
   readonly limits?: ReadonlyArray<string>
   /** The assumptions of the simulation that excluded schedules. Absent if there are none, and after a violation. */

@@ -29,7 +29,7 @@ import { checkMethods, checkOneOf, checkShape } from "./validation.ts"
  *
  * @category Sagas
  */
-export interface SagaSubject<Store extends object, Participant extends object = SagaParticipant> {
+export interface SagaSubject<Store extends object | string, Participant extends object = SagaParticipant> {
   /** Creates or empties the store for the orchestrator's log. */
   readonly store: () => CreatedStore<Store>
   /** Creates the service of a step, if you test that too. By default it is a correct {@link SagaParticipant}. */
@@ -258,7 +258,7 @@ const workloadsOf = ({ pivot, steps }: SagaShape): ServiceWorkloads<Plan> => {
  *
  * @category Sagas
  */
-export const checkSaga = async <Store extends object, Participant extends object = SagaParticipant>(
+export const checkSaga = async <Store extends object | string, Participant extends object = SagaParticipant>(
   subject: SagaSubject<Store, Participant>,
   options?: KitOptions,
 ): Promise<KitResult> => {
@@ -292,7 +292,7 @@ export const checkSaga = async <Store extends object, Participant extends object
       ...pivot > 0 && { compensation: "a saga end with a compensated step" },
       ...!settings.without.includes("crash") && { interruption: "a crash interrupt a saga between its steps" },
     },
-    limits: [
+    fixedLimits: [
       "One orchestrator runs at a time, and recover never overlaps another call of the kit.",
       "A participant restarts only between calls.",
     ],
@@ -329,7 +329,7 @@ export const checkSaga = async <Store extends object, Participant extends object
  *
  * @category Sagas
  */
-export const assertSaga = <Store extends object, Participant extends object = SagaParticipant>(
+export const assertSaga = <Store extends object | string, Participant extends object = SagaParticipant>(
   subject: SagaSubject<Store, Participant>,
   options?: KitOptions,
 ): Promise<KitResult> => asserted(checkSaga(subject, options))

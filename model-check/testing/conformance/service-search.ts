@@ -29,7 +29,7 @@ export interface ServiceWorkloads<Plan> {
 
 /** A kit whose subject has a store, and calls remote services. */
 export interface ServiceKit<Case extends string, Plan extends ServicePlan>
-  extends Omit<Kit<Case>, "faults">, ServiceWorkloads<Plan>
+  extends Omit<Kit<Case>, "faults" | "limits">, ServiceWorkloads<Plan>
 {
   readonly connector: StoreConnector
   /** The properties that a wait for a server's own clock could violate. */
@@ -124,21 +124,23 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   return run.finish("passed", `${fixed} fixed, and a sample of ${generated} generated`)
 }
 
-/** Runs a kit for services. */
-export const runServiceKit = async <Case extends string, Plan extends ServicePlan>(
+const runWithControls = async <Case extends string, Plan extends ServicePlan>(
   kit: ServiceKit<Case, Plan>,
   settings: KitSettings,
 ): Promise<KitResult> => {
   const controls = new StoreControls(kit.name, kit.connector, kit.scenario(kit.plain[0]))
   await controls.prepare()
   const { isReal } = controls
-  const limits = [
-    ...kit.limits ?? [],
+  const fixedLimits = [
+    ...kit.fixedLimits ?? [],
     ...SERVICE_LIMITS,
     ...isReal ? ["On a real server the budget is about a fifth of that in memory; raise effort."] : [],
-    ...controls.limits,
   ]
-  const run = new KitRun<string>({ ...kit, faults: STORE_FAULTS, limits }, settings)
+  const run = new KitRun<string>({ ...kit, faults: STORE_FAULTS, limits: controls.limits, fixedLimits }, settings)
   const search = searchWorkloads(kit, run, settings, isReal ? BUDGETS.real : BUDGETS.inMemory)
   return controls.reviewed(search, kit.liveness, {})
 }
+
+/** Runs a kit for services. */
+export const runServiceKit: typeof runWithControls = (kit, settings) =>
+  runWithControls(kit, settings).finally(() => kit.connector.timeline.close())

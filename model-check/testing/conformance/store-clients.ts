@@ -10,6 +10,7 @@ import type * as FastCheck from "fast-check"
 import { runProperty } from "../property-runner.ts"
 import type { SimulationOptions, SimulationResult, World } from "../simulation/index.ts"
 import { loadFastCheck } from "../simulation/search/fast-check.ts"
+import { invalid } from "../simulation/simulation-error.ts"
 import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
@@ -57,6 +58,10 @@ const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
 /** The share of the budget on a real server, where a step costs several times as much as in memory. */
 const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
+
+const IN_PROCESS = "the lock never calls its store, and the kit's clients are separate programs. An in-process lock " +
+  "belongs in store, as in { store: () => new Mutex(), remote: { callbacks: false }, client: (mutex) => " +
+  "({ withLock: (section) => mutex.runExclusive(section) }) }"
 
 /** The limit of a kit whose subject may have `sharedClient`. */
 export const sharingLimit = (sharing: Sharing | undefined): string =>
@@ -169,25 +174,34 @@ const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>,
     return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
   })
 
-/** Runs a kit for clients of a store. */
-export const runClientKit = async <Case extends string, Plan>(
+const runWithControls = async <Case extends string, Plan>(
   kit: ClientKit<Case, Plan>,
   settings: KitSettings,
 ): Promise<KitResult> => {
   const { expiry, name } = kit
   const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
   await controls.prepare()
-  const { hasKnownClient, pool } = kit.connector
-  const share = hasKnownClient ? REAL_SERVER_EFFORT[pool ? "postgres" : "redis"] : 1
-  const limits = [
-    ...kit.limits ?? [],
+  const { hasKnownClient, hasPostgres } = kit.connector
+  const share = hasKnownClient ? REAL_SERVER_EFFORT[hasPostgres ? "postgres" : "redis"] : 1
+  const limits = [...kit.limits ?? [], ...controls.limits]
+  const fixedLimits = [
+    ...kit.fixedLimits ?? [],
     "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
     ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
-    ...controls.limits,
   ]
-  const run = new KitRun<string>({ ...kit, limits }, settings)
+  const run = new KitRun<string>({ ...kit, limits, fixedLimits }, settings)
   const search = settings.replay === undefined
     ? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
     : replayWorkload(kit, run, settings.replay)
-  return controls.reviewed(search, ["progress"], expiry && { control: expiry.plan && kit.scenario(expiry.plan) })
+  const result = await controls.reviewed(
+    search,
+    ["progress"],
+    expiry && { control: expiry.plan && kit.scenario(expiry.plan) },
+  )
+  if (result.property !== "mutualExclusion" || controls.isStoreUsed || settings.replay !== undefined) return result
+  throw invalid(IN_PROCESS)
 }
+
+/** Runs a kit for clients of a store. */
+export const runClientKit: typeof runWithControls = (kit, settings) =>
+  runWithControls(kit, settings).finally(() => kit.connector.timeline.close())

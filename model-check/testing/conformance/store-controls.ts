@@ -5,7 +5,8 @@
  * @module
  */
 import { currentExecution, type Execution } from "../simulation/execution.ts"
-import { simulate, SimulationError, type SimulationResult } from "../simulation/index.ts"
+import { SimulationError, type SimulationResult } from "../simulation/index.ts"
+import { explore } from "../simulation/simulate.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
@@ -23,7 +24,7 @@ const RESET = "store runs before each execution, and must return a store without
   "reset the server, as in async () => { await redis.flushDb(); return redis }. Keep no other state outside the factories."
 
 const OWN_CLOCK = "The store does real I/O, and a server's own clock does not follow virtual time, so its TTLs may " +
-  "never expire. Return a Redis client or a pg Pool from store, or send Date.now() with each call."
+  "never expire. Return a Redis client, a pg Pool or the server's URL from store, or send Date.now() with each call."
 
 const POOL_ERRORS = "The kit listens to the error events of the pool and its clients; your program must too."
 
@@ -34,6 +35,8 @@ const scheduleOf = ({ error, result }: Control): string =>
 export class StoreControls {
   /** Whether the store does real I/O. */
   isReal = false
+  /** Whether the simplest workload has called a remote. */
+  isStoreUsed = false
   readonly #kit: string
   readonly #connector: StoreConnector
   readonly #simplest: KitScenario<string>
@@ -163,10 +166,15 @@ export class StoreControls {
     let hasSucceeded = false
     let execution: Execution | undefined
     try {
-      const result = await simulate((world) => {
-        execution = currentExecution()
-        return scenario(world, (reached) => hasSucceeded ||= reached === "success")
-      }, { ...SEARCH_LIMITS, maxExecutions: 1 })
+      const { result } = await explore(
+        (world) => {
+          execution = currentExecution()
+          return scenario(world, (reached) => hasSucceeded ||= reached === "success")
+        },
+        { ...SEARCH_LIMITS, maxExecutions: 1 },
+        undefined,
+        this.#connector.timeline,
+      )
       const { violation } = result
       if (violation?.error instanceof SimulationError) throw violation.error
       return { result, hasPassed: violation === undefined, hasSucceeded }
@@ -175,6 +183,7 @@ export class StoreControls {
       throw error
     } finally {
       this.isReal ||= execution?.population.hasRealServer ?? false
+      this.isStoreUsed ||= !execution?.session.assumptions.isDisconnected
     }
   }
 }

@@ -81,8 +81,8 @@ export interface Findings {
   readonly result: SimulationResult
   /** The executions that ran to their end without a violation. */
   readonly passed: number
-  /** Whether the result is `incomplete` because a real clock may have caused its violation. */
-  readonly isExcused?: boolean
+  /** The violation of a result that is `incomplete` because a real clock may have caused it. */
+  readonly excused?: SimulatedViolation
 }
 
 const SEARCHES = { exhaustive: searchExhaustively, random: searchRandomly, swarm: searchSwarm }
@@ -283,7 +283,7 @@ const confirmed = async (search: Search, timeline: Timeline, replay?: Replay): P
   }
   const reason = `an execution fails, perhaps because ${realReading.name} uses the real clock. ${CLOCK_REMEDY}`
   const report = `incomplete: ${reason}.\nIf the clock is not the cause, it is ${result.report}`
-  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, isExcused: true }
+  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, excused: violation }
 }
 
 const onOwnTimeline = (search: Search, replay?: Replay): Promise<Findings> => {

@@ -21,7 +21,8 @@ export interface SimulationWarning {
    * - `realClock`: a real server used its own clock instead of virtual time;
    * - `uncopiedValue`: a recorded operation or result holds a function or a class instance, which may change unnoticed;
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock;
-   * - `leakedConnection`: in a conformance kit, a connection never returned to its pool.
+   * - `leakedConnection`: in a conformance kit, a connection never returned to its pool;
+   * - `deadlock`, `duplicateEvent`: in a kit, PostgreSQL had a deadlock or an event was repeated, without any fault.
    */
   readonly kind:
     | "noInterleaving"
@@ -35,6 +36,8 @@ export interface SimulationWarning {
     | "uncopiedValue"
     | "leakedSession"
     | "leakedConnection"
+    | "deadlock"
+    | "duplicateEvent"
   /** The fault, route, method, address or server that it is about. */
   readonly target?: string
   readonly message: string

@@ -35,9 +35,23 @@ export const addressOf = (host: string | undefined, port: unknown): string => {
   return `${name === "localhost" || name === "::1" ? "127.0.0.1" : name}:${port}`
 }
 
+const onDemand = new WeakMap<object, Map<string, () => void>>()
+
+/** Declares an address only once a process connects to it, so that executions in which none does are unaffected. */
+export const declareOnDemand = (execution: object, address: string, declare: () => void): void =>
+  void onDemand.set(execution, (onDemand.get(execution) ?? new Map()).set(address, declare))
+
 /** The server that an actor would reach at an address, if it is declared. */
-export const serverAt = ({ environment }: Actor, host: string | undefined, port: unknown): Declared | undefined =>
-  environment.isOver ? undefined : declaredIn.get(environment)?.get(addressOf(host, port))
+export const serverAt = (
+  { environment, kind }: Actor,
+  host: string | undefined,
+  port: unknown,
+): Declared | undefined => {
+  if (environment.isOver) return undefined
+  const address = addressOf(host, port)
+  if (kind === "process" && !declaredIn.get(environment)?.has(address)) onDemand.get(environment)?.get(address)?.()
+  return declaredIn.get(environment)?.get(address)
+}
 
 /** All connections that an execution has opened to declared servers. */
 export const linesIn = (execution: object): Declared["lines"] =>

@@ -1,15 +1,16 @@
 /**
- * The immediates of a handler whose framework saved `setImmediate` when it was loaded, as Express 4 does. They would
- * otherwise mark the handler as a real server.
+ * The immediates of a framework that saved `setImmediate` when it was loaded, as Express does. They would otherwise mark
+ * a handler as a real server, or let a process escape.
  *
  * @module
  */
 import type { Actor } from "../actor.ts"
 import { VirtualTimer } from "./timers.ts"
 
-/** Replaces a new real `Immediate` of a handler by a virtual one, and returns whether it does. */
+/** Replaces a new real `Immediate` of a handler or process by a virtual one, and returns whether it does. */
 export const adoptImmediate = (actor: Actor, immediate: object): boolean => {
-  if (actor.service === undefined || actor.isReal || actor.environment.isLegacy) return false
+  const isControlled = actor.kind === "process" ? !actor.environment.isOver : actor.service !== undefined
+  if (!isControlled || actor.isReal || actor.environment.isLegacy) return false
   const callback: Function = Reflect.get(immediate, "_onImmediate")
   const release = actor.environment.holdStep()
   let isHeld = true

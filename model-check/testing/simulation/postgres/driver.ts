@@ -5,6 +5,7 @@
  * @module
  */
 import type { EventEmitter } from "node:events"
+import { isIPv6 } from "node:net"
 
 /**
  * A `Pool` of the package `pg`.
@@ -85,6 +86,13 @@ export const poolLike = (pool: Pool, changes: object): Pool => {
   // The password is not enumerable.
   const options = Object.getOwnPropertyNames(pool.options).map((key) => [key, Reflect.get(pool.options, key)])
   return new prototype.constructor({ ...Object.fromEntries(options), Client: pool.Client, ...changes })
+}
+
+/** The URL of a pool's server, with its credentials, unless it is behind a Unix socket. */
+export const urlOf = (pool: Pool): URL | undefined => {
+  const { host, password, port, user } = Object(new pool.Client(pool.options))
+  const credentials = [user, typeof password === "string" ? password : ""].map(encodeURIComponent).join(":")
+  return URL.parse(`postgres://${credentials}@${isIPv6(host) ? `[${host}]` : host}:${port}`) ?? undefined
 }
 
 /** Where and as whom a pool connects, after `pg` has applied its connection string and the environment. */

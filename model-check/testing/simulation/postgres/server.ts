@@ -109,7 +109,8 @@ export class Server {
   /** Whether all statements in progress wait for locks, and if so, whether any of them is in a cycle of waits. */
   async wait(): Promise<Wait> {
     const sessions = [...this.#busy]
-    const isResetting = (): boolean => this.#sessions.some((session) => session.isResetting)
+    const isResetting = (): boolean =>
+      this.#siblings.some((server) => server.#sessions.some((session) => session.isResetting))
     // A reset that ends during the probe may release a lock that the probe has seen.
     if (isResetting()) return null
     const waits = await Promise.all(sessions.map((session) => session.wait()))

@@ -29,7 +29,9 @@ const LOCK_WAIT = `
 const ADVISORY_LOCKS = "select from pg_locks where locktype = 'advisory' and pid = pg_backend_pid()"
 
 const QUERY_CANCELED = "57014"
-const DEADLOCK: Cancellation = { code: "40P01", message: "deadlock detected" }
+
+/** The error of a deadlock's victim. */
+export const DEADLOCK: Cancellation = { code: "40P01", message: "deadlock detected" }
 
 /** Common words before a parenthesis that call no function of the user's. Missing one only costs a round trip. */
 const HARMLESS = /^(?:values|in|as|and|or|not|on|where|select|from|exists|any|conflict|coalesce|count|sum|max|now)$/

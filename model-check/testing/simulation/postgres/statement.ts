@@ -10,7 +10,7 @@ import type { Connection, Network } from "../remote/connection.ts"
 import { shown } from "../remote/payload.ts"
 import type { QueryConfig, QueryResult } from "./driver.ts"
 import type { Server } from "./server.ts"
-import type { Outcome, Session } from "./session.ts"
+import { DEADLOCK, type Outcome, type Session } from "./session.ts"
 import { isTimeout, type Timeout } from "./timeouts.ts"
 
 /** The server's random numbers and its own clock are real, so UUIDs and timestamps may differ between executions. */
@@ -63,6 +63,9 @@ const pending = new WeakMap<Network, Set<Statement>>()
 
 /** Those of them that the server runs, in the order of arrival. */
 const running = new WeakMap<Network, Set<Statement>>()
+
+/** The executions in which a statement was the victim of a deadlock. */
+export const deadlocked: WeakSet<Network> = new WeakSet()
 
 /** Its request and its reply are messages of the simulation. Losing either breaks the connection, as in TCP. */
 export class Statement extends Call {
@@ -209,6 +212,7 @@ export class Statement extends Call {
   #onResult(error: Error | null): void {
     const { network } = this.connection
     this.isAnswered = true
+    if (network.isScheduling && Object(error).code === DEADLOCK.code) deadlocked.add(network)
     this.#offerAsVictim(false)
     for (const statements of [pending, running]) statements.get(network)!.delete(this)
     if (this.#timer !== undefined) network.cancel(this.#timer)

@@ -1,5 +1,6 @@
+import { Mutex } from "async-mutex"
 import { expect, it, onTestFinished, vi } from "vitest"
-import { assertLock, checkLock } from "../../../../model-check/testing/conformance/index.ts"
+import { assertLock, checkLock, checkOutbox } from "../../../../model-check/testing/conformance/index.ts"
 import { runKit } from "../../../../model-check/testing/conformance/kit.ts"
 import { settingsOf } from "../../../../model-check/testing/conformance/options.ts"
 import { attempt } from "../../../../model-check/testing/conformance/outcome.ts"
@@ -48,6 +49,54 @@ it("a TypeError is a warning, which a passing assertion prints", async () => {
   expect(emitWarning.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])
 })
 
+it("a pass reports the errors that need no fault", async () => {
+  const refuse = () => Promise.reject(new Error(`taken at ${Date.now()}`))
+  const { errors, report, warnings } = await checkLock(lock(refuse), QUICK)
+  expect([errors?.length, warnings]).toEqual([1, undefined])
+  expect(report).toMatch(/errors without any fault:\n {4}Error: taken at \d+ \(\d+ executions\)/)
+})
+
+it.each([[1, undefined], [2, ["duplicateEvent"]]])(
+  "%i relays without a lock get the warnings %s",
+  async (relays, kinds) => {
+    const { errors, property, warnings } = await checkOutbox({
+      relays,
+      store: () => {
+        const isSent: Record<string, boolean> = {}
+        return { set: async (order: string, sent: boolean) => isSent[order] = sent, all: async () => isSent }
+      },
+      service: (db) => (order) => db.set(order, false),
+      relay: (db, publish) => async () => {
+        for (const [order, isSent] of Object.entries(await db.all())) {
+          if (!isSent) await publish(order).then(() => db.set(order, true))
+        }
+      },
+      committed: async (db) => Object.keys(await db.all()),
+    }, QUICK)
+    expect([property, errors, warnings?.map(({ kind }) => kind)]).toEqual([undefined, undefined, kinds])
+  },
+)
+
+it("an in-process lock is sent to store, where it passes", async () => {
+  const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
+  await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
+    .rejects.toThrow("An in-process lock belongs in store")
+  await assertLock({ store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
+})
+
+it("a client may use a setImmediate that was saved earlier", async () => {
+  const saved = setImmediate
+  let calls = 0
+  await assertLock(lock(() => new Promise((resolve) => saved(resolve)).then(() => void calls++)), QUICK)
+  expect(calls).toBeGreaterThan(0)
+})
+
+it("the address of another server is rejected without its password", () =>
+  expect(checkLock({ store: () => "mysql://me:secret@127.0.0.1", client: () => ({ withLock() {} }) })).rejects
+    .toThrow(
+      /^store returns a text or URL that does not start with postgres:\/\/ or redis:\/\/; return a client or a fake$/,
+    ))
+
 it("a pass has the kit's limits, and only those assumptions that its user can lift", async () => {
   const result = await runKit(KIT, settingsOf("checkSize"), {
     scenario: (world) => {
@@ -63,5 +112,5 @@ it("a pass has the kit's limits, and only those assumptions that its user can li
     assumptions: [expect.stringContaining("stay in order")],
   })
   expect(result.warnings).toBeUndefined()
-  expect(result.report).toMatch(/limits:\n {4}Sizes are small.\n.*\n {2}assumptions:\n {4}Concurrent calls of db/)
+  expect(result.report).toMatch(/limits:\n {4}Sizes are small.\n {2}assumptions:\n {4}Concurrent calls of db/)
 })

@@ -59,9 +59,7 @@ describe("the verdict of a kit", () => {
       "    A delay or pause lasts at most N ms, and a client waits about N ms for other holders.",
       "    Without a lease, no client crashes, no message is lost, and a hold lasts at most N ms.",
       "    Each caller has a client of its own; if callers share one, add sharedClient: true.",
-      expect.stringContaining("Fairness and starvation are not checked."),
-      expect.stringContaining("The store never crashes"),
-      expect.stringContaining("a Date.now that a module saved"),
+      "  general limits: N, in the result's limits and assumptions",
     ])
   })
 
