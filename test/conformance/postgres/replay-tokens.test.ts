@@ -4,24 +4,30 @@ import { beforeAll, expect, it } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/testing/simulation/index.ts"
 import { usePostgres } from "./database.ts"
 
-/** A schedule that 0.7.0 ran, with the notes that its scenario logged. */
+/** A schedule that a release ran, with the notes that its scenario logged. */
 interface Stored {
+  readonly release: string
   readonly scenario: string
   readonly replay: string
   readonly notes: ReadonlyArray<string>
 }
 
-const FOLDER = new URL("../../compatibility/0.7.0/", import.meta.url)
-const stored = readFileSync(new URL("postgres-tokens.jsonl", FOLDER), "utf8").trim().split("\n")
-  .map((line): Stored => JSON.parse(line))
+const fileOf = (release: string, name: string): URL =>
+  new URL(`../../compatibility/${release}/${name}`, import.meta.url)
+const stored = ["0.7.0", "0.10.0"].flatMap((release) =>
+  readFileSync(fileOf(release, "postgres-tokens.jsonl"), "utf8").trim().split("\n")
+    .map((line): Stored => ({ ...JSON.parse(line), release }))
+)
 
-const newPool = usePostgres("create table account (id int primary key, balance int)")
+const newPool = usePostgres(`
+  create table account (id int primary key, balance int);
+  create table stamp (sent bigint, at timestamptz default now())`)
 let pool: Pool
 beforeAll(() => void (pool = newPool({ idleTimeoutMillis: 10_000 })))
 
-it.each(stored)("a token of 0.7.0 replays its schedule: $scenario $replay", async ({ notes, replay, scenario }) => {
+it.each(stored)("a token of $release replays: $scenario $replay", async ({ notes, release, replay, scenario }) => {
   const scenarios: { readonly [name: string]: (pool: Pool, note: (text: string) => void) => Scenario } = await import(
-    new URL("postgres-scenarios.mjs", FOLDER).href
+    fileOf(release, "postgres-scenarios.mjs").href
   )
   let noted: Array<string> = []
   const { verdict } = await simulate((world) => {

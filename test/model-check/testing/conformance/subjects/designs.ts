@@ -288,7 +288,10 @@ export const lockDesigns = [
     }, options)),
   family(
     "an election whose leader deletes its key after a failed renewal",
-    { "steps down only after the deletion": "mutualExclusion" },
+    {
+      "steps down only after the deletion": "mutualExclusion",
+      "steps down late, with a safety margin": "mutualExclusion",
+    },
     (bug, options) =>
       checkLock({
         lease: LEASE,
@@ -298,7 +301,7 @@ export const lockDesigns = [
           const term = async (owner = crypto.randomUUID(), start = Date.now()): Promise<void> => {
             if (!await db.put("leader", owner, { at: 0, ttl: LEASE }).catch(() => false)) return
             do {
-              until = start + LEASE
+              until = start + (bug?.endsWith("margin") ? 0.7 : 1) * LEASE
               await sleep(LEASE / 5)
               start = Date.now()
             } while (await db.touch("leader", owner, LEASE).catch(() => false))
