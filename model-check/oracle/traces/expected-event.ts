@@ -8,7 +8,6 @@ import { Data, Option, Schema } from "effect"
 import { isEach, isParameter } from "../../../src/model/actions/parameter.ts"
 import { migrateLogged } from "../../../src/model/log-migration.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
-import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { PlainState } from "../../../src/model/trace.ts"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
@@ -19,6 +18,7 @@ import { showValue } from "../../report/text/value.ts"
 import { at } from "../../report/trace/trace.ts"
 import { agrees, areMembers, hasMembers } from "./agreement.ts"
 import { type Domain, impossible } from "./logged-domain.ts"
+import { deployedModel } from "./logged-model.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import { hasWildcard } from "./wildcards.ts"
 
@@ -225,12 +225,6 @@ export interface Reading {
   readonly path: ReadonlyArray<string>
 }
 
-/** A model with every input and rule that a deployment of it has. */
-export const deployedModel = (model: AnyModel): AnyModel => {
-  const { shipped, withAliases } = systemPartsOf(model)
-  return withAliases?.(model) ?? shipped?.asDeployed?.(model) ?? model
-}
-
 /** The variant of a model that validates traces with clock readings, if it has one. */
 export const clockedModel = (model: AnyModel): AnyModel | undefined => model.withLoggedClocks?.(model.actions)
 
@@ -267,6 +261,8 @@ export class Expected {
   readonly sampled: Values
   /** Why the event is impossible in every state, if it is. */
   contradiction: string | undefined
+  /** Whether it is a delivery that may also be a `redeliver`: see `duplicates.ts`. */
+  isRepeated = false
   /** The actions that the event matches, if its action has a wildcard. */
   readonly #actions: ReadonlySet<string> | undefined
   /** The logged parts of the state. */
@@ -332,7 +328,8 @@ export class Expected {
 
   /** Whether a step matches the logged action and arguments. */
   isAction(action: string, parameters: Values): boolean {
-    return (this.#actions?.has(action) ?? action === this.event.action) &&
+    const isNamed = this.#actions?.has(action) ?? action === this.event.action
+    return (isNamed || (this.isRepeated && action === `re${this.event.action}`)) &&
       agrees(parameters, this.event.parameters ?? {})
   }
 

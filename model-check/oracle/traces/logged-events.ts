@@ -46,7 +46,8 @@ export class LoggedEvents {
         // An argument of a `sampled` parameter must be complete, so it cannot have wildcards.
         const open = Object.keys(expected.sampled).length > 0 ? undefined : withWildcards(expected.event, names, fixed)
         isOther ||= open !== undefined
-        return open === undefined ? expected : new Expected(model, open.event, open.actions)
+        if (open === undefined) return expected
+        return Object.assign(new Expected(model, open.event, open.actions), { isRepeated: expected.isRepeated })
       })
     )
     if (!isOther) return undefined

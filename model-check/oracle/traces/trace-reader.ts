@@ -10,8 +10,9 @@ import { isPlain } from "../../../src/model/values/plain.ts"
 import { JsonText, validator } from "../formats/json-text.ts"
 import { TextValues, type WrittenValue } from "../formats/text-values.ts"
 import { UnreadableHistory } from "../formats/unreadable-history.ts"
-import { deployedModel, Expected, InvalidEvent, modelOf, withoutReading } from "./expected-event.ts"
+import { Expected, InvalidEvent, modelOf, withoutReading } from "./expected-event.ts"
 import { itfEvents } from "./itf.ts"
+import { deployedModel } from "./logged-model.ts"
 import type { TraceEvent } from "./trace-event.ts"
 
 /**

@@ -31,6 +31,7 @@ import type { Fault } from "../faults/fault.ts"
 import { ignore } from "../process/process.ts"
 import type { Unforced } from "../process/unforced.ts"
 import type { SystemGuards } from "./guards.ts"
+import { OBSERVED } from "./ignored-deliveries.ts"
 import type { CrashInStep, SystemSteps } from "./step.ts"
 import type { SystemLanguage } from "./system-language.ts"
 import { TimeActions } from "./time.ts"
@@ -91,6 +92,7 @@ const interceptable = (name: string, action: Action<any>): Action<any> => {
 interface MessageArgument {
   readonly envelope?: InFlight
   readonly channel?: Channel
+  readonly [OBSERVED]?: true
 }
 
 /** Builds the actions of one system. */
@@ -215,15 +217,19 @@ export class SystemActions {
     const deliver = (stays: boolean) => (s: AnyState, args: MessageArgument, crash?: CrashInStep): Update | false => {
       const envelope = envelopeAt(s, args)
       if (envelope === undefined || ageOf(envelope) < (network.delay?.min ?? 0)) return false
-      const reaction = this.#guards.reception(s, envelope)
+      const isObserved = args[OBSERVED] === true
+      const reaction = isObserved ? this.#guards.arrival(s, envelope) : this.#guards.reception(s, envelope)
       if (reaction === undefined) return false
+      if (reaction._tag === "Ignored" && network.ignored === "kept") return {}
       const { from, message, to } = envelope
       const event = { _tag: "Message", message } as const
       const taken = stays
         ? (this.#steps.deliveries?.delivered(s, envelope) ?? {})
         : this.#steps.withoutMessage(s, envelope)
-      // An ignored message is only consumed, so there is no step if it stays in flight, and none for a crash to tear.
-      if (reaction._tag === "Ignored") return crash === undefined && Object.keys(taken).length > 0 && taken
+      // An ignored message is only consumed, so a search needs no step if it stays in flight. No crash can tear it.
+      if (reaction._tag === "Ignored") {
+        return crash === undefined && (isObserved || Object.keys(taken).length > 0) && taken
+      }
       return this.#steps.step(s, to, event, reaction, [{ _tag: "Delivered", from, to, message }], taken, crash)
     }
     const redeliver = (s: AnyState, args: MessageArgument, crash?: CrashInStep): Update | false => {

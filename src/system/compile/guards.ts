@@ -90,15 +90,20 @@ export class SystemGuards {
    *
    * @param state - overrides the receiver's current state.
    */
-  reception(s: AnyState, { from, message, to }: Envelope, state?: LocalState): Next<LocalState> | Ignored | undefined {
-    const { ignored, order } = this.#blueprint.definition.network
+  reception(s: AnyState, envelope: Envelope, state?: LocalState): Next<LocalState> | Ignored | undefined {
+    const reaction = this.arrival(s, envelope, state)
+    // A network that keeps ignored messages treats them as deferred.
+    return reaction?._tag === "Ignored" && this.#blueprint.definition.network.ignored === "kept" ? undefined : reaction
+  }
+
+  /** Like `reception`, but an ignored message arrives even if the network keeps it. */
+  arrival(s: AnyState, { from, message, to }: Envelope, state?: LocalState): Next<LocalState> | Ignored | undefined {
+    const { order } = this.#blueprint.definition.network
     if (!this.isUp(s, to) || this.isCut(s, { from, to })) return undefined
     // An end must notice that the old connection is closed before it receives over the new one.
     if (order === "connections" && isBroken(s, to, from)) return undefined
     const reaction = this.react(s, to, { _tag: "Message", message }, from, state)
-    if (reaction._tag === "Deferred") return undefined
-    // A network that keeps ignored messages treats them as deferred.
-    return reaction._tag === "Ignored" && ignored === "kept" ? undefined : reaction
+    return reaction._tag === "Deferred" ? undefined : reaction
   }
 
   /**
