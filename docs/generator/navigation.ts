@@ -50,6 +50,7 @@ export const GUIDES = {
   "Test your code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
     guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos"),
+    guide("any-language", "Kits for any language", "Go", "Python", "Java", "Rust", "line protocol"),
     guide("conformance-services", "Test your services", "test my load balancer", "test my saga", "test my outbox"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide(

@@ -15,6 +15,7 @@ const BENCHMARKS = [
   "kernel",
   "liveness",
   "oracle",
+  "program",
   "quorums",
   "scaling",
   "servers",

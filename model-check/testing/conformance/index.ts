@@ -17,6 +17,7 @@ export { assertOptimisticLock, checkOptimisticLock, type OptimisticLockSubject }
 export type { KitFault, KitOptions } from "./options.ts"
 export { assertOutbox, checkOutbox, type OutboxSubject, type Publish } from "./outbox.ts"
 export type { Async } from "./outcome.ts"
+export { withProgram } from "./program.ts"
 export { assertReplicatedStore, checkReplicatedStore, type ReplicatedStoreSubject } from "./replicated-store.ts"
 export type { KitResult } from "./result.ts"
 export type { SagaParticipant, SagaStepContext } from "./saga-ledger.ts"

@@ -15,10 +15,23 @@ import { promisify } from "node:util"
 
 const run = promisify(execFile)
 
-const SERVERS = ["etcd-server", "haproxy", "nginx", "postgresql", "redis-server"]
+/** Packages that are unpacked together, and those of their dependencies that they use. */
+interface Selection {
+  readonly packages: ReadonlyArray<string>
+  readonly dependencies: RegExp
+}
 
-/** The dependencies to unpack: programs and libraries, but no system setup scripts. */
-const USED = /^(?:lib|redis-tools$|postgresql-\d|postgresql-client-\d)/
+/** With programs and libraries, but no system setup scripts. */
+const SERVERS: Selection = {
+  packages: ["etcd-server", "haproxy", "nginx", "postgresql", "redis-server"],
+  dependencies: /^(?:lib|redis-tools$|postgresql-\d|postgresql-client-\d)/,
+}
+
+/** The Go compiler, and the sources of etcd's Raft library. */
+const GO: Selection = {
+  packages: ["golang-go", "golang-etcd-server-dev"],
+  dependencies: /^golang-(?:\d|.*protobuf)/,
+}
 
 /** Base libraries that every Debian has, and LLVM, whose JIT compilation takes longer than our PostgreSQL queries. */
 const UNUSED = /^(?:libc6|libgcc-s1|libstdc\+\+6|libperl|libllvm)/
@@ -28,8 +41,8 @@ const CACHE = process.getuid?.() === 0
   ? "/var/cache/touchstone-servers"
   : join(import.meta.dirname, "../../../node_modules/.cache/touchstone-servers")
 
-/** Keyed by the selection of packages. */
-const FOLDER = join(CACHE, createHash("sha256").update([...SERVERS, USED, UNUSED].join()).digest("hex").slice(0, 12))
+const folderOf = ({ dependencies, packages }: Selection): string =>
+  join(CACHE, createHash("sha256").update([...packages, dependencies, UNUSED].join()).digest("hex").slice(0, 12))
 
 /** The servers are unavailable. The message explains how to get them. */
 export class ServersMissing extends Error {
@@ -43,8 +56,8 @@ const apt = (folder: string): ReadonlyArray<string> => [
   `--option=Dir::Cache=${folder}/cache`,
 ]
 
-/** The servers' packages and those that they use, from lines such as `redis-server` and, below it, `  Depends: redis-tools`. */
-const used = (listing: string): ReadonlyArray<string> => {
+/** The selected packages and those that they use, from lines such as `redis-server` and, below it, `  Depends: redis-tools`. */
+const used = (selection: Selection, listing: string): ReadonlyArray<string> => {
   const dependencies = new Map<string, Array<string>>()
   let last: Array<string> = []
   for (const line of listing.split("\n")) {
@@ -52,32 +65,37 @@ const used = (listing: string): ReadonlyArray<string> => {
     if (dependency !== undefined) last.push(dependency)
     else if (/^\S/.test(line)) dependencies.set(line, last = [])
   }
-  const found = new Set(SERVERS)
+  const found = new Set(selection.packages)
   for (const name of found) {
     for (const dependency of dependencies.get(name) ?? []) {
-      if (USED.test(dependency) && !UNUSED.test(dependency)) found.add(dependency)
+      if (selection.dependencies.test(dependency) && !UNUSED.test(dependency)) found.add(dependency)
     }
   }
   return [...found]
 }
 
-const unpack = async (folder: string): Promise<void> => {
+const unpack = async (selection: Selection, folder: string): Promise<void> => {
   const lists = join(folder, "lists")
   await mkdir(join(lists, "state/lists/partial"), { recursive: true })
   await mkdir(join(lists, "cache/archives/partial"), { recursive: true })
   await run("apt-get", [...apt(lists), "update"])
-  const listing = await run("apt-cache", [...apt(lists), "depends", "--recurse", "--important", ...SERVERS], {
-    maxBuffer: 2 ** 26,
-  })
-  await run("apt-get", [...apt(lists), "download", ...used(listing.stdout)], { cwd: lists })
+  const listing = await run(
+    "apt-cache",
+    [...apt(lists), "depends", "--recurse", "--important", ...selection.packages],
+    {
+      maxBuffer: 2 ** 26,
+    },
+  )
+  await run("apt-get", [...apt(lists), "download", ...used(selection, listing.stdout)], { cwd: lists })
   for (const name of await readdir(lists)) {
     if (name.endsWith(".deb")) await run("dpkg-deb", ["--extract", join(lists, name), folder])
   }
   await rm(lists, { recursive: true })
 }
 
-const unpacked = async (): Promise<string> => {
-  if (existsSync(FOLDER)) return FOLDER
+const unpacked = async (selection: Selection): Promise<string> => {
+  const target = folderOf(selection)
+  if (existsSync(target)) return target
   if (spawnSync("apt-get", ["--version"]).status !== 0 || spawnSync("dpkg-deb", ["--version"]).status !== 0) {
     throw new ServersMissing(
       "the conformance tests use servers from Debian's packages, and there is no apt-get here: run them on Debian or Ubuntu, or in a container of these",
@@ -86,19 +104,19 @@ const unpacked = async (): Promise<string> => {
   let folder: string | undefined
   try {
     await mkdir(CACHE, { recursive: true })
-    folder = await mkdtemp(`${FOLDER}-`)
-    await unpack(folder)
+    folder = await mkdtemp(`${target}-`)
+    await unpack(selection, folder)
     await chmod(folder, 0o755)
     // A concurrent process may have unpacked them first.
-    await rename(folder, FOLDER).catch((error: unknown) => {
-      if (!existsSync(FOLDER)) throw error
+    await rename(folder, target).catch((error: unknown) => {
+      if (!existsSync(target)) throw error
     })
-    return FOLDER
+    return target
   } catch (error) {
     const reason = (error as { readonly stderr?: string }).stderr?.trim().split("\n").at(-1) ?? String(error)
     throw new ServersMissing(
       `the packages ${
-        SERVERS.join(", ")
+        selection.packages.join(", ")
       } cannot be unpacked from Debian's: ${reason}. See whether "apt-get update" works here`,
       { cause: error },
     )
@@ -119,7 +137,7 @@ let once: Promise<string> | undefined
 export const program = async (
   path: string,
 ): Promise<{ readonly path: string; readonly env: Readonly<Record<string, string>> }> => {
-  const folder = await (once ??= unpacked())
+  const folder = await (once ??= unpacked(SERVERS))
   const found = globSync(path, { cwd: folder })[0]
   if (found === undefined) {
     throw new ServersMissing(`there is no ${path} in ${folder}: remove that folder, and try again`)
@@ -135,9 +153,24 @@ export const program = async (
   }
 }
 
+/**
+ * Compiles a Go file, which may import etcd's Raft library.
+ *
+ * @throws ServersMissing if the packages are unavailable.
+ */
+export const compileGo = async (source: string, executable: string): Promise<void> => {
+  const folder = await unpacked(GO)
+  const GOROOT = join(folder, globSync("usr/lib/go-*", { cwd: folder })[0])
+  const paths = { GOROOT, GOPATH: join(folder, "usr/share/gocode"), GOCACHE: join(folder, "cache") }
+  await run(join(GOROOT, "bin/go"), ["build", "-o", executable, source], {
+    env: { ...paths, GO111MODULE: "off", CGO_ENABLED: "0" },
+  })
+}
+
 if (import.meta.main) {
   try {
-    if (!existsSync(FOLDER)) console.log(`unpacking ${SERVERS.join(", ")} into ${FOLDER}`)
+    const folder = folderOf(SERVERS)
+    if (!existsSync(folder)) console.log(`unpacking ${SERVERS.packages.join(", ")} into ${folder}`)
     await program("usr/bin/redis-server")
   } catch (error) {
     console.error(error instanceof ServersMissing ? error.message : error)
