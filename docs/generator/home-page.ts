@@ -105,10 +105,11 @@ Here a lock server fails before it has replicated a grant, and <a href="${
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
 ${quoted(guides, "touchstone init", 1)}
-<p>If the table names a ${link("conformance", "conformance kit")} for your problem, start with that. This lock's
-<code>release</code> does not check the owner:</p>
-${quoted(guides, "my-lock.mts", 2)}
-<p>For any other async code, ${
+<p>Import a reference as your ${
+    link("model-based-testing", "oracle")
+  }. This coordinator counts a duplicated vote twice:</p>
+${quoted(guides, "my-commit.mts", 2)}
+<p>A ${link("conformance", "conformance kit")} runs your whole implementation under faults. For any other async code, ${
     link("simulation", "<code>simulate</code>")
   } explores its interleavings and faults. For a history
 that you recorded from a running system, ${link("linearizability", "<code>judge</code>")} checks linearizability.</p>

@@ -1,5 +1,6 @@
 /**
- * The section of a specification page that shows its conformance kit. The example comes from the guide, where it is tested.
+ * The section of a specification page that shows its conformance kit, and the reference as an oracle. The examples come
+ * from the guides and from `oracle-examples.md`, where they are tested.
  *
  * @module
  */
@@ -46,25 +47,38 @@ export interface Kit {
   readonly example: string
 }
 
+/** The first TypeScript block under a heading of a Markdown file, or "". */
+const exampleIn = (file: string, heading: string): string => {
+  const text = readFileSync(file, "utf8").split(/^## /m).find((part) => part.startsWith(`${heading}\n`))
+  return /^```ts.*\n([^]*?)\n```/m.exec(text ?? "")?.[1] ?? ""
+}
+
 /** The kit that checks a subject's problem, if there is one. */
 export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
   const heading = Object.keys(KIT_PAGES).find((heading) => KIT_PAGES[heading].includes(name))
   if (heading === undefined) return undefined
   const guide = GUIDES.find((path) => readFileSync(path, "utf8").includes(`\n## ${heading}\n`)) ?? GUIDES[0]
-  const text = readFileSync(guide, "utf8").split(/^## /m).find((part) => part.startsWith(`${heading}\n`))
-  const [, example = ""] = /^```ts.*\n([^]*?)\n```/m.exec(text ?? "") ?? []
+  const example = exampleIn(guide, heading)
   const [kit] = /\bassert[A-Z]\w+/.exec(example) ?? []
   if (kit === undefined) throw new Error(`No guide has an example of a kit under the heading ${heading}`)
   return { name: kit, guide, anchor: heading.toLowerCase().replaceAll(" ", "-"), example }
 }
 
-/** The section on the kit that checks the subject's problem, if there is one. */
+/** The section on testing an implementation of the subject, if it has a kit or an example of an oracle. */
 export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
   const kit = kitOf(subject)
-  return kit && section(
-    "test",
-    "Test your implementation",
-    `<p><a href="../${guidePath(kit.guide)}#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>`,
-    folded("A complete test", "", codeMarkup(kit.example)),
-  )
+  const oracle = exampleIn("docs/generator/oracle-examples.md", subject.name)
+  const guide = `<p>See <a href="../${
+    guidePath("docs/model-based-testing.md")
+  }#a-reference-as-the-oracle">the guide</a>.</p>`
+  const parts = [
+    ...kit === undefined ? [] : [
+      `<p><a href="../${
+        guidePath(kit.guide)
+      }#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>`,
+      folded("A complete test", "", codeMarkup(kit.example)),
+    ],
+    ...oracle === "" ? [] : [folded("This reference as your oracle", "", codeMarkup(oracle) + guide)],
+  ]
+  return parts.length === 0 ? undefined : section("test", "Test your implementation", ...parts)
 }

@@ -25,8 +25,9 @@ import { writeFailurePage } from "../report/reporters/failure-page.ts"
 import { tracePage } from "../report/reporters/page.ts"
 import { showAction, showValue } from "../report/text/value.ts"
 import { traceLines } from "../report/trace/trace.ts"
+import { defaultDepth } from "./default-depth.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
-import { hasObservations, mismatches, type ObservedState } from "./observation.ts"
+import { hasObservations, mismatches, observable, type ObservedState } from "./observation.ts"
 import type { SystemActions } from "./system-actions.ts"
 
 /**
@@ -75,7 +76,7 @@ export interface ConformanceOptions<
   readonly observe: (system: S) => SystemResult<ObservedState<V>, Q>
   /** The number of walks; 100 by default. */
   readonly walks?: number
-  /** The maximum number of steps per walk; 20 by default. */
+  /** The maximum number of steps per walk; by default 100 for a system of processes, and otherwise 20. */
   readonly depth?: number
   /** The random seed; 0 by default. The walks depend only on the model and the seed. */
   readonly seed?: number
@@ -209,7 +210,7 @@ const drive = Effect.fnUntraced(function*(
     }
     const seen = yield* callSystem(() => observe(created.success), milliseconds)
     if (Result.isFailure(seen)) return different(after, `observe ${seen.failure}`)
-    const lines = yield* runEngine(model, () => [...mismatches(model.variables, state, seen.success)])
+    const lines = yield* runEngine(model, () => [...mismatches(observable(model), state, seen.success)])
     if (lines.length > 0) return different(after, ...lines)
     onSeen(seen.success)
   }
@@ -290,7 +291,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
   options: ConformanceOptions<V, A, S, F, R, Q>,
 ): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
   Effect.gen(function*() {
-    const { depth = 20, replay, seed = 0, unreachable = {}, walks = 100 } = options
+    const { depth = defaultDepth(model), replay, seed = 0, unreachable = {}, walks = 100 } = options
     const guided = yield* runEngine(model, () => {
       validate(model, options)
       return new GuidedWalker({ ...withoutView(model), properties: {} }, Infinity, undefined, true)
@@ -306,7 +307,7 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
       )
       const difference = yield* drive(model, options, trace, (seen) => {
         for (const [name, value] of Object.entries(seen)) {
-          observed.set(name, observed.get(name) === true || hasObservations(model.variables[name], value))
+          observed.set(name, observed.get(name) === true || hasObservations(observable(model)[name], value))
         }
       })
       if (difference !== undefined) {

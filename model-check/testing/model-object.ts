@@ -13,7 +13,7 @@ import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
-import { mismatches, type ObservedState } from "./observation.ts"
+import { mismatches, observable, type ObservedState } from "./observation.ts"
 
 /**
  * An action and its arguments as an operation: `{ _tag: "arrive", who: "a" }`.
@@ -105,7 +105,7 @@ export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObjec
         const after = compiled.step(state, String(expected.event.action), parameters)
         const matches = after !== undefined &&
           (answer === undefined ||
-            mismatches(model.variables, compiled.plain(after), answer.result).next().done === true)
+            mismatches(observable(model), compiled.plain(after), answer.result).next().done === true)
         return matches ? [numberOf(after)] : []
       })
     },

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import { Schema } from "effect"
+import { Record, Schema } from "effect"
+import type { AnyModel } from "../../src/model/model.ts"
 import { invalid } from "../../src/model/validation/definition.ts"
 import { encode, encoder } from "../../src/model/values/encoding.ts"
 import { instancesOf } from "../../src/model/values/instance.ts"
@@ -39,7 +40,14 @@ export type ObservedValue<D> = D extends RecordOf<infer K, infer E> ? { readonly
  *
  * @category Model-based testing
  */
-export type ObservedState<V> = { readonly [name in keyof V]?: ObservedValue<V[name]> }
+export type ObservedState<V> = {
+  readonly [name in keyof V]?:
+    | ObservedValue<V[name]>
+    // In a system, the state of each process may be partial too.
+    | ([name, V] extends ["state", { readonly state: StructOf<infer P>; readonly cutLinks: unknown }]
+      ? { readonly [process in keyof P]?: Partial<ObservedValue<P[process]>> }
+      : never)
+}
 
 type Values = { readonly [name: string]: unknown }
 
@@ -48,6 +56,13 @@ const partsOf = (variable: Variable): Variables | undefined => {
   if (variable.kind === "struct") return variable.fields as Variables
   if (variable.kind !== "record") return undefined
   return Object.fromEntries(variable.keys.map((key: string | number) => [key, variable.of as Variable]))
+}
+
+/** The variables of a model as a test observes them: each field of a process is a variable of its own. */
+export const observable = ({ processes, variables }: AnyModel): Variables => {
+  if (processes === undefined) return variables
+  const byField = ({ fields }: Schema.Struct<any>) => ({ kind: "struct", fields })
+  return { ...variables, state: { kind: "struct", fields: Record.map(variables["state"].fields, byField) } }
 }
 
 /** Whether an observed value has anything to compare. An empty record does not. */

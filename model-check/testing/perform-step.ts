@@ -9,7 +9,7 @@ import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { traceLines } from "../report/trace/trace.ts"
 import { NotAsExpected } from "./not-as-expected.ts"
-import { mismatches, type ObservedState } from "./observation.ts"
+import { mismatches, observable, type ObservedState } from "./observation.ts"
 
 /**
  * The implementation of each action on a system `S`. Each returns the part of the state that it observed, or `{}`.
@@ -36,7 +36,7 @@ export const performStep = async <V extends Variables, A, S>(
 ): Promise<void> => {
   const given = await actions[action as keyof A](system, parameters as A[keyof A])
   const seen = Effect.isEffect(given) ? await Effect.runPromise(given as Effect.Effect<ObservedState<V>>) : given
-  const lines = [...mismatches(model.variables, state, seen)]
+  const lines = [...mismatches(observable(model), state, seen)]
   if (lines.length === 0) return
   throw new NotAsExpected({
     message: [`${model.name}: the system diverges from the model`, ...traceLines(model, trace()), ...lines].join(

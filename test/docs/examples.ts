@@ -59,7 +59,7 @@ const examplesOnPage = (page: string): ReadonlyArray<Example> =>
     .filter((code) => code.startsWith("import "))
     .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
-/** The examples of all doc comments, and of the pages on balancers, fuzzing and state explosion. */
+/** The examples of all doc comments, of the pages on balancers, fuzzing and state explosion, and of the oracles. */
 export const examples: ReadonlyArray<Example> = [
   ...["src", "spec", "model-check"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -68,7 +68,9 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/balancers.md", "docs/fuzzing.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
+  ...["docs/balancers.md", "docs/fuzzing.md", "docs/state-explosion.md", "docs/generator/oracle-examples.md"].flatMap(
+    examplesOnPage,
+  ),
 ]
 
 /** The expected value in the comment after a statement, if any. */
@@ -97,7 +99,7 @@ export const tested = ({ code, name }: Example): string => {
     tests++
     return `expect(${statement.expression.getText()}).toStrictEqual((${value}\n))`
   })
-  if (tests === 0) throw new Error(`${name}: an example without a value`)
+  if (tests === 0 && !code.includes("node:assert")) throw new Error(`${name}: an example without a value`)
   return ["import { expect } from \"vitest\"", ...statements, ""].join("\n")
 }
 

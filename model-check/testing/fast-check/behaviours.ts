@@ -38,7 +38,7 @@ export interface FuzzedBehaviour<S = PlainState> extends Trace<S> {
  * @category Fuzzing
  */
 export interface BehaviourOptions {
-  /** The maximum number of steps. Default: 100 for `behaviours`, 20 for `commands`. */
+  /** The maximum number of steps. Default: 100, but 20 for the `commands` of a model without processes. */
   readonly depth?: number
   /**
    * Whether a behaviour may continue an earlier one from a state that was new. This finds deeper bugs, but a value then
@@ -108,15 +108,25 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
   readonly #walk: (seed: number) => Walk
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
 
-  /** @param stutters - whether steps that change nothing are taken. */
-  constructor(model: AnyModel, options: BehaviourOptions, stutters: boolean) {
+  /**
+   * @param stutters - whether steps that change nothing are taken.
+   * @param walkOf - replaces the fuzzer.
+   */
+  constructor(
+    model: AnyModel,
+    options: BehaviourOptions,
+    stutters: boolean,
+    walkOf?: (walker: Walker, seed: number, depth: number) => Walk,
+  ) {
     super()
     const { depth = 100, guided = false } = options
     validateWalks({ depth })
     this.#model = model
     this.#walkers = new RenewingWalker(model, { stutters })
     const fuzzer = new Fuzzer(model, this.#walkers)
-    this.#walk = (seed) => guided ? fuzzer.guided(seed, depth) : fuzzer.independent(seed, depth)
+    this.#walk = (seed) =>
+      walkOf?.(this.#walkers.next(), seed, depth) ??
+        (guided ? fuzzer.guided(seed, depth) : fuzzer.independent(seed, depth))
     this.#lassosOf = lassoFinders(model)
     this.reachedBy = Object.fromEntries(
       Object.entries(model.properties).flatMap(([name, { sought }]) => sought === "example" ? [[name, 0]] : []),

@@ -7,7 +7,21 @@ import { NotTotal } from "../../model/errors.ts"
 import { abandonIfPromise } from "../../model/user-code.ts"
 import { show } from "../../model/values/show.ts"
 import { watching } from "./discarded-commands.ts"
-import type { AnyProcess, Context, Event, LocalState, MessageContext, Process, Reaction } from "./process.ts"
+import type {
+  AnyProcess,
+  Command,
+  Context,
+  Deferred,
+  Event,
+  Ignored,
+  LocalState,
+  MessageContext,
+  MessageOf,
+  Next,
+  Process,
+  Reaction,
+  Tagged,
+} from "./process.ts"
 import { checkState } from "./reaction-validation.ts"
 
 /** Looks up an own property only, since a name such as `constructor` is inherited by every object. */
@@ -58,13 +72,13 @@ const isReaction = (value: unknown): value is Reaction<LocalState> =>
  *
  * @category Processes
  */
-export const react = <S>(
+export const react = <S, M extends Tagged = Tagged>(
   name: string,
-  process: Process<S, any, any, any, any, any>,
+  process: Process<S, M, any, any, any, any>,
   state: S,
-  event: Event,
+  event: Event | { readonly _tag: "Message"; readonly message: MessageOf<typeof process> },
   context: Context | MessageContext,
-): Reaction<S> => {
+): Next<S, Command<M>> | Ignored | Deferred => {
   const on = handler(process, event)
   if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler" })
   const reaction = watching(() => on(state, context))
@@ -78,5 +92,5 @@ export const react = <S>(
     throw new NotTotal({ process: name, state, event, reason: "it defers, but only messages can be deferred" })
   }
   if (reaction._tag === "Next") checkState(name, process, event, state as LocalState, reaction.state)
-  return reaction as Reaction<S>
+  return reaction as Next<S, Command<M>> | Ignored | Deferred
 }

@@ -1,0 +1,200 @@
+/**
+ * The runs of a system as one of its processes sees them, with the reference's response to each event.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import type { AnyModel } from "../../../src/model/model.ts"
+import type { TraceStep } from "../../../src/model/trace.ts"
+import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { copyOf } from "../../../src/model/values/snapshots.ts"
+import type { Processes, ProcessNamed, SystemDefinition } from "../../../src/system/blueprint.ts"
+import { effectsOf } from "../../../src/system/compile/effects.ts"
+import { unqueued } from "../../../src/system/environment/in-flight.ts"
+import { channelName } from "../../../src/system/environment/network.ts"
+import {
+  type AnyProcess,
+  ignore,
+  type MessageOf,
+  recovered,
+  type ReplyOf,
+  type StateOf,
+  type TimerOf,
+} from "../../../src/system/process/process.ts"
+import { react } from "../../../src/system/process/reaction.ts"
+import { loggedModel } from "../../oracle/traces/logged-model.ts"
+import { BehaviourArbitrary, type BehaviourOptions } from "./behaviours.ts"
+import { roleWalks } from "./role-walk.ts"
+
+/**
+ * What happens to a process. `Start` begins each run, and recurs if a blank process replaces this one. `Restart` is a
+ * crash and the recovery from it: memory and timers are gone, and the disk is intact.
+ *
+ * @category Model-based testing
+ */
+export type RoleEvent<P = AnyProcess> =
+  | { readonly _tag: "Start" }
+  | { readonly _tag: "Message"; readonly from: string; readonly message: MessageOf<P> }
+  | { readonly _tag: "Timer"; readonly timer: TimerOf<P> }
+  | { readonly _tag: "Input"; readonly input: string; readonly args: { readonly [name: string]: unknown } }
+  | { readonly _tag: "Closed"; readonly from: string }
+  | { readonly _tag: "Restart" }
+
+/**
+ * An event of a process, and the reference's response to it.
+ *
+ * @category Model-based testing
+ */
+export interface RoleStep<P = AnyProcess> {
+  readonly event: RoleEvent<P>
+  /** The process's own clock, in ticks; 0 in a system without a clock. */
+  readonly now: number
+  /** The messages of this step, in order. */
+  readonly sends: ReadonlyArray<{ readonly to: string; readonly message: MessageOf<P> }>
+  /** The replies of this step to the process's client, in order. */
+  readonly replies: ReadonlyArray<ReplyOf<P>>
+  /** All timers that are pending afterwards, each with the `now` at which it is due; `null` without a clock. */
+  readonly timers: { readonly [timer in TimerOf<P>]?: number | null }
+  /** The state afterwards. */
+  readonly state: StateOf<P>
+}
+
+type WithKnownName<E> = E extends { readonly name: infer N } ? string extends N ? never : E : never
+
+/** The process of a name. One whose name is any `string`, such as a Paxos acceptor, counts only if no other fits. */
+type Role<L extends Processes, N extends string> = N extends WithKnownName<L[number]>["name"]
+  ? ProcessNamed<ReadonlyArray<WithKnownName<L[number]>>, N>
+  : ProcessNamed<L, N>
+
+type Definition = SystemDefinition<Processes, any, any, any, any>
+
+/** The event that a step of the system is for one process, if any. */
+const eventOf = (
+  { network }: Definition,
+  role: string,
+  { inputs }: AnyProcess,
+  step: TraceStep,
+  before: any,
+): RoleEvent | false => {
+  const { channel, end, envelope, process, timer } = step.parameters as any
+  // To the process, a crash within a step is the whole step, whose output is lost, and then a crash.
+  const action = step.action?.replace(/And(Crash|Stop)$/, "")
+  switch (action) {
+    case undefined:
+      return { _tag: "Start" }
+    case "replace":
+      return process === role && { _tag: "Start" }
+    case "restart":
+      return process === role && { _tag: "Restart" }
+    case "timeout":
+      return timer.process === role && { _tag: "Timer", timer: timer.timer }
+    case "closed":
+      return end.from === role && { _tag: "Closed", from: end.to }
+    case "deliver":
+    case "redeliver": {
+      const { from, message, to } = envelope ?? unqueued(network, channel, before.channels[channelName(channel)][0])
+      return to === role && { _tag: "Message", from, message }
+    }
+    default: {
+      const input = [step.action!, action].filter((name) => name.startsWith(`${role}.`))
+        .map((name) => name.slice(role.length + 1)).find((name) => Object.hasOwn(inputs, name))
+      return input !== undefined && { _tag: "Input", input, args: step.parameters }
+    }
+  }
+}
+
+const copied = <A>(value: A): A => typeof value === "object" && value !== null ? copyOf(value, copied) as A : value
+
+/** Projects a behaviour on one process. */
+const projected = (definition: Definition, role: string, trace: ReadonlyArray<TraceStep<any>>): Array<RoleStep> => {
+  const { clock } = definition
+  const processes = new Map(definition.processes.map(({ name, process }) => [name, process]))
+  const process = processes.get(role)!
+  const timers = new Map<string, number | null>()
+  const steps: Array<RoleStep> = []
+  let now = 0
+  // The model's copy may have its keys in another order, on which the order of the sends can depend.
+  let { state } = process.start
+  const isDue = (timer: string) => (timers.get(timer) ?? Infinity) <= now
+  for (const [at, step] of trace.entries()) {
+    // Without a horizon the state has only relative times, so the ticks are counted here.
+    if (clock?.horizon !== undefined) now = step.state.clock + step.state.offset[role]
+    else if (step.action === "tick") now += (step.parameters as any).by?.[role] ?? clock.rate?.min ?? 1
+    const event = eventOf(definition, role, process, step, trace[at - 1]?.state)
+    if (event === false) continue
+    if (event._tag === "Start" || event._tag === "Restart") timers.clear()
+    if (event._tag === "Restart") state = recovered(process, state)
+    const reaction = event._tag === "Start"
+      ? process.start
+      : event._tag === "Closed" && process.closed === undefined
+      ? ignore
+      : react(role, process, state, event, { now, isDue, ..."from" in event && { from: event.from } })
+    if (reaction._tag === "Next") state = reaction.state
+    const effects = effectsOf(processes, role, reaction._tag === "Next" ? reaction.commands : [])
+    if (event._tag === "Timer") timers.delete(event.timer)
+    for (const [timer, after] of effects.timers) {
+      if (after === null) timers.delete(timer)
+      else timers.set(timer, clock === undefined ? null : now + after)
+    }
+    // A copy, so that the code under test cannot change the model's values.
+    steps.push(copied({
+      event,
+      now,
+      sends: effects.sent.map(({ message, to }) => ({ to, message })),
+      replies: effects.replies.map(({ value }) => value),
+      timers: Object.fromEntries(timers),
+      state,
+    }))
+  }
+  return steps
+}
+
+/** Keeps the disk of the process intact, since no event could tell another implementation which writes it has lost. */
+const withIntactDisk = (model: AnyModel, role: string): AnyModel => {
+  const lose = model.actions["loseUnforced"]
+  if (lose === undefined) return model
+  const run: typeof lose.run = (s, args) => args.write.process !== role && lose.run(s, args)
+  return { ...model, actions: { ...model.actions, loseUnforced: { ...lose, run } } }
+}
+
+const textOf = (steps: ReadonlyArray<RoleStep>): string =>
+  steps.map(({ event, now }) => `\n  ${now === 0 ? "" : `at ${now}: `}${JSON.stringify(event)}`).join("") + "\n"
+
+/**
+ * Generates the runs of a system as the process `role` sees them. Feed each event to your implementation of that role,
+ * and compare its response with the step's. A run has the messages that the reference ignores, but no input that it
+ * rejects, and no message while it defers that message. It shrinks to another run of the system.
+ *
+ * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default.
+ * @throws a ModelError if the system has no such process, or an option is invalid.
+ *
+ * @example
+ * ```ts
+ * import * as fc from "fast-check"
+ * import { unordered } from "touchstone"
+ * import { stepsOf } from "touchstone/fast-check"
+ * import { optimisticLock } from "touchstone/lock"
+ *
+ * const reference = optimisticLock({ updates: [1], maxAttempts: 1, network: unordered() })
+ * const [steps] = fc.sample(stepsOf(reference, "c1"), 1)
+ * steps[0].sends // => [{ to: "store", message: { _tag: "Read" } }]
+ * ```
+ *
+ * @category Model-based testing
+ */
+export const stepsOf = <const L extends Processes, N extends L[number]["name"]>(
+  system: { readonly definition: SystemDefinition<L, any, any, any, any>; readonly model: () => AnyModel },
+  role: N,
+  options: Pick<BehaviourOptions, "depth"> = {},
+): fc.Arbitrary<ReadonlyArray<RoleStep<Role<L, N>>>> => {
+  const { definition } = system
+  if (definition === undefined) throw invalid("stepsOf(…) takes a system, not its model")
+  const names = definition.processes.map(({ name }) => name)
+  if (!names.includes(role)) throw invalid(`there is no process ${role}; expected one of: ${names.join(", ")}`)
+  withKnownKeys("the options of stepsOf(…)", options, ["depth"])
+  const model = withIntactDisk(loggedModel(system.model()).model, role)
+  return new BehaviourArbitrary(model, options, true, roleWalks(model, role)).map(({ steps: trace }) => {
+    const steps = projected(definition, role, trace)
+    return Object.defineProperty(steps, fc.toStringMethod, { value: () => textOf(steps) }) as never
+  })
+}

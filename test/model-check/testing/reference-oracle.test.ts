@@ -1,0 +1,107 @@
+import { Schema } from "effect"
+import * as fc from "fast-check"
+import { describe, expect, expectTypeOf, it } from "vitest"
+import { stepsOf } from "../../../model-check/testing/fast-check/index.ts"
+import { assertConforms } from "../../../model-check/testing/testing.ts"
+import { twoPhaseCommit } from "../../../src/commit/index.ts"
+import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
+import { machine, named, names, react, system, unordered } from "../../../src/index.ts"
+import { optimisticLock, optimisticStore } from "../../../src/lock/index.ts"
+import { reaching } from "../../support/reaching.ts"
+import { replay } from "../../support/replay.ts"
+
+const proposals = [{ value: "x", rounds: 1 }, { value: "y", rounds: 1 }]
+const paxos = singleDecreePaxos({ proposals, quorums: majority(names("a", 5)), network: unordered() })
+
+describe("stepsOf", () => {
+  const commit = twoPhaseCommit({
+    participants: 2,
+    maxDecisionRequests: 1,
+    network: unordered({ duplication: "unbounded" }),
+  })
+
+  it("has the duplicates that the reference ignores, and shrinks to them", () => {
+    const votesOnce = fc.property(
+      stepsOf(commit, "coordinator"),
+      (steps) =>
+        steps.filter(({ event }) => event._tag === "Message" && event.from === "p1" && event.message._tag === "Yes")
+          .length < 2,
+    )
+    const [steps] = fc.check(votesOnce, { seed: replay.seed, numRuns: 1_000 }).counterexample!
+    const vote = `{"_tag":"Message","from":"p1","message":{"_tag":"Yes"}}`
+    expect(fc.stringify(steps)).toBe(`\n  {"_tag":"Start"}\n  ${vote}\n  ${vote}\n`)
+    expect(steps[2]).toEqual({ ...steps[1], sends: [], timers: { p2: null } })
+  })
+
+  it.each([{}, { horizon: 9 }])("fires a timer at its due time, with the clock %o", (clock) => {
+    const { next, process, setTimer } = machine({ messages: Schema.Never, timers: ["beat"] })
+    const beat = () => next({}, setTimer("beat", 2))
+    const processes = [named("p", process({ initial: {}, start: beat, timers: { beat } }))]
+    const seen = { twice: 0 }
+    const runs = stepsOf(system({ name: "heart", processes, network: unordered(), clock }), "p", { depth: 9 })
+    fc.assert(
+      fc.property(runs, (steps) => {
+        seen.twice += Number(steps.length > 2)
+        expect(steps.map(({ now, timers }) => [now, timers.beat])).toEqual(steps.map((_, at) => [2 * at, 2 * at + 2]))
+      }),
+      reaching(5, { twice: 1 }, () => seen),
+    )
+  })
+
+  it("types the state by role, and gives each run its own copy", () => {
+    const runs = stepsOf(paxos, "p1", { depth: 1 })
+    const [[{ state }]] = fc.sample(runs, 1)
+    expectTypeOf(state).toHaveProperty("highest")
+    Object.assign(state, { highest: 99 })
+    expect(fc.sample(runs, 1)[0][0].state).not.toEqual(state)
+  })
+
+  it("rejects a model, an unknown role and an unknown option", () => {
+    expect(() => stepsOf(commit.model() as never, "p1")).toThrow("takes a system, not its model")
+    expect(() => stepsOf(commit, "p3")).toThrow("there is no process p3; expected one of: coordinator, p1, p2")
+    expect(() => stepsOf(commit, "p1", { guided: true } as never)).toThrow("guided")
+  })
+})
+
+describe("assertConforms on a system", () => {
+  it("compares only the observed fields of a process", async () => {
+    const observing = (observed: (version: number) => { version?: number }) =>
+      assertConforms(optimisticLock({ updates: [1], maxAttempts: 1, network: unordered() }).model(), {
+        system: () => ({ version: 0 }),
+        actions: {
+          deliver: (store, { envelope }) => store.version += Number(envelope.message._tag === "CompareAndSet"),
+        },
+        observe: ({ version }) => ({ state: { store: observed(version) } }),
+        walks: 1,
+      })
+    await expect(observing((version) => ({ version }))).resolves.toMatchObject({ steps: 4 })
+    await expect(observing(() => ({ version: 0 }))).rejects.toThrow("state.store.version is 0, expected 1")
+    await expect(observing(() => ({ versoin: 0 } as never))).rejects.toThrow("state.store.versoin, which the model")
+    await expect(observing(() => ({}))).rejects.toThrow("never any of its keys")
+  })
+
+  it("walks deep enough by default for two ballots to end", async () => {
+    const model = paxos.model()
+    const actions = Object.fromEntries(Object.keys(model.actions).map((name) => [name, () => {}]))
+    const unreachable = { timeout: "each proposer has one round" }
+    const { steps } = await assertConforms(model, {
+      system: () => 0,
+      actions,
+      observe: () => ({}),
+      walks: 1,
+      unreachable,
+    })
+    expect(steps).toBeGreaterThanOrEqual(30)
+  })
+})
+
+it("react takes and returns the messages of its process", () => {
+  const store = optimisticStore("version")
+  const { state } = store.start
+  const reaction = react("store", store, state, {
+    _tag: "Message",
+    message: { _tag: "CompareAndSet", attempt: 3, read: state, value: 1 },
+  }, { now: 0, from: "c1" })
+  const [sent] = reaction._tag === "Next" ? reaction.commands : []
+  expect(sent._tag === "Send" && sent.message._tag === "Written" && sent.message.attempt).toBe(3)
+})

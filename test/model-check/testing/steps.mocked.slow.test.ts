@@ -1,0 +1,129 @@
+/**
+ * `stepsOf` on the protocols of the README's table: each role passes against itself, and the seeded bugs of its suite fail.
+ *
+ * No run can show `unasked-vote`, which needs an input that the reference rejects, or `waiting-blocks-channel`, which
+ * defers where the reference ignores. Depending on the seed, 100 runs can also miss `lower-vote-taken`, `stale-timer`,
+ * `late-extension`, `told-twice`, `late-answer-counts`, `second-thoughts` and `never-stops`.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { isDeepStrictEqual } from "node:util"
+import { expect, it, vi } from "vitest"
+import type { Suite } from "../../../model-check/suite-definition/suite.ts"
+import { suites } from "../../../model-check/suites/index.ts"
+import { type RoleStep, stepsOf } from "../../../model-check/testing/fast-check/index.ts"
+import type { Processes } from "../../../src/system/blueprint.ts"
+import { system } from "../../../src/system/system.ts"
+import { PLANS } from "../../fuzz/references.ts"
+import { naiveProcess } from "../../support/naive-process.ts"
+import { all, models, replay } from "../../support/replay.ts"
+
+vi.hoisted(() => vi.resetModules())
+// A row exposes only its model, so its systems are recorded as it builds them.
+vi.mock("../../../src/system/system.ts", { spy: true })
+
+type Row = Suite["configurations"][number]
+type System = ReturnType<typeof system>
+
+const PROTOCOLS = suites.filter(({ name }) => name in PLANS && !name.startsWith("balance/"))
+
+/** The bugs that are seeded through an option: the row with the correct system, and the affected processes. */
+const TWINS: Record<string, readonly [row: string, roles: RegExp]> = {
+  ...Object.fromEntries(
+    [
+      "disjoint-quorums",
+      "promise-missing",
+      "vote-missing",
+      "vote-assumed",
+      "proposal-unsafe",
+      "all-awaited",
+      "value-invented",
+    ]
+      .map((bug) => [`sabotage-${bug}`, ["majority", /^p\d/]]),
+  ),
+  "sabotage-silent-refusal": ["majority", /^a\d/],
+  "sabotage-extends-once": ["extension-lost-1", /^c\d/],
+  "not-fenced": ["isolated-primary-waits", /^s\d/],
+  "sabotage-deaf-primary-stays": ["deaf-replica", /^s\d/],
+  "sabotage-deaf-replica-promoted": ["deaf-replica-of-two", /^s\d/],
+  "sabotage-deaf-joiner-stays": ["deaf-joiner", /^s\d/],
+  "sabotage-keys-not-scoped": ["keys-per-client", /^service/],
+  "sabotage-ids-reused": ["caller-restarts", /^c\d/],
+}
+
+const systemsOf = (row: Row, constants = row.constants): Array<System> => {
+  vi.mocked(system).mockClear()
+  row.model(constants)
+  return vi.mocked(system).mock.results.map(({ value }) => value)
+}
+
+/** The correct system of a row, and the processes that have its bug: none if the row needs an entry in `TWINS`. */
+const pairOf = ({ configurations }: Suite, row: Row): readonly [System, Processes] => {
+  const [twinName, roles] = TWINS[row.name] ?? []
+  const twin = configurations.find(({ name }) => name === twinName)
+  const own = systemsOf(row)
+  const seeded = own.findLastIndex(({ definition }) => definition.name.endsWith(", sabotaged"))
+  const { processes } = own.at(seeded)!.definition
+  if (twin) return [systemsOf(twin, row.constants).at(-1)!, processes.filter(({ name }) => roles.test(name))]
+  const correct = own.at(seeded - 1) ?? own[0]
+  return [correct, processes.filter(({ process }, at) => process !== correct.definition.processes[at].process)]
+}
+
+const bugsOf = (suite: Suite) => suite.configurations.filter(({ name }) => name.startsWith("sabotage") || name in TWINS)
+
+/** The most visible way in which a process differs from a run. */
+const differenceOf = ({ definition }: System, { name, process }: Processes[number], steps: ReadonlyArray<RoleStep>) => {
+  const respond = naiveProcess(name, process, definition.clock !== undefined)
+  let difference: "internal" | undefined
+  for (const step of steps) {
+    const { replies, sends, state, timers } = respond(step)
+    if (!isDeepStrictEqual([sends, replies], [step.sends, step.replies])) return "output"
+    if (!isDeepStrictEqual([timers, state], [step.timers, step.state])) difference = "internal"
+  }
+  return difference
+}
+
+it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", (suite) => {
+  const faulty = suite.configurations.find(({ name }) => name === PLANS[suite.name].configuration)!
+  const references = [...all ? systemsOf(faulty).slice(-1) : [], ...bugsOf(suite).map((row) => pairOf(suite, row)[0])]
+  const tested = new Set<string>()
+  for (const reference of references) {
+    const { clock, name, network, processes } = reference.definition
+    for (const role of processes) {
+      const kind = JSON.stringify([name, role.name.replace(/\d+$/, ""), clock, network.order])
+      if (tested.has(kind)) continue
+      tested.add(kind)
+      const property = fc.property(stepsOf(reference, role.name), (steps) => {
+        const vector = JSON.parse(JSON.stringify(steps))
+        expect(isDeepStrictEqual(vector, steps)).toBe(true)
+        expect(differenceOf(reference, role, vector)).toBeUndefined()
+      })
+      fc.assert(property, { numRuns: models(8), ...replay })
+    }
+  }
+})
+
+it("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", () => {
+  const bugs = PROTOCOLS.flatMap((suite) =>
+    bugsOf(suite).map((row) => {
+      const [reference, broken] = pairOf(suite, row)
+      const found = new Set<string | undefined>()
+      for (const role of broken) {
+        if (found.has("output")) break
+        const agrees = (steps: ReadonlyArray<RoleStep>) =>
+          !found.add(differenceOf(reference, role, steps)).has("output")
+        fc.check(fc.property(stepsOf(reference, role.name), agrees), { seed: replay.seed, endOnFailure: true })
+      }
+      return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
+    })
+  )
+  const byOutput = bugs.filter(({ found }) => !found.has("output"))
+  const bySteps = byOutput.filter(({ found }) => !found.has("internal"))
+  expect(bugs.length).toBeGreaterThan(100)
+  for (const [misses, share] of [[bySteps, 0.1], [byOutput, 0.25]] as const) {
+    expect(misses.length, `missed: ${misses.map(({ name }) => name).join(", ")}`).toBeLessThanOrEqual(
+      share * bugs.length,
+    )
+  }
+})
