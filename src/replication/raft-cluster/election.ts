@@ -10,6 +10,7 @@ import { checkQuorum } from "./check-quorum.ts"
 import { isMajority, mayBeMember, peersOf } from "./members.ts"
 import { checkLearner } from "./membership.ts"
 import type { Settings } from "./options.ts"
+import { replaceable } from "./replaceable.ts"
 import { becomeLeader } from "./replication.ts"
 import { including, lastIndex, server, type State, type Step, termAt, withField } from "./state.ts"
 import { resetElectionTimer, stepDown } from "./timers.ts"
@@ -30,9 +31,60 @@ const isUpToDate = ({ lastLogIndex, lastLogTerm }: Position, voter: State): bool
   return lastLogTerm > own.lastLogTerm || (lastLogTerm === own.lastLogTerm && lastLogIndex >= own.lastLogIndex)
 }
 
+/**
+ * A server with a current leader ignores vote requests, and their terms too. Otherwise a removed server, which gets
+ * no heartbeats, could depose every leader; and a new leader could write while the old one serves lease reads.
+ */
+export const ignoresCandidates = replaceable(
+  "ignoresCandidates",
+  (_: Settings, { isLoyal, role }: State): boolean => isLoyal || role._tag === "Leader",
+)
+
+/** A message of its leader makes a follower ignore candidates, until its election timer fires. */
+export const becomeLoyal = replaceable(
+  "becomeLoyal",
+  (_: Settings, state: State): State => ({ ...state, isLoyal: true }),
+)
+
+/** Starts the next term: the server votes for itself, and requests the votes of the other members. */
+export const campaign = (settings: Settings, state: State): Step => {
+  const { self } = settings
+  const term = state.currentTerm + 1
+  return andThen(
+    next(
+      { ...state, currentTerm: term, votedFor: self, role: { _tag: "Candidate", votes: [self] } },
+      broadcast(peersOf(state, self), { _tag: "RequestVote", term, ...positionOf(state) }),
+    ),
+    (state) => resetElectionTimer(settings, state),
+    (state) => tally(settings, state),
+  )
+}
+
+/** The term stays, so a server that cannot win does not depose the leader when it is reachable again. */
+export const preCampaign = replaceable("preCampaign", (settings: Settings, state: State): Step => {
+  const { self } = settings
+  return andThen(
+    next(
+      { ...state, role: { _tag: "PreCandidate", votes: [self] } },
+      broadcast(peersOf(state, self), { _tag: "RequestPreVote", term: state.currentTerm, ...positionOf(state) }),
+    ),
+    (state) => resetElectionTimer(settings, state),
+    (state) => tally(settings, state),
+  )
+})
+
+/** With a majority, a pre-candidate becomes a candidate, and a candidate the leader. */
+const tally = (settings: Settings, state: State): Step => {
+  const { role } = state
+  if (!("votes" in role) || !isMajority(state, role.votes)) return next(state)
+  return role._tag === "PreCandidate"
+    ? campaign(settings, state)
+    : andThen(next(state, cancelTimer("election")), (state) => becomeLeader(settings, state))
+}
+
 /** The rules for terms, which apply before any other rule, and the rules for elections. */
 export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof server>> => {
-  const { lastTerm, leaderHints, lease, preVote, self, stickyLeader } = settings
+  const { lastTerm, leaderHints, lease, self } = settings
   const wait = (state: State) => resetElectionTimer(settings, state)
 
   /** If `term > currentTerm`, adopt it, clear `votedFor`, and become a follower. */
@@ -40,18 +92,13 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
     term <= state.currentTerm ? ignore : stepDown(settings, { ...state, currentTerm: term, votedFor: null })
 
   /**
-   * A server with a current leader ignores vote requests, and their terms too. Otherwise a removed server, which gets
-   * no heartbeats, could depose every leader; and a new leader could write while the old one serves lease reads.
-   */
-  const ignoresCandidates = ({ isLoyal, role }: State): boolean => isLoyal || (stickyLeader && role._tag === "Leader")
-
-  /**
    * If `term > currentTerm`, adopt it, clear `votedFor`, and become a follower.
    *
    * @extension stickiness - As the leader, or while `isLoyal`, ignore the request and its `term`.
    * @extension leases - While `isLoyal`, ignore the request and its `term`.
    */
-  const seeCandidate = (state: State, message: Termed) => ignoresCandidates(state) ? ignore : seeTerm(state, message)
+  const seeCandidate = (state: State, message: Termed) =>
+    ignoresCandidates(settings, state) ? ignore : seeTerm(state, message)
 
   /**
    * If `term` is current, become a follower, and restart the election timer.
@@ -62,7 +109,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
     // A deposed leader must not postpone an election.
     if (term < state.currentTerm) return ignore
     const role = state.role._tag === "Follower" ? state.role : { _tag: "Follower" } as const
-    return wait({ ...state, role: leaderHints ? { ...role, leader } : role, isLoyal: state.isLoyal || stickyLeader })
+    return wait(becomeLoyal(settings, { ...state, role: leaderHints ? { ...role, leader } : role }))
   }
 
   /**
@@ -70,39 +117,6 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
    * (figure 4.6). `isMajority` does not count its own vote.
    */
   const mayCampaign = (state: State): boolean => state.currentTerm < lastTerm && mayBeMember(state, self)
-
-  /** Starts the next term: the server votes for itself, and requests the votes of the other members. */
-  const campaign = (state: State): Step => {
-    const term = state.currentTerm + 1
-    return andThen(
-      next(
-        { ...state, currentTerm: term, votedFor: self, role: { _tag: "Candidate", votes: [self] } },
-        broadcast(peersOf(state, self), { _tag: "RequestVote", term, ...positionOf(state) }),
-      ),
-      wait,
-      tally,
-    )
-  }
-
-  /** The term stays, so a server that cannot win does not depose the leader when it is reachable again. */
-  const preCampaign = (state: State): Step =>
-    andThen(
-      next(
-        { ...state, role: { _tag: "PreCandidate", votes: [self] } },
-        broadcast(peersOf(state, self), { _tag: "RequestPreVote", term: state.currentTerm, ...positionOf(state) }),
-      ),
-      wait,
-      tally,
-    )
-
-  /** With a majority, a pre-candidate becomes a candidate, and a candidate the leader. */
-  const tally = (state: State): Step => {
-    const { role } = state
-    if (!("votes" in role) || !isMajority(state, role.votes)) return next(state)
-    return role._tag === "PreCandidate"
-      ? campaign(state)
-      : andThen(next(state, cancelTimer("election")), (state) => becomeLeader(settings, state))
-  }
 
   const count = (phase: "PreCandidate" | "Candidate") =>
   (
@@ -113,7 +127,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
     const { currentTerm, role } = state
     // A vote counts only in its own phase and term, and once.
     if (role._tag !== phase || term !== currentTerm || !voteGranted || role.votes.includes(voter)) return ignore
-    return tally({ ...state, role: { ...role, votes: including(role.votes, voter) } })
+    return tally(settings, { ...state, role: { ...role, votes: including(role.votes, voter) } })
   }
 
   return [
@@ -147,7 +161,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         RequestVote: (state, message, { from: candidate }) => {
           const { currentTerm, role, votedFor } = state
           const vote = (voteGranted: boolean) => send(candidate, { _tag: "Vote", term: currentTerm, voteGranted })
-          if (ignoresCandidates(state)) return ignore
+          if (ignoresCandidates(settings, state)) return ignore
           // The rejection tells the candidate the current term.
           if (message.term < currentTerm) return next(state, vote(false))
           // One vote per term gives at most one leader per term. A rejection would tell the candidate nothing.
@@ -171,7 +185,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
         RequestPreVote: (state, message, { from: candidate }) => {
           const { currentTerm: term } = state
           const vote = (voteGranted: boolean) => next(state, send(candidate, { _tag: "PreVote", term, voteGranted }))
-          if (ignoresCandidates(state)) return ignore
+          if (ignoresCandidates(settings, state)) return ignore
           // Without this rejection, a server with the best log but an old term could never start an election.
           if (message.term < term) return vote(false)
           // The server has not voted in the next term, and a pre-vote is neither recorded nor exclusive.
@@ -212,7 +226,7 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
           const role = given.role._tag === "Follower" ? withField(given.role, "leader", undefined) : given.role
           const state = { ...given, role, isLoyal: false }
           if (!mayCampaign(state)) return wait(state)
-          return preVote ? preCampaign(state) : campaign(state)
+          return preCampaign(settings, state)
         },
       },
     },

@@ -13,10 +13,8 @@
  * so the leader probes first. On a FIFO link, the response to the probe follows all those rejections, and the data is
  * resent once (go-back-N).
  *
- * With `pipelining` (dissertation, 10.2.2), the window is `batchesInFlight` batches. When it is full, new entries
+ * Batches are pipelined (dissertation, 10.2.2), in a window of `batchesInFlight`. When it is full, new entries
  * accumulate and leave together, so a slow or failed follower does not slow down writes.
- *
- * Without `pipelining` and `emptyHeartbeats`, every message comes from `sendFromNextIndex`, as in figure 2 of the paper.
  *
  * @module
  */
@@ -26,85 +24,76 @@ import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
 import { batchAfter, chunkFor, snapshotFor } from "./payload.ts"
 import { isLagging, needsSnapshot, type Progress, progressOf, withProgress } from "./progress.ts"
+import { replaceable } from "./replaceable.ts"
 import { outgoingSnapshot } from "./retention.ts"
 import { lastIndex, server, type State, type Step } from "./state.ts"
 
 const { next, send, setTimer } = server
 
-/** Without `emptyHeartbeats`, the snapshot data in a heartbeat: enough to resume a transfer after a loss. */
-const HEARTBEAT_CHUNK = 1_024
-
 /** A removed server may be wiped and added again. Its acknowledgement of a later entry would then count wrongly. */
-const isRemoved = ({ resetsMatchIndex, self }: Settings, state: State, { follower }: Progress): boolean =>
-  resetsMatchIndex && !followersOf(state, self).includes(follower)
+export const isRemoved = replaceable(
+  "isRemoved",
+  ({ self }: Settings, state: State, { follower }: Progress): boolean => !followersOf(state, self).includes(follower),
+)
 
 /** The index of the last entry that a follower has been sent. */
-const lastSent = ({ inFlight, nextIndex }: Progress): number => inFlight.at(-1) ?? nextIndex - 1
+export const lastSent = ({ inFlight, nextIndex }: Progress): number => inFlight.at(-1) ?? nextIndex - 1
 
 /** Enters `probe`, and asks whether the follower has the entry before `nextIndex`, or else the snapshot's last one. */
-export const sendProbe = (settings: Settings, state: State, progress: Progress): Step => {
+export const sendProbe = replaceable("sendProbe", (settings: Settings, state: State, progress: Progress): Step => {
   const { follower, nextIndex } = progress
   const index = needsSnapshot(state, nextIndex) ? outgoingSnapshot(state).lastIncludedIndex : nextIndex - 1
   return next(
     withProgress(state, { ...progress, mode: "probe", inFlight: [], isBehind: true }),
     isRemoved(settings, state, progress) ? [] : [send(follower, batchAfter(settings, state, index, 0))],
   )
-}
+})
 
 /** Enters `snapshot`, and sends the snapshot or its next chunk. */
-const sendSnapshot = (settings: Settings, state: State, progress: Progress, maxChunk: number): Step => {
-  const { batchEntries, emptyHeartbeats, pipelining } = settings
-  const message = snapshotFor(settings, state, progress, maxChunk)
-  // Under the rules of figure 2, a small snapshot is resent with each new entry, like a short run of entries.
-  const isBehind = emptyHeartbeats || pipelining || message._tag === "SnapshotChunk" ||
-    lastIndex(state) >= progress.nextIndex + batchEntries
-  return next(
-    withProgress(state, { ...progress, mode: isBehind ? "snapshot" : "replicate", inFlight: [], isBehind }),
-    send(progress.follower, message),
-  )
-}
+export const sendSnapshot = replaceable(
+  "sendSnapshot",
+  (settings: Settings, state: State, progress: Progress): Step => {
+    const after = withProgress(state, { ...progress, mode: "snapshot", inFlight: [], isBehind: true })
+    return next(after, send(progress.follower, snapshotFor(settings, state, progress)))
+  },
+)
 
 /** Enters `replicate` with one batch from `nextIndex` on. The window opens when the follower acknowledges it. */
-const sendFirstBatch = (settings: Settings, state: State, progress: Progress): Step => {
-  const batch = batchAfter(settings, state, progress.nextIndex - 1)
-  const last = batch.prevLogIndex + batch.entries.length
-  // A batch that each heartbeat resends needs no record.
-  const inFlight = settings.emptyHeartbeats ? [last] : []
-  return next(
-    withProgress(state, { ...progress, mode: "replicate", inFlight, isBehind: last < lastIndex(state) }),
-    send(progress.follower, batch),
-  )
-}
+export const sendFirstBatch = replaceable(
+  "sendFirstBatch",
+  (settings: Settings, state: State, progress: Progress): Step => {
+    const batch = batchAfter(settings, state, progress.nextIndex - 1)
+    const last = batch.prevLogIndex + batch.entries.length
+    return next(
+      withProgress(state, { ...progress, mode: "replicate", inFlight: [last], isBehind: last < lastIndex(state) }),
+      send(progress.follower, batch),
+    )
+  },
+)
 
 /** Sends one message with the log from `nextIndex` on, and forgets any others in flight. */
-export const sendFromNextIndex = (
-  settings: Settings,
-  state: State,
-  progress: Progress,
-  maxChunk: number = Infinity,
-): Step => {
+export const sendFromNextIndex = (settings: Settings, state: State, progress: Progress): Step => {
   if (isRemoved(settings, state, progress)) return next(withProgress(state, progress))
   return needsSnapshot(state, progress.nextIndex)
-    ? sendSnapshot(settings, state, progress, maxChunk)
+    ? sendSnapshot(settings, state, progress)
     : sendFirstBatch(settings, state, progress)
 }
 
 /** Starts again at `nextIndex` after a rejection. The mode `snapshot` ignores further rejections, so it needs no probe. */
 export const retry = (settings: Settings, state: State, progress: Progress): Step =>
-  settings.emptyHeartbeats && !needsSnapshot(state, progress.nextIndex)
-    ? sendProbe(settings, state, progress)
-    : sendFromNextIndex(settings, state, progress)
+  needsSnapshot(state, progress.nextIndex)
+    ? sendFromNextIndex(settings, state, progress)
+    : sendProbe(settings, state, progress)
 
 /** Enters `replicate`, and sends the unsent entries until the window is full. */
-const fillWindow = (settings: Settings, state: State, progress: Progress): Step => {
-  const { batchesInFlight, emptyHeartbeats, pipelining } = settings
+export const fillWindow = replaceable("fillWindow", (settings: Settings, state: State, progress: Progress): Step => {
+  const { batchesInFlight } = settings
   if (isRemoved(settings, state, progress)) return next(state)
-  let inFlight = pipelining ? progress.inFlight.filter((index) => index >= progress.nextIndex) : []
+  let inFlight = progress.inFlight.filter((index) => index >= progress.nextIndex)
   let last = lastSent({ ...progress, inFlight })
   const isDiscarded = inFlight.length < batchesInFlight && needsSnapshot(state, last + 1)
   // Only a rejection starts a transfer, or the acknowledgement of each batch in flight would start another.
-  if (isDiscarded && emptyHeartbeats) return sendProbe(settings, state, progress)
-  if (isDiscarded || !pipelining) return sendFromNextIndex(settings, state, progress)
+  if (isDiscarded) return sendProbe(settings, state, progress)
 
   const commands: Array<Step["commands"][number]> = []
   while (last < lastIndex(state) && inFlight.length < batchesInFlight) {
@@ -115,7 +104,7 @@ const fillWindow = (settings: Settings, state: State, progress: Progress): Step 
   }
   const isBehind = last < lastIndex(state)
   return next(withProgress(state, { ...progress, mode: "replicate", inFlight, isBehind }), commands)
-}
+})
 
 /** A follower has acknowledged entries or a snapshot, which makes room for more. */
 export const sendMore = (settings: Settings, state: State, follower: string): Step => {
@@ -125,30 +114,24 @@ export const sendMore = (settings: Settings, state: State, follower: string): St
 }
 
 /** Sends an empty message after the data in flight. The follower rejects it if that data was lost. */
-const sendEmptyHeartbeat = (settings: Settings, state: State, progress: Progress): Step => {
-  const { follower, isBehind, mode, nextIndex } = progress
-  if (mode === "snapshot") return next(state, send(follower, chunkFor(settings, state, progress, 0)))
-  const last = lastSent(progress)
-  // A server that was removed and added again may have unsent entries, and no batch whose response would release them.
-  const isStalled = isBehind && last < nextIndex
-  return mode === "probe" || isStalled || needsSnapshot(state, last + 1)
-    ? sendProbe(settings, state, progress)
-    : next(state, send(follower, batchAfter(settings, state, last, 0)))
-}
-
-/** Without `emptyHeartbeats`, a heartbeat resends the unacknowledged data, unless that is a whole pipeline. */
-const sendRepeatingHeartbeat = (settings: Settings, state: State, progress: Progress): Step => {
-  const last = lastSent(progress)
-  return isLagging(progress) && progress.inFlight.length > 0 && !needsSnapshot(state, last + 1)
-    ? next(state, send(progress.follower, batchAfter(settings, state, last, 0)))
-    : sendFromNextIndex(settings, state, progress, settings.pipelining ? HEARTBEAT_CHUNK : Infinity)
-}
+export const sendHeartbeat = replaceable(
+  "sendHeartbeat",
+  (settings: Settings, state: State, progress: Progress): Step => {
+    const { follower, isBehind, mode, nextIndex } = progress
+    if (mode === "snapshot") return next(state, send(follower, chunkFor(settings, state, progress, 0)))
+    const last = lastSent(progress)
+    // A server that was removed and added again may have unsent entries, and no batch whose response would release them.
+    const isStalled = isBehind && last < nextIndex
+    return mode === "probe" || isStalled || needsSnapshot(state, last + 1)
+      ? sendProbe(settings, state, progress)
+      : next(state, send(follower, batchAfter(settings, state, last, 0)))
+  },
+)
 
 /** Sends each follower a heartbeat, and restarts the timer. */
 export const sendHeartbeats = (settings: Settings, state: State): Step => {
   const { role } = state
   if (role._tag !== "Leader") return next(state)
-  const sendHeartbeat = settings.emptyHeartbeats ? sendEmptyHeartbeat : sendRepeatingHeartbeat
   return andThen(
     next(state, setTimer("heartbeat", settings.heartbeat)),
     ...followersOf(state, settings.self)

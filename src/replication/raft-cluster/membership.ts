@@ -15,6 +15,7 @@ import { hasOpenChange, membersOf } from "./members.ts"
 import type { Settings } from "./options.ts"
 import { progressOf } from "./progress.ts"
 import { reconfirmReads } from "./reads.ts"
+import { replaceable } from "./replaceable.ts"
 import { propose } from "./replication.ts"
 import {
   hasCommittedInTerm,
@@ -26,7 +27,7 @@ import {
   type Step,
   withField,
 } from "./state.ts"
-import { resetElectionTimer } from "./timers.ts"
+import { monitorLearner } from "./timers.ts"
 
 const { input, next } = server
 
@@ -46,9 +47,41 @@ export const checkLearner = (state: State): State => {
   return { ...state, role: withField(role, "learner", learner) }
 }
 
+// A lease stays valid. A candidate of this configuration gets the entry after the lease has started, and then waits
+// for a whole election timeout.
+const reconfigure = (settings: Settings, state: State, role: Leader, members: ReadonlyArray<string>): Step =>
+  andThen(
+    propose(settings, { ...state, role }, { request: null, members }),
+    (state) => reconfirmReads(settings, state),
+  )
+
+/** Appends a configuration with one more server. */
+export const addMember = (settings: Settings, state: State, role: Leader, server: string): Step =>
+  reconfigure(
+    settings,
+    state,
+    // The next quorum check may come before the new member can respond.
+    role.active === undefined ? role : { ...role, active: including(role.active, server) },
+    including(membersOf(state), server),
+  )
+
+const startRound = (state: State, role: Leader, server: string, round: number): State => ({
+  ...state,
+  role: { ...role, learner: { server, round, target: lastIndex(state), isSlow: false, isActive: true } },
+})
+
+/** Starts to send the log to a new server. */
+export const addLearner = replaceable(
+  "addLearner",
+  (settings: Settings, state: State, role: Leader, server: string): Step => {
+    const sent = sendFromNextIndex(settings, startRound(state, role, server, 1), progressOf(state, role, server))
+    return andThen(sent, (state) => monitorLearner(settings, state))
+  },
+)
+
 /** The rules for adding and removing servers. */
 export const membership = (settings: Settings): MachineRole<typeof server> => {
-  const { changes, learners, servers } = settings
+  const { changes, servers } = settings
   if (changes === 0) return {}
 
   const mayChange = (state: State): boolean =>
@@ -58,29 +91,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     // An earlier leader may have left a rival change on other servers. Committing in this term makes it unelectable.
     hasCommittedInTerm(state)
 
-  // A lease stays valid. A candidate of this configuration gets the entry after the lease has started, and then waits
-  // for a whole election timeout.
-  const reconfigure = (state: State, role: Leader, members: ReadonlyArray<string>): Step =>
-    andThen(
-      propose(settings, { ...state, role }, { request: null, members }),
-      (state) => reconfirmReads(settings, state),
-    )
-
-  const add = (state: State, role: Leader, server: string): Step =>
-    reconfigure(
-      state,
-      // The next quorum check may come before the new member can respond.
-      role.active === undefined ? role : { ...role, active: including(role.active, server) },
-      including(membersOf(state), server),
-    )
-
-  /** With check-quorum the election timer runs anyway, and must not be postponed. Otherwise it runs for the learner. */
-  const timed = (state: State): Step => settings.checkQuorum ? next(state) : resetElectionTimer(settings, state)
-
-  const startRound = (state: State, role: Leader, server: string, round: number): State => ({
-    ...state,
-    role: { ...role, learner: { server, round, target: lastIndex(state), isSlow: false, isActive: true } },
-  })
+  const timed = (state: State): Step => monitorLearner(settings, state)
 
   /**
    * If the sender is the learner, mark it active. When it has the whole log, or reaches its `target` within an election
@@ -97,7 +108,7 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     }
     const dropped = withField(role, "learner", undefined)
     // After a round shorter than an election timeout, too few entries remain to cause a noticeable outage.
-    if (!isSlow || matched === lastIndex(state)) return andThen(add(state, dropped, from), timed)
+    if (!isSlow || matched === lastIndex(state)) return andThen(addMember(settings, state, dropped, from), timed)
     return round < ROUNDS ? next(startRound(state, role, from, round + 1)) : timed({ ...state, role: dropped })
   }
 
@@ -106,12 +117,8 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     const { role } = state
     if (role._tag !== "Leader" || !mayChange(state) || role.learner?.server === server) return ignore
     const members = membersOf(state)
-    if (members.includes(server)) {
-      return members.length === 1 ? ignore : reconfigure(state, role, members.filter((name) => name !== server))
-    }
-    if (!learners) return add(state, role, server)
-    const learning = startRound(state, role, server, 1)
-    return andThen(sendFromNextIndex(settings, learning, progressOf(state, role, server)), timed)
+    if (!members.includes(server)) return addLearner(settings, state, role, server)
+    return members.length === 1 ? ignore : reconfigure(settings, state, role, members.filter((name) => name !== server))
   }
 
   return {
@@ -122,27 +129,24 @@ export const membership = (settings: Settings): MachineRole<typeof server> => {
     inputs: {
       /**
        * As the leader, if the previous change and an entry of this term are committed: for a member other than the
-       * last, append a configuration without it. Make any other server the learner (without `learners`, add it
-       * directly).
+       * last, append a configuration without it. Make any other server the learner.
        */
       change: input({ server: servers }, (state, { server }) => toggle(state, server)),
-      ...settings.idempotentChanges && {
-        /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
-        addServer: input({ server: servers }, (state, { server }) => {
-          const { role } = state
-          if (role._tag !== "Leader") return ignore
-          return membersOf(state).includes(server) || role.learner?.server === server
-            ? next(state)
-            : toggle(state, server)
-        }),
-        /** As the leader, drop the server if it is the learner, or remove it as `change` does if it is a member. */
-        removeServer: input({ server: servers }, (state, { server }) => {
-          const { role } = state
-          if (role._tag !== "Leader") return ignore
-          if (role.learner?.server === server) return timed({ ...state, role: withField(role, "learner", undefined) })
-          return membersOf(state).includes(server) ? toggle(state, server) : next(state)
-        }),
-      },
+      /** As the leader, add the server as `change` does, unless it is a member or the learner already. */
+      addServer: input({ server: servers }, (state, { server }) => {
+        const { role } = state
+        if (role._tag !== "Leader") return ignore
+        return membersOf(state).includes(server) || role.learner?.server === server
+          ? next(state)
+          : toggle(state, server)
+      }),
+      /** As the leader, drop the server if it is the learner, or remove it as `change` does if it is a member. */
+      removeServer: input({ server: servers }, (state, { server }) => {
+        const { role } = state
+        if (role._tag !== "Leader") return ignore
+        if (role.learner?.server === server) return timed({ ...state, role: withField(role, "learner", undefined) })
+        return membersOf(state).includes(server) ? toggle(state, server) : next(state)
+      }),
     },
   }
 }

@@ -14,6 +14,7 @@ import { PROFILE_KEYS } from "../../system/rules/profile.ts"
 import type { RulesOf } from "../../system/rules/settings.ts"
 import type { SessionRules } from "../replica-rules.ts"
 import type { SessionLimit } from "../sessions.ts"
+import type { Replacements } from "./replaceable.ts"
 import type { RaftTiming } from "./timing.ts"
 
 /**
@@ -186,7 +187,7 @@ export const resetsMatchIndex = ({ changes = 0 }: RaftOptions, rules: RulesOf<"r
   rules.pipelining || (rules.catchesUpReplacedDisk && changes !== 0)
 
 /** Checks the options of a server, and fills in the defaults. */
-export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">) => {
+export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">, replacements: Replacements) => {
   const { changes = 0, limits = {}, reads, servers, takesSnapshots, terms = "unbounded" } = options
   const { election, heartbeat, jitter = Math.max(election - 1, 0) } = options.timing ?? { heartbeat: 1, election: 2 }
   const { batchBytes = 2 ** 18, batchEntries = 64, batchesInFlight = 8, snapshotEntries = 256 } = limits
@@ -201,15 +202,7 @@ export const settingsOf = (options: ServerOptions, rules: RulesOf<"raftServer">)
     maxSessions: options.maxSessions,
     lastTerm: atMost("terms", terms),
     changes: atMost("changes", changes),
-    learners: rules.learners,
-    preVote: rules.preVote,
-    checkQuorum: rules.checkQuorum,
-    stickyLeader: rules.stickyLeader,
-    pipelining: rules.pipelining,
-    emptyHeartbeats: rules.emptyHeartbeats,
-    leaderNoOp: rules.leaderNoOp,
-    resetsMatchIndex: resetsMatchIndex(options, rules),
-    idempotentChanges: rules.idempotentChanges,
+    replacements,
     reportsHighestSequence: rules.reportsHighestSequence,
     leaderHints: options.leaderHints === true,
     isRead: reads?.isRead,

@@ -55,7 +55,7 @@ export const snapshotFor = (
   settings: Settings,
   state: State,
   progress: Progress,
-  maxChunk: number,
+  maxChunk: number = Infinity,
 ): Message<"InstallSnapshot" | "SnapshotChunk"> => {
   const snapshot = outgoingSnapshot(state)
   // A UTF-16 unit of the text takes up to three bytes in a message.

@@ -12,7 +12,8 @@ import { appendAndSend, retry, sendFromNextIndex, sendHeartbeats, sendMore } fro
 import { hasOpenChange, isMajority, membersOf } from "./members.ts"
 import type { RaftLogEntry } from "./message.ts"
 import type { Settings } from "./options.ts"
-import { isLagging, needsSnapshot, type Progress, progressOf, withProgress } from "./progress.ts"
+import { needsSnapshot, type Progress, progressOf, withProgress } from "./progress.ts"
+import { replaceable } from "./replaceable.ts"
 import { compactIfDue } from "./snapshots.ts"
 import { applyRequest } from "./state-machine.ts"
 import { entriesAfter, lastIndex, type Leader, server, type State, type Step, termAt } from "./state.ts"
@@ -69,14 +70,16 @@ export const propose = (settings: Settings, state: State, entry: Pick<RaftLogEnt
   )
 
 /** Whether a leader has entries of earlier terms that it has not applied. They may well be committed. */
-const hasInheritedEntries = (state: State): boolean =>
-  state.commitIndex < lastIndex(state) && termAt(state, state.commitIndex + 1) < state.currentTerm
+export const mustCommitInherited = replaceable(
+  "mustCommitInherited",
+  (_: Settings, state: State): boolean =>
+    state.commitIndex < lastIndex(state) && termAt(state, state.commitIndex + 1) < state.currentTerm,
+)
 
-/** A candidate has won its election. */
-export const becomeLeader = (settings: Settings, state: State): Step => {
-  const { changes, checkQuorum, clients, isRead, leaderNoOp, self, servers } = settings
+/** The state of a new leader, which assumes that every log matches its own. */
+export const newLeader = replaceable("newLeader", ({ self, servers }: Settings, state: State): Leader => {
   const all = (index: number) => Object.fromEntries(servers.flatMap((name) => name === self ? [] : [[name, index]]))
-  const role: Leader = {
+  return {
     _tag: "Leader",
     nextIndex: all(lastIndex(state) + 1),
     matchIndex: all(0),
@@ -84,12 +87,18 @@ export const becomeLeader = (settings: Settings, state: State): Step => {
     confirmed: [],
     reads: [],
     lease: "over",
-    ...checkQuorum && { active: [self] },
+    active: [self],
   }
+})
+
+/** A candidate has won its election. */
+export const becomeLeader = (settings: Settings, state: State): Step => {
+  const { changes, clients, isRead, self } = settings
+  const role = newLeader(settings, state)
   const view = { number: state.currentTerm, members: [self], complete: [self] }
   // Inherited entries, reads and membership changes all wait for a committed entry of this term, and no client may ever
   // supply one (section 8).
-  const needsNoOp = (leaderNoOp && hasInheritedEntries(state)) || isRead !== undefined || changes > 0
+  const needsNoOp = mustCommitInherited(settings, state) || isRead !== undefined || changes > 0
   return andThen(
     next({ ...state, role }, broadcast(clients, { _tag: "NewView", view })),
     (state) => resetElectionTimer(settings, state),
@@ -109,30 +118,42 @@ const acknowledged = (settings: Settings, state: State, progress: Progress, inde
 }
 
 /** A follower has no matching entry at an index, so the leader retries from an earlier one. */
-const rejected = (
+export const rejected = replaceable("rejected", (
   settings: Settings,
   state: State,
   progress: Progress,
   index: number,
-  lastLogIndex: number = index - 1,
+  lastLogIndex: number,
 ) => {
-  const { emptyHeartbeats, resetsMatchIndex } = settings
-  const { inFlight, matchIndex, mode, nextIndex } = progress
+  const { inFlight, mode, nextIndex } = progress
   // The rejected message was sent before the transfer started.
-  if (mode === "snapshot" && emptyHeartbeats) return ignore
-  // A batch was lost or overtaken. Without `emptyHeartbeats`, the next heartbeat resends a single one anyway.
-  if (inFlight.includes(index) && (emptyHeartbeats || isLagging(progress))) return retry(settings, state, progress)
+  if (mode === "snapshot") return ignore
+  // A batch was lost or overtaken.
+  if (inFlight.includes(index)) return retry(settings, state, progress)
   // The probe was for the snapshot's last entry.
   if (mode === "probe" && index >= nextIndex && needsSnapshot(state, nextIndex)) return retry(settings, state, progress)
+  return stepBack(settings, state, progress, index, lastLogIndex)
+})
+
+/** Lowers `nextIndex` after a rejection, and retries. */
+export const stepBack = replaceable("stepBack", (
+  settings: Settings,
+  state: State,
+  progress: Progress,
+  index: number,
+  lastLogIndex: number,
+) => {
+  const { matchIndex, nextIndex } = progress
   // Only the rejection of the latest attempt moves `nextIndex`. Every log matches at index 0.
   if (index + 1 !== nextIndex || index === 0) return ignore
   // The follower has acknowledged this entry: either the rejection was overtaken, or its disk was replaced since.
   // Forgetting an acknowledgement is always safe, and costs only a retransmission.
-  const isDenied = index === matchIndex
-  if (isDenied && !resetsMatchIndex) return ignore
-  const matched = isDenied ? 0 : matchIndex
+  const matched = index === matchIndex ? 0 : matchIndex
   return retry(settings, state, { ...progress, matchIndex: matched, nextIndex: Math.max(lastLogIndex, matched) + 1 })
-}
+})
+
+/** The leader steps back one entry per round trip, which is too slow for a longer gap (dissertation, 4.2.1). */
+export const isFarBehind = replaceable("isFarBehind", (_: Settings, gap: number): boolean => gap > 1)
 
 /** The rules for requests and entries, as a leader and as a follower. */
 export const replication = (settings: Settings): MachineRole<typeof server> => ({
@@ -153,7 +174,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       }
       if (role._tag !== "Leader" || isServedAsRead(settings.isRead, operation)) return ignore
       // An outdated session table would give the client a sequence number that has expired already.
-      if (sequence === PROBE && settings.leaderNoOp && hasInheritedEntries(state)) return defer
+      if (sequence === PROBE && mustCommitInherited(settings, state)) return defer
       const request = { client, sequence, operation }
       // The response was lost, so the session repeats it.
       if (isApplied(sessions, request)) {
@@ -181,9 +202,8 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
         index < snapshot.lastIncludedIndex || termAt(state, index) === term
       // The consistency check. By induction, logs that agree on this entry agree on all earlier ones.
       if (!matches(prevLogIndex, prevLogTerm)) {
-        // The leader steps back one entry per round trip, which is too slow for a long gap (dissertation, 4.2.1).
-        const isFarBehind = prevLogIndex - lastIndex(state) > (settings.pipelining ? 1 : settings.batchEntries)
-        return next(state, send(leader, { ...rejection, ...isFarBehind && { lastLogIndex: lastIndex(state) } }))
+        const hint = isFarBehind(settings, prevLogIndex - lastIndex(state)) && { lastLogIndex: lastIndex(state) }
+        return next(state, send(leader, { ...rejection, ...hint }))
       }
       // The log is truncated only at a conflict. A delayed message must not remove entries that were acknowledged.
       const conflict = entries.findIndex((entry, at) => !matches(prevLogIndex + at + 1, entry.term))
@@ -206,7 +226,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
      *   and resend the entries when that succeeds.
      * @extension snapshots - If the entries from `nextIndex` on are discarded, send the snapshot.
      */
-    Appended: (state, { index, lastLogIndex, success, term }, { from: follower }) => {
+    Appended: (state, { index, lastLogIndex = index - 1, success, term }, { from: follower }) => {
       const { currentTerm, role } = state
       // A response from an earlier term describes a log that may have been overwritten since.
       if (role._tag !== "Leader" || term < currentTerm) return ignore
@@ -220,7 +240,6 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * Send each follower an empty `AppendEntries` after the last entry sent, and restart the timer.
      *
-     * @extension flow-control - Without `emptyHeartbeats`, send the unacknowledged data instead.
      * @extension snapshots - During a snapshot transfer, send an empty chunk instead.
      */
     heartbeat: (state) => sendHeartbeats(settings, state),

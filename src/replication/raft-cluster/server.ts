@@ -22,6 +22,7 @@ import { replication } from "./replication.ts"
 import { snapshots } from "./snapshots.ts"
 import { server } from "./state.ts"
 import { timerRulesOf } from "./timing.ts"
+import { membershipVariant, replacementsFor } from "./variants.ts"
 
 /**
  * One Raft server: a follower, a candidate or the leader.
@@ -58,7 +59,7 @@ export const raftServer = (
   validateLimits(definition)
   knownOptions("raftServer", definition, [...RAFT_KEYS, "self", "clients", "terms", "leaderHints"], NESTED_RAFT_KEYS)
   const resolved = resolveSettings("raftServer", definition, [definition.terms ?? "unbounded", definition.changes ?? 0])
-  const settings = settingsOf(definition, resolved.rules)
+  const settings = settingsOf(definition, resolved.rules, replacementsFor(definition, resolved.rules))
   const { lastTerm, lease, maxSessions, members, object } = settings
   const sessions = noSessions(object, maxSessions)
   const process = server.process({
@@ -79,7 +80,7 @@ export const raftServer = (
       activity,
       replication(settings),
       snapshots(settings),
-      membership(settings),
+      membershipVariant(membership(settings), resolved.rules),
       reads(settings),
     ),
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,

@@ -12,6 +12,7 @@ import { committedMembers } from "./members.ts"
 import type { RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
 import { progressOf } from "./progress.ts"
+import { replaceable } from "./replaceable.ts"
 import { retain } from "./retention.ts"
 import { snapshotText } from "./snapshot-text.ts"
 import { raftObject } from "./state-machine.ts"
@@ -65,6 +66,12 @@ const install = (state: State, snapshot: RaftSnapshot, leader: string) => {
   const log = termAt(state, index) === lastIncludedTerm ? entriesAfter(state, index) : []
   return next(restore({ ...state, snapshot, log }), appended(state, leader, true, index))
 }
+
+/** A response without `isMissing` only repeats the offset, whether the chunk is lost or still in flight. */
+export const mayBeLost = replaceable(
+  "mayBeLost",
+  (_: Settings, isMissing: boolean | undefined, isRepeated: boolean): boolean => isMissing ?? isRepeated,
+)
 
 /** The rules for taking, sending and installing snapshots. */
 export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
@@ -127,10 +134,10 @@ export const snapshots = (settings: Settings): MachineRole<typeof server> => ({
       // The response is from a transfer that has finished, or from one that a later transfer has replaced.
       if (lastIncludedIndex <= progress.matchIndex || lastIncludedIndex < transfer.lastIncludedIndex) return ignore
       const isRepeated = lastIncludedIndex === transfer.lastIncludedIndex && offset === transfer.offset
-      // A response without `isMissing` only repeats the offset, whether the chunk is lost or still in flight.
-      const mayBeLost = isMissing ?? (isRepeated && settings.emptyHeartbeats)
       // Every heartbeat after a lost chunk reports it, and only the first report counts.
-      if (mayBeLost) return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore
+      if (mayBeLost(settings, isMissing, isRepeated)) {
+        return progress.mode === "snapshot" ? sendProbe(settings, state, progress) : ignore
+      }
       // Answering duplicates too would multiply the chunks in flight.
       if (isRepeated) return ignore
       return sendFromNextIndex(settings, state, { ...progress, transfer: { lastIncludedIndex, offset } })

@@ -24,6 +24,10 @@ export const resetElectionTimer = ({ election, jitter, lastTerm, self }: Setting
   return next(state, setTimer("election", election + hash(`${self} ${currentTerm}`) % (jitter + 1)))
 }
 
+/** Runs a leader's election timer while it has a learner. If that runs for check-quorum, it must not be postponed. */
+export const monitorLearner = (settings: Settings, state: State): Step =>
+  state.role._tag === "Leader" && state.role.active !== undefined ? next(state) : resetElectionTimer(settings, state)
+
 /** Becomes a follower. A leader drops its lease and its pending reads; their clients retry. */
 export const stepDown = (settings: Settings, state: State): Step =>
   andThen(
