@@ -17,6 +17,7 @@ import { hash } from "../../src/replication/raft-cluster/hash.ts"
 import { membersOf } from "../../src/replication/raft-cluster/members.ts"
 import { raftServer } from "../../src/replication/raft-cluster/server.ts"
 import { snapshotText } from "../../src/replication/raft-cluster/snapshot-text.ts"
+import { snapshotInterval } from "../../src/replication/raft-cluster/snapshots.ts"
 import { raftObject } from "../../src/replication/raft-cluster/state-machine.ts"
 import type { State } from "../../src/replication/raft-cluster/state.ts"
 import { applyOnce } from "../../src/replication/sessions.ts"
@@ -64,6 +65,7 @@ export const raftClusterProof: Proof = proof({ name: "replication/raft-cluster",
         keyingOf,
         parseExact,
         raftObject,
+        snapshotInterval,
         snapshotText,
         tryQuery,
         withDerivedField,

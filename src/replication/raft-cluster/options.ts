@@ -49,8 +49,8 @@ export interface RaftLimits {
   /** With `pipelining`, the maximum number of unacknowledged batches per follower. Default: 8. */
   readonly batchesInFlight?: number
   /**
-   * A server takes a snapshot when it has applied this many entries since the last one, and at least one entry per KiB
-   * of that snapshot. Default: 256.
+   * A server takes a snapshot when it has applied this many entries since the last one, and either one entry per KiB of
+   * that snapshot, or four times its size. Default: 256.
    */
   readonly snapshotEntries?: number | "unbounded"
   /**

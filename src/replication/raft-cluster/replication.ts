@@ -41,7 +41,7 @@ const commitTo = (settings: Settings, state: State, index: number): Step => {
   }
   // A client with a later request no longer waits for an earlier one.
   const awaited = responses.filter(({ request }) => responseTo(applied.sessions, request) !== undefined)
-  return next(compactIfDue(settings, applied), awaited.flatMap(({ response }) => response))
+  return next(compactIfDue(settings, applied, index - state.commitIndex), awaited.flatMap(({ response }) => response))
 }
 
 /** The leader commits the entries that a majority stores. */

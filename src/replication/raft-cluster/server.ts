@@ -9,9 +9,11 @@ import type { Budget } from "../../system/faults/budget.ts"
 import { withAliases } from "../../system/process/input-alias.ts"
 import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
+import { withSubjects } from "../../system/process/subjects.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
+import { responseSubject } from "../response-subject.ts"
 import { noSessions } from "../sessions.ts"
 import { activity } from "./check-quorum.ts"
 import { election } from "./election.ts"
@@ -54,10 +56,17 @@ export const raftServer = (
     readonly clients: ReadonlyArray<string>
     readonly terms?: Budget | undefined
     readonly leaderHints?: boolean
+    /** @internal */
+    readonly compactsByBytes?: boolean
   },
 ) => {
   validateLimits(definition)
-  knownOptions("raftServer", definition, [...RAFT_KEYS, "self", "clients", "terms", "leaderHints"], NESTED_RAFT_KEYS)
+  knownOptions(
+    "raftServer",
+    definition,
+    [...RAFT_KEYS, "self", "clients", "terms", "leaderHints", "compactsByBytes"],
+    NESTED_RAFT_KEYS,
+  )
   const resolved = resolveSettings("raftServer", definition, [definition.terms ?? "unbounded", definition.changes ?? 0])
   const settings = settingsOf(definition, resolved.rules, replacementsFor(definition, resolved.rules))
   const { lastTerm, lease, maxSessions, members, object } = settings
@@ -85,7 +94,13 @@ export const raftServer = (
     ),
     exhausted: ({ currentTerm, role }) => role._tag !== "Leader" && lastTerm > 0 && currentTerm >= lastTerm,
   })
-  const batching = withBatchSize(process, { bytes: settings.batchBytes, option: "limits.batchBytes" })
+  // Servers recover from any loss, so an absent one needs only the latest message of each kind.
+  const superseding = withSubjects(
+    process,
+    (message) =>
+      message._tag === "Response" || message._tag === "SessionExpired" ? responseSubject(message) : message._tag,
+  )
+  const batching = withBatchSize(superseding, { bytes: settings.batchBytes, option: "limits.batchBytes" })
   const knowsAliases = definition.profile !== undefined || definition.idempotentChanges !== undefined
   return withSettings(
     withAliases(withTimerRules(batching, timerRulesOf(lease)), knowsAliases, "change", CHANGE_ALIASES),

@@ -1,11 +1,11 @@
 /**
- * The serialized form of a snapshot, which is measured and sent in chunks.
+ * The serialized form of a snapshot, which is sent in chunks, and measured against the log.
  *
  * @module
  */
 import { keyingOf } from "../../history/keyed.ts"
 import { stringifyExact } from "../../model/values/exact-json.ts"
-import type { RaftSnapshot } from "./message.ts"
+import type { RaftLogEntry, RaftSnapshot } from "./message.ts"
 import type { Settings } from "./options.ts"
 
 /** Snapshots are immutable, so each is serialized once, not once per chunk. */
@@ -36,3 +36,13 @@ export const snapshotText = ({ object }: Settings, snapshot: RaftSnapshot): stri
   texts.set(snapshot, text)
   return text
 }
+
+/** Entries are immutable too, so each is measured once. */
+const lengths = new WeakMap<RaftLogEntry, number>()
+
+/** The length of the JSON text of some entries. */
+export const textLength = (entries: ReadonlyArray<RaftLogEntry>): number =>
+  entries.reduce((total, entry) => {
+    if (!lengths.has(entry)) lengths.set(entry, JSON.stringify(entry).length)
+    return total + lengths.get(entry)!
+  }, 0)

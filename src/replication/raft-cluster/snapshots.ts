@@ -14,7 +14,7 @@ import type { Settings } from "./options.ts"
 import { progressOf } from "./progress.ts"
 import { replaceable } from "./replaceable.ts"
 import { retain } from "./retention.ts"
-import { snapshotText } from "./snapshot-text.ts"
+import { snapshotText, textLength } from "./snapshot-text.ts"
 import { raftObject } from "./state-machine.ts"
 import { entriesAfter, server, type State, termAt, withField } from "./state.ts"
 
@@ -22,6 +22,9 @@ const { input, next, send } = server
 
 /** The bytes of a snapshot that one entry pays for. */
 const BYTES_PER_ENTRY = 1_024
+
+/** The multiple of the snapshot's size to which a log of large entries may grow. */
+const EXPANSION_FACTOR = 4
 
 /** Resets the state machine to the snapshot. */
 const restore = (state: State): State => {
@@ -43,16 +46,33 @@ const compact = (state: State, retained?: State["retained"]): State => {
   return restore({ ...withField(state, "retained", retained), snapshot, log: entriesAfter(state, commitIndex) })
 }
 
+/** Whether the applied entries, of which `added` are new, are much larger than the snapshot. */
+export const outgrowsSnapshot = replaceable("outgrowsSnapshot", (settings: Settings, state: State, added: number) => {
+  const { commitIndex, log, snapshot } = state
+  const applied = commitIndex - snapshot.lastIncludedIndex
+  // The sum takes linear time, so it is computed only once per `snapshotEntries` entries.
+  if (applied % settings.snapshotEntries >= added) return false
+  return textLength(log.slice(0, applied)) > EXPANSION_FACTOR * snapshotText(settings, snapshot).length
+})
+
 /**
- * Takes a snapshot if the log is long enough. A snapshot writes the whole state, so the interval grows with the size of
- * the previous one (dissertation, 5.1.2). That keeps the amortized cost per entry constant.
+ * The number of applied entries at which the next snapshot is due. A snapshot writes the whole state, so the interval
+ * grows with the size of the previous one (dissertation, 5.1.2). That keeps the amortized cost per byte constant.
  */
-export const compactIfDue = (settings: Settings, state: State): State => {
-  const { retention, snapshotEntries } = settings
+export const snapshotInterval = (settings: Settings, state: State, added: number): number => {
+  const { commitIndex, snapshot } = state
+  const byCount = Math.ceil(snapshotText(settings, snapshot).length / BYTES_PER_ENTRY)
+  const applied = commitIndex - snapshot.lastIncludedIndex
+  const isDueEarly = applied < byCount && outgrowsSnapshot(settings, state, added)
+  return Math.max(settings.snapshotEntries, isDueEarly ? applied : byCount)
+}
+
+/** Takes a snapshot if the log is long or large enough, now that `added` more entries are applied. */
+export const compactIfDue = (settings: Settings, state: State, added: number): State => {
   const applied = state.commitIndex - state.snapshot.lastIncludedIndex
-  if (applied < snapshotEntries) return state
-  const interval = Math.max(snapshotEntries, Math.ceil(snapshotText(settings, state.snapshot).length / BYTES_PER_ENTRY))
-  return applied < interval ? state : compact(state, retain(settings, state, retention * interval))
+  if (applied < settings.snapshotEntries) return state
+  const interval = snapshotInterval(settings, state, added)
+  return applied < interval ? state : compact(state, retain(settings, state, settings.retention * interval))
 }
 
 const appended = ({ currentTerm: term }: State, leader: string, success: boolean, index: number) =>

@@ -26,7 +26,7 @@ import { type RaftOptions, resetsMatchIndex, type Settings } from "./options.ts"
 import { batchAfter, snapshotFor } from "./payload.ts"
 import { isLagging, needsSnapshot, type Progress, withProgress } from "./progress.ts"
 import { type isFarBehind, type mustCommitInherited, type newLeader, type rejected, stepBack } from "./replication.ts"
-import type { mayBeLost } from "./snapshots.ts"
+import type { mayBeLost, outgrowsSnapshot } from "./snapshots.ts"
 import { lastIndex, server, type State, type Step, withField } from "./state.ts"
 
 const { next, send } = server
@@ -44,6 +44,7 @@ interface Deployed {
   readonly mayBeLost: typeof mayBeLost
   readonly mustCommitInherited: typeof mustCommitInherited
   readonly newLeader: typeof newLeader
+  readonly outgrowsSnapshot: typeof outgrowsSnapshot
   readonly preCampaign: typeof preCampaign
   readonly rejected: typeof rejected
   readonly sendFirstBatch: typeof sendFirstBatch
@@ -71,6 +72,9 @@ const withoutCheckQuorum: Variant = {
 const withoutNoOp: Variant = { mustCommitInherited: () => () => false }
 
 const withoutLearners: Variant = { addLearner: () => addMember }
+
+/** Only the number of entries causes a snapshot. */
+const withoutByteCount: Variant = { outgrowsSnapshot: () => () => false }
 
 /** `matchIndex` only increases, as in figure 2. */
 const withoutMatchIndexReset: Variant = {
@@ -138,6 +142,7 @@ export const replacementsFor = (options: RaftOptions, rules: Rules): Variant => 
   ...!rules.checkQuorum && withoutCheckQuorum,
   ...!rules.leaderNoOp && withoutNoOp,
   ...!rules.learners && withoutLearners,
+  ...!rules.compactsByBytes && withoutByteCount,
   ...!resetsMatchIndex(options, rules) && withoutMatchIndexReset,
   ...!rules.pipelining && withoutPipelining,
   ...!rules.emptyHeartbeats && withoutEmptyHeartbeats(rules),
