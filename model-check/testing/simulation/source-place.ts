@@ -5,7 +5,8 @@
  */
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
-import { isInPackage, parseStack } from "../../../src/model/stack-frames.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import { isInPackage, nativePath, parseStack } from "../../../src/model/stack-frames.ts"
 
 /** The simulation, and the conformance kits that drive it. */
 const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
@@ -19,16 +20,13 @@ const FRAMES = 40
 const NEAR_FRAMES = 12
 
 /** The current stack, deep enough to reach the user's code. V8 formats it only when it is read, which is slow. */
-export const captureLazily = (frames: number = FRAMES): { readonly stack?: string } => {
+export const captureLazily = (): { readonly stack?: string } => {
   const limit = Error.stackTraceLimit
-  Error.stackTraceLimit = frames
+  Error.stackTraceLimit = FRAMES
   const error = new Error()
   Error.stackTraceLimit = limit
   return error
 }
-
-/** The top of the current stack, which has the caller of a substituted function. */
-export const captureNear = (): { readonly stack?: string } => captureLazily(NEAR_FRAMES)
 
 /** The current stack as text. */
 export const captureStack = (): string => captureLazily().stack ?? ""
@@ -57,12 +55,34 @@ export interface PackageSite {
   readonly place: string
 }
 
+/** A pool sets a timer for each request, and formatting a stack would take as long as the request. */
+const callSites = (): ReadonlyArray<NodeJS.CallSite> => {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  Error.stackTraceLimit = NEAR_FRAMES
+  Error.prepareStackTrace = (_, sites) => sites
+  const sites: unknown = new Error().stack
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  return sites as ReadonlyArray<NodeJS.CallSite>
+}
+
+/** The package of a file, or `null` if the file only passes a call on. */
+const packageOf = (file: string): string | undefined | null => {
+  const path = nativePath(file)
+  if (file.startsWith("node:") || SUBSTITUTES.some((own) => path.startsWith(own))) return null
+  if (path.startsWith(OWN_FOLDER)) return undefined
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll("\\", "/"))?.[1]
+}
+
+const packages = new Map<string, ReturnType<typeof packageOf>>()
+
 /** The caller of a substituted function, if it is in a package other than this one. */
-export const callingPackage = (origin: { readonly stack?: string } = captureNear()): PackageSite | undefined => {
-  const caller = parseStack(origin.stack ?? "").find(({ path }) => !SUBSTITUTES.some((own) => path.startsWith(own)))
-  if (caller === undefined || caller.path.startsWith(OWN_FOLDER)) return undefined
-  const name = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(caller.path.replaceAll("\\", "/"))?.[1]
-  return name === undefined ? undefined : { name, place: `${caller.path}:${caller.line}:${caller.column}` }
+export const callingPackage = (): PackageSite | undefined => {
+  for (const site of callSites()) {
+    const file = site.getFileName()
+    const name = file ? getOrInsert(packages, file, () => packageOf(file)) : null
+    if (name !== null) return name === undefined ? undefined : { name, place: `${file}:${site.getPosition()}` }
+  }
+  return undefined
 }
 
 /** The innermost of these places. */

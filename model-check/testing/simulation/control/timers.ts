@@ -8,7 +8,7 @@ import timersPromises from "node:timers/promises"
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
 import { type Program, programOf } from "../program.ts"
-import { callingPackage, captureNear, type PackageSite } from "../source-place.ts"
+import { callingPackage, type PackageSite } from "../source-place.ts"
 import { timedOut } from "./addresses.ts"
 import type { Interception } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
@@ -23,8 +23,8 @@ const HOUSEKEEPING = 1_000
 export class VirtualTimer {
   /** The timers that were converted to a number, which `clearTimeout` accepts too. */
   static readonly #numbered = new WeakMap<object, Array<VirtualTimer>>()
-  /** The long timers that each setup has set before it declared a server, with their stacks. */
-  static readonly #early = new WeakMap<Actor, Map<VirtualTimer, { readonly stack?: string }>>()
+  /** The long timers that packages have set in each setup before it declared a server, with their names. */
+  static readonly #early = new WeakMap<Actor, Map<VirtualTimer, string>>()
   readonly #actor: Actor
   readonly #callback: () => void
   readonly #delay: number | undefined
@@ -47,18 +47,17 @@ export class VirtualTimer {
     this.#stack = actor.environment.stack()
     const { hasServer, isScheduling } = actor.environment
     if (actor.kind === "scenario" && !hasServer && !isScheduling && !this.#program && (delay ?? 0) >= HOUSEKEEPING) {
-      getOrInsert(VirtualTimer.#early, actor, () => new Map()).set(this, captureNear())
+      const name = callingPackage()?.name
+      if (name !== undefined) getOrInsert(VirtualTimer.#early, actor, () => new Map()).set(this, name)
     }
     this.refresh()
   }
 
-  /** Clears those of the early timers that packages have set, and returns the names of the packages. */
+  /** Clears the early timers, and returns the names of their packages. */
   static clearEarly(scenario: Actor): Array<string> {
-    return [...VirtualTimer.#early.get(scenario) ?? []].flatMap(([timer, origin]) => {
-      const name = timer.#event && callingPackage(origin)?.name
-      if (name !== undefined) timer.close()
-      return name ?? []
-    })
+    const pending = [...VirtualTimer.#early.get(scenario) ?? []].filter(([timer]) => timer.#event !== undefined)
+    for (const [timer] of pending) timer.close()
+    return pending.map(([, name]) => name)
   }
 
   /** The virtual timer that an argument of `clearTimeout` denotes, if any. */

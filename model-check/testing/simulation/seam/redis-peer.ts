@@ -33,6 +33,9 @@ const OK: Command = { args: ["EVAL_RO", `return { ok = "OK" }`, "0"] }
 /** The real connections for each URL, database and protocol. All executions share them. */
 const wires = new Map<string, { readonly wire: Wire; readonly spares: SpareWires }>()
 
+/** The replies of each real connection to the handshake, which every execution repeats. */
+const handshakes = new WeakMap<Wire, Map<string, ReadonlyArray<unknown>>>()
+
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g
 
 /** A reply that the client waits for. `null` ends the connection. */
@@ -100,6 +103,7 @@ class RedisPeer implements Peer {
   #database = "0"
   #protocol = "2"
   #isInTransaction = false
+  #isInHandshake = true
 
   constructor(line: Line, backend: Backend, servers: Map<Wire, Server>) {
     this.#line = line
@@ -197,6 +201,7 @@ class RedisPeer implements Peer {
       session.onMessage = (message) => send(encode(message, this.#protocol), [message].flat().join(" "))
       backend.waiters.add(session)
     }
+    this.#isInHandshake &&= isGreeting && (first === OK || first.args.length === 1)
     const blocks = !this.#isInTransaction && timeoutOf(first) !== undefined
     const slot = this.#replies.at(-1)!
     const schedule = (): Request => {
@@ -209,13 +214,16 @@ class RedisPeer implements Peer {
       return (pending) => request.add(pending)
     }
     const batch: Array<Pending> = []
-    let replies: ReadonlyArray<unknown> | undefined
-    backend.enqueue(async (now) => {
+    const cache = this.#isInHandshake ? getOrInsert(handshakes, server.wire, () => new Map()) : undefined
+    let replies: ReadonlyArray<unknown> | undefined = cache?.get(nameOf(first))
+    const run = async (now: number): Promise<void> => {
       const commands = batch.map(({ command }) => command)
       if (blocks) replies = [await session.attempt(first, now)]
       else replies = await (isGreeting ? server.run(server.wire, commands, now, observer) : session.run(commands, now))
+      cache?.set(nameOf(first), replies)
       if (!isGreeting) await backend.wakeWaiters(now)
-    }, network.holdStep())
+    }
+    if (replies === undefined) backend.enqueue(run, network.holdStep())
     network.defer(actor, () => {
       if (replies === undefined) return
       if (!blocks || replies[0] !== null) return settle(batch, replies)

@@ -1,4 +1,4 @@
-import { createClient } from "@redis/client"
+import { createClient } from "redis5"
 import { once } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
