@@ -28,6 +28,7 @@
  * transactions.
  *
  * **Costs**, without failures: 2 messages per event, and a forced write to mark it. An event waits for the next poll.
+ * Each poll sends every unacknowledged event again.
  *
  * **Not guaranteed.** Events are sent in commit order, but may arrive in any order.
  *
