@@ -8,6 +8,7 @@ export type { InstanceValues } from "../../src/system/proof/instance.ts"
 export type {
   ProofDefinition,
   ProofFocus,
+  ProofHints,
   ProofLanguage,
   ProofSystem,
   ProofView,

@@ -75,7 +75,7 @@ export interface Reachability {
 
 /**
  * A counterexample to induction: a state that satisfies every invariant, and a step from it that breaks a statement. The
- * state need not be reachable.
+ * state need not be reachable. One that the model checker has found has only the trace in `reachability`, and no step.
  *
  * @category Results
  */
@@ -98,10 +98,7 @@ export interface Counterexample {
   readonly reachability?: Reachability
   /** The error that ended the search for a real violation, such as a dependence on insertion order. */
   readonly searchError?: string
-  /**
-   * Set if the solver accepted the induction, and the model checker violates the statement all the same. The evidence
-   * is then the trace in `reachability`, and no single step.
-   */
+  /** Set if the solver accepted the induction, and a test of the real code refutes it all the same. */
   readonly contradictsSolver?: true
 }
 
@@ -132,6 +129,8 @@ export type ProofVerdict =
     readonly queries: number
     /** How many steps and states of the model checker were compared with the formulas. */
     readonly compared: { readonly steps: number; readonly states: number }
+    /** The steps of the real handlers from mutated states on which the induction was tested. Absent up to 0.10.0. */
+    readonly mutatedSteps?: number
     /** The smallest instances, in which the model checker found no violation. Absent in results up to 0.6.0. */
     readonly checked?: ReadonlyArray<Reachability>
     /** The lemmas that count `s.sent`. They are proved of distinct messages: one that is sent again counts once. */

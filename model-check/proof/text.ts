@@ -89,17 +89,19 @@ const reachabilityLines = (statement: string, reachability: Reachability): Lines
   )
 }
 
-const contradictionLines = ({ reachability, statement }: Counterexample): Lines => [
-  ...paragraph(
-    `not-inductive: ${statement} is false, although the solver accepts its formula. Unless an assumption of the focus ` +
-      "is false or a function is impure, this is a bug in Touchstone; please report it.",
-  ),
-  ...indented(reachabilityLines(statement!, reachability!)),
-]
+const CONTRADICTION =
+  "The solver accepts the formulas, but the real code refutes them. Unless the cause is an impure " +
+  "function, the delay of a timer, or something that the focus trusts, this is a bug in Touchstone; please report it."
 
 const counterexampleLines = (
   { after, before, failure, handler, reachability, searchError, statement, step, values }: Counterexample,
 ): Lines => {
+  if (before === undefined && after === undefined && reachability !== undefined) {
+    return [
+      `not-inductive: ${statement} is false in a small instance`,
+      ...indented(reachabilityLines(statement!, reachability)),
+    ]
+  }
   const where = handler === undefined
     ? (before === undefined ? "in the initial state" : "for a step that changes nothing")
     : `after "${handler}"`
@@ -142,7 +144,10 @@ const verdictLines = (result: ProofResult): Lines => {
       ]
     }
     case "not-inductive":
-      return (result.counterexample.contradictsSolver ? contradictionLines : counterexampleLines)(result.counterexample)
+      return [
+        ...counterexampleLines(result.counterexample),
+        ...result.counterexample.contradictsSolver ? indented(paragraph(CONTRADICTION)) : [],
+      ]
     case "unknown":
       return [
         "unknown: the solver found neither a proof nor a counterexample for",
@@ -150,6 +155,7 @@ const verdictLines = (result: ProofResult): Lines => {
           result.open.map(({ handler = "the start", statement = "no failure" }) => `${statement} after "${handler}"`),
         ),
         "Raise the effort, try another seed, or split the lemma into simpler ones. It may also be false, with more than 5 names.",
+        "In a proof with hints, it may need an invariant that they do not name.",
       ]
     case "refused":
       return [result, ...result.more ?? []].flatMap(({ reason, source, within }) => [

@@ -22,11 +22,15 @@ export interface Comparison {
 }
 
 /**
- * Walks through an instance of a proof whose obligations all hold, and adds to `comparison`.
+ * Walks through an instance of a proof whose obligations all hold, and adds to `comparison`. Returns the states reached.
  *
  * @throws Mismatch; a ModelError if the engine rejects the instance.
  */
-export const compareWithEngine = (translation: Translation, instance: ProofInstance, comparison: Comparison): void => {
+export const compareWithEngine = (
+  translation: Translation,
+  instance: ProofInstance,
+  comparison: Comparison,
+): ReadonlyArray<Snapshot> => {
   const walker = new Walker(instance, false)
   const agreement = new Agreement(translation, instance)
   const seen: Array<Snapshot> = []
@@ -57,6 +61,7 @@ export const compareWithEngine = (translation: Translation, instance: ProofInsta
     agreement.checkStatements({ ...other, state: one.state }, mixed)
     comparison.states++
   }
+  return [walker.initial, ...seen]
 }
 
 /**

@@ -5,7 +5,7 @@
  */
 import { encode } from "../../../src/model/values/encoding.ts"
 import { product, type Structure, type Tuple, type Value } from "../logic/structure.ts"
-import { isNameSort, mayBeMember } from "../logic/vocabulary.ts"
+import { isNameSort, isTextSort, mayBeMember } from "../logic/vocabulary.ts"
 import { normalKey } from "../symbolic/object.ts"
 import { addressesIn, fill, type Heap, HIDDEN, type Template } from "../symbolic/template.ts"
 import { isPlainObject } from "../symbolic/value.ts"
@@ -56,6 +56,11 @@ export class Tables {
     if (template.kind === "hole") {
       const { heap, sort } = template
       if (heap instanceof CollectionHeap) return this.#allocate(heap, value)
+      if (isTextSort(sort)) {
+        const { after, base, before } = sort
+        const inner = typeof value === "string" ? value.slice(before.length, value.length - after.length) : ""
+        return value === before + inner + after ? this.match({ kind: "hole", sort: base }, normalKey(inner)) : undefined
+      }
       if (isNameSort(sort)) return typeof value === "string" && mayBeMember(sort, value) ? [value] : undefined
       return typeof value === "number" ? [value] : undefined
     }
@@ -115,7 +120,10 @@ export class Tables {
 /** Reads the values of templates from a structure. Arrays come out as sorted sets. */
 export const loaderOf = ({ elements, tuples, value }: Structure): Load => {
   const load: Load = (template, holes) =>
-    fill(template, ({ heap }, index) => heap instanceof CollectionHeap ? contents(heap, holes[index]) : holes[index])
+    fill(template, ({ heap, sort }, index) => {
+      if (isTextSort(sort)) return `${sort.before}${holes[index]}${sort.after}`
+      return heap instanceof CollectionHeap ? contents(heap, holes[index]) : holes[index]
+    })
   const contents = ({ columns, kind, length }: CollectionHeap, address: Value): unknown => {
     if (length !== undefined) {
       return columns.flatMap((group) =>

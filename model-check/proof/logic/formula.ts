@@ -166,6 +166,16 @@ export const substitute = (formula: Formula, variable: string, term: Formula): F
   return rebuild(formula, formula.operands.map((operand) => substitute(operand, variable, term)))
 }
 
+/** Replaces variables by terms, all at once. The formula must bind none of them, and no variable of the terms. */
+export const substituteAll = (
+  formula: Formula,
+  variables: ReadonlyArray<Variable>,
+  terms: ReadonlyArray<Formula>,
+): Formula =>
+  formula.operands.length === 0
+    ? terms[variables.findIndex(({ name }) => name === formula.operator)] ?? formula
+    : rebuild(formula, formula.operands.map((operand) => substituteAll(operand, variables, terms)))
+
 /** The other side of an equation that determines a variable. */
 export const solvedFor = (variable: string, { operands: [left, right], operator }: Formula): Formula | undefined => {
   if (operator !== "=") return undefined

@@ -17,6 +17,7 @@ import {
   not,
   numeral,
   or,
+  symbolsOf,
   type Variable,
   within,
 } from "./formula.ts"
@@ -50,6 +51,15 @@ export interface NameSort extends FiniteSort {
   readonly majorities: FiniteSort
   readonly isInMajority: (majority: Formula, name: Formula) => Formula
 }
+
+/** The strings with a name or an integer between two texts. To the solver it is the sort `base`. */
+export interface TextSort extends Sort {
+  readonly base: Sort
+  readonly before: string
+  readonly after: string
+}
+
+export const isTextSort = (sort: Sort): sort is TextSort => "base" in sort
 
 export const isNameSort = (sort: Sort): sort is NameSort => "prefix" in sort
 
@@ -88,6 +98,12 @@ export interface Witness extends Signature {
   readonly property: Formula
 }
 
+/** A name for a formula about the state before a step. It may use earlier abbreviations. */
+export interface Abbreviation extends Signature {
+  readonly variables: ReadonlyArray<Variable>
+  readonly body: Formula
+}
+
 export type Application = (...args: ReadonlyArray<Formula>) => Formula
 
 /**
@@ -109,11 +125,19 @@ export class Vocabulary {
   readonly sorts: Array<FiniteSort> = []
   readonly rigid = new Map<string, Rigid>()
   readonly witnesses = new Map<string, Witness>()
+  readonly abbreviations = new Map<string, Abbreviation>()
   #symbols = 0
 
   /** A new symbol. The number makes it unique, whatever the user has named the thing that it stands for. */
   fresh(hint: string): string {
     return `${hint.replaceAll(/[^A-Za-z\d.]+/g, "_").replace(/^(?![A-Za-z])/, "s")}!${this.#symbols++}`
+  }
+
+  /** The abbreviations that some formulas need, in the order of their definitions. */
+  abbreviationsIn(formulas: ReadonlyArray<Formula>): ReadonlyArray<Abbreviation> {
+    const [all, used] = [[...this.abbreviations.values()], new Set(symbolsOf(formulas))]
+    for (const { body, name } of all.toReversed()) if (used.has(name)) symbolsOf([body], used)
+    return all.filter(({ name }) => used.has(name))
   }
 
   get nameSorts(): ReadonlyArray<NameSort> {

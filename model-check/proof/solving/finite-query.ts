@@ -12,7 +12,15 @@ import type { Cell } from "../translation/layout.ts"
 import { primed } from "../translation/local-state.ts"
 import { parametersOf, PATH, type Step } from "../translation/step.ts"
 import type { Translation } from "../translation/translation.ts"
-import { type Condition, constantsOf, declaration, nextState, UNINTERPRETED_ARITHMETIC } from "./query.ts"
+import {
+  abbreviationsOf,
+  type Condition,
+  constantsOf,
+  declaration,
+  formulasOf,
+  nextState,
+  UNINTERPRETED_ARITHMETIC,
+} from "./query.ts"
 import type { Session } from "./solver.ts"
 
 export interface Bounds {
@@ -84,7 +92,8 @@ export class FiniteQuery {
         const instances = bound.reduce((count, { sort }) => count * this.#domain(sort).length, 1)
         return sum + 1 + instances * total(operands)
       }, 0)
-    return total([...assumptions, ...step.given, conclusion])
+    const { abbreviations, formulas } = formulasOf(this.#translation, step)
+    return total([...assumptions, ...formulas, ...abbreviations.map(({ body }) => body), conclusion])
   }
 
   #isInRange(term: string): string {
@@ -122,7 +131,7 @@ export class FiniteQuery {
   text({ assumptions, conclusion, step }: Condition): string {
     const { integers, isExact } = this.#bounds
     const { rigid, space } = this.#translation
-    const numbers = space.cells.filter(({ result }) => result === INT).flatMap((cell) =>
+    const numbers = space.cells.filter(({ result }) => result.name === INT.name).flatMap((cell) =>
       this.#tuples(cell.parameters.map(({ name }) => name)).flatMap((
         key,
       ) => [call(cell.name, key), call(primed(cell), key)])
@@ -151,6 +160,7 @@ export class FiniteQuery {
       ...[...rigid, ...this.#translation.witnesses].map(declaration),
       ...space.cells.map((cell) => this.#declare(cell)),
       ...constantsOf(step),
+      ...abbreviationsOf(this.#translation, step, (formula) => this.#ground(formula)),
       ...nextState(this.#translation, step, () => true, (formula) => this.#ground(formula)),
       ...assertions.map((assertion) => `(assert ${assertion})`),
     ].join("\n")

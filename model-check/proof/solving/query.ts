@@ -4,7 +4,7 @@
  * @module
  */
 import { binders, type Formula, not, symbolsOf } from "../logic/formula.ts"
-import type { Signature } from "../logic/vocabulary.ts"
+import type { Abbreviation, Signature } from "../logic/vocabulary.ts"
 import { primed } from "../translation/local-state.ts"
 import { oldValue, parametersOf, type Step } from "../translation/step.ts"
 import type { Translation } from "../translation/translation.ts"
@@ -24,6 +24,24 @@ export const UNINTERPRETED_ARITHMETIC = "(declare-fun remainder (Int Int) Int)(d
 
 export const constantsOf = ({ constants }: Step): ReadonlyArray<string> =>
   constants.map(({ name, sort }) => `(declare-const ${name} ${sort})`)
+
+/** The formulas of a step, and the abbreviations that they need. */
+export const formulasOf = (
+  { space }: Translation,
+  step: Step,
+): { readonly formulas: ReadonlyArray<Formula>; readonly abbreviations: ReadonlyArray<Abbreviation> } => {
+  const formulas = [...step.given, ...space.cells.flatMap((cell) => step.next(cell) ?? [])]
+  return { formulas, abbreviations: space.vocabulary.abbreviationsIn(formulas) }
+}
+
+/** Defines the abbreviations of a step. */
+export const abbreviationsOf = (
+  translation: Translation,
+  step: Step,
+  print: (formula: Formula) => string,
+): ReadonlyArray<string> =>
+  formulasOf(translation, step).abbreviations
+    .map(({ body, name, variables }) => `(define-fun ${name} ${binders(variables)} Bool ${print(body)})`)
 
 /** Defines the cells after the step that satisfy `isNeeded`. */
 export const nextState = (
@@ -56,6 +74,7 @@ export const unboundedQuery = (
     UNINTERPRETED_ARITHMETIC,
     ...[...rigid, ...witnesses, ...space.cells].map(declaration),
     ...constantsOf(step),
+    ...abbreviationsOf(translation, step, ({ text }) => text),
     ...nextState(translation, step, (symbol) => used.has(symbol), ({ text }) => text),
     ...projections.declarations(step),
     ...assertions.map(({ text }) => `(assert ${text})`),

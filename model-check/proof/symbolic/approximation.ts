@@ -17,6 +17,7 @@ import {
   isArbitrary,
   isInteger,
   isPlainObject,
+  isTerm,
   opaque,
   type Part,
   termOf,
@@ -90,8 +91,8 @@ const join = (one: unknown, other: unknown, widens: boolean): unknown => {
     // Only a trusted result may be called, so it does not cover another value.
     return [one, other].find((value) => isArbitrary(value) && value !== TRUSTED_RESULT) ?? UNTRACKED
   }
-  const text = termOf(one)?.formula.text
-  if (text !== undefined && text === termOf(other)?.formula.text) return one
+  const own = termOf(one)
+  if (own !== undefined && isTerm(other, own.sort, own.formula)) return one
   if (widens && isInteger(one) && isInteger(other)) return UNTRACKED
   if (isList(one) && isList(other)) return joinLists(one, other, widens)
   return isPlainObject(one) && isPlainObject(other) ? joinObjects(one, other, widens) : APART

@@ -5,10 +5,11 @@
  */
 import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { equal, less } from "../logic/formula.ts"
-import { INT, isNameSort, mayBeMember } from "../logic/vocabulary.ts"
+import { INT, isNameSort, isTextSort, mayBeMember } from "../logic/vocabulary.ts"
 import { guess } from "./nondeterminism.ts"
 import { branch, fail } from "./paths.ts"
 import { refuse } from "./refusal.ts"
+import { requireApart } from "./text.ts"
 import {
   describe,
   guessFor,
@@ -27,8 +28,10 @@ const isObject = (value: unknown): boolean =>
 
 const termEquals = (one: Term, other: unknown): boolean => {
   const second = termOf(other)
+  if (second !== undefined || typeof other === "string") requireApart(one.sort, second?.sort ?? other as string)
   // Values of different sorts differ: no name is a number, and the prefixes of names consist of letters.
   if (second !== undefined) return second.sort === one.sort && branch(equal(one.formula, second.formula))
+  if (isTextSort(one.sort)) return false
   if (isNameSort(one.sort)) {
     const isMember = typeof other === "string" && mayBeMember(one.sort, other)
     return isMember && refuse(`comparing an unknown name with ${other}`, "treat all names of a list alike")

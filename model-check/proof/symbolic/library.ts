@@ -4,18 +4,33 @@
  * @module
  */
 import { groupBy } from "../../../src/model/validation/runtime-support.ts"
+import { isUniqueBy, only } from "../../../src/system/proof/lists.ts"
+import { exactOr } from "./approximation.ts"
+import { replaceCallbackWrappers } from "./callbacks.ts"
 import { argumentList, call, callMethod, replacements, trust, trustAll, unspread } from "./calls.ts"
 import { requireSearchable } from "./comparison.ts"
 import { flat, list, map, nameSortOf, partsOf, sampleOf, shuffled, some, subset } from "./list.ts"
 import { operate } from "./operators.ts"
+import { onlyElement, somePair } from "./order.ts"
 import { deferred, Failure } from "./paths.ts"
 import { placeIn, Refusal } from "./refusal.ts"
-import { ABSENT, guessFor, isArbitrary, isPlainObject, isPrimitive, opaque, type Part, UNTRACKED } from "./value.ts"
+import {
+  ABSENT,
+  arbitrary,
+  guessFor,
+  isArbitrary,
+  isPlainObject,
+  isPrimitive,
+  opaque,
+  type Part,
+  UNTRACKED,
+} from "./value.ts"
 
 /** The exports of the rewritten modules of the library. */
 interface Library {
   readonly andThen: Function
   readonly majority: Function
+  readonly returnedJson: Function
   readonly untyped: { readonly next: Function }
 }
 
@@ -65,7 +80,7 @@ const grouped = (items?: unknown, keyOf?: unknown): object => {
 }
 
 /** Registers the translations. */
-export const replaceLibrary = ({ andThen, majority, untyped: { next } }: Library): void => {
+export const replaceLibrary = ({ andThen, majority, returnedJson, untyped: { next } }: Library): void => {
   replacements.set(next, (state, ...commands) => {
     if (isPlainObject(state)) stacks.set(state, new Error())
     const all = argumentList(commands)
@@ -78,6 +93,12 @@ export const replaceLibrary = ({ andThen, majority, untyped: { next } }: Library
       : callMethod(all, "reduce", [trust((before: unknown, step: unknown) => andThen(before, step)), start])
   })
   for (const native of [groupBy, Map.groupBy]) replacements.set(native, (...args) => grouped(...unspread(args)))
+  replaceCallbackWrappers(returnedJson)
+  replacements.set(only, (all) => exactOr(() => onlyElement(partsOf(all)), arbitrary))
+  replacements.set(isUniqueBy, (all, keyOf) => {
+    const keys = map(partsOf(all), (element) => call(keyOf, [element]))
+    return !somePair(keys, (one, other) => operate("===", one, other) === true)
+  })
   replacements.set(majority, (members) => {
     const sort = nameSortOf(members, "majority")
     const quorums = list([{

@@ -25,7 +25,9 @@ const FOLLOWED: ReadonlySet<string> = new Set([
   STAND_IN,
   own("model-check/touchstone"),
   ...MACHINES,
-  ...["process/process", "process/ticks", "faults/budget", "composition/role"].map((name) => own(`src/system/${name}`)),
+  ...["process/process", "process/ticks", "process/back-off", "faults/budget", "composition/role"].map((name) =>
+    own(`src/system/${name}`)
+  ),
 ])
 
 const withoutQuery = (url: string): string => url.replace(/[?#].*/, "")
@@ -36,12 +38,16 @@ const isRewritten = (url: string): boolean => {
   return FOLLOWED.has(url) || !(LIBRARY.test(path) || /(?:^|\/)node_modules\//.test(path))
 }
 
+/** The numeric literals and the rewritten imports of each rewritten module. */
+const modules = new Map<string, { readonly literals: ReadonlyArray<number>; readonly imports: Array<string> }>()
+
 const resolve: ResolveHookSync = (specifier, context, next) => {
   if (context.parentURL?.endsWith(SYMBOLIC) !== true) return next(specifier, context)
   const parentURL = withoutQuery(context.parentURL)
   const resolved = next(specifier, { ...context, parentURL })
   const url = withoutQuery(resolved.url)
   if (!isRewritten(url)) return resolved
+  modules.get(parentURL)?.imports.push(url)
   return { ...resolved, url: `${MACHINES.includes(url) && parentURL !== STAND_IN ? STAND_IN : url}${SYMBOLIC}` }
 }
 
@@ -52,16 +58,19 @@ const load: LoadHookSync = (url, context, next) => {
   if (loaded.format?.startsWith("module") !== true) return loaded
   const text = typeof loaded.source === "string" ? loaded.source : new TextDecoder().decode(loaded.source)
   const source = loaded.format === "module" ? text : stripTypeScriptTypes(text)
-  return {
-    format: "module",
-    source: rewrite(source, withoutQuery(url), own("model-check/proof/symbolic/runtime")),
-    shortCircuit: true,
-  }
+  const rewritten = rewrite(source, withoutQuery(url), own("model-check/proof/symbolic/runtime"))
+  modules.set(withoutQuery(url), { literals: rewritten.literals, imports: [] })
+  return { format: "module", source: rewritten.source, shortCircuit: true }
 }
 
 const install = async (): Promise<void> => {
   registerHooks({ resolve, load })
-  const paths = ["src/consensus/quorum-system", "src/system/process/process", "model-check/proof/symbolic/machine"]
+  const paths = [
+    "src/consensus/quorum-system",
+    "src/service/returned-json",
+    "src/system/process/process",
+    "model-check/proof/symbolic/machine",
+  ]
   replaceLibrary(Object.assign({}, ...await Promise.all(paths.map((path) => import(`${own(path)}${SYMBOLIC}`)))))
 }
 
@@ -71,4 +80,12 @@ let installed: Promise<void> | undefined
 export const importSymbolic = async (url: string): Promise<object> => {
   await (installed ??= install())
   return import(`${withoutQuery(url)}${SYMBOLIC}`)
+}
+
+/** The distinct numeric literals of a module that was imported so, and then of its imports, the nearest first. */
+export const literalsOf = (url: string): ReadonlyArray<number> => {
+  const reached = new Set([withoutQuery(url)])
+  // Iteration includes the elements that it adds.
+  for (const current of reached) for (const imported of modules.get(current)?.imports ?? []) reached.add(imported)
+  return [...new Set([...reached].flatMap((current) => modules.get(current)?.literals ?? []))]
 }

@@ -145,11 +145,21 @@ export class Locals {
     return this.ancestors(node).values().map((scope) => declarationIn(scope, node.name)).find(Boolean)
   }
 
+  /** Like {@link isFresh}, but also for the ways to make an array that have no translation: `Array(3).fill(0)`. */
+  #isNew(given: AnyNode): boolean {
+    const node = unwrapped(given)
+    if (isFresh(node) || node.type !== "CallExpression") return isFresh(node)
+    const [{ callee }, method] = [node, methodOf(node) ?? ""]
+    if (callee.type === "Identifier") return callee.name === "Array" && this.#declarationOf(callee) === undefined
+    return ["split", "toReversed", "toSpliced"].includes(method) ||
+      (["fill", "reverse", "copyWithin", "sort"].includes(method) && this.#isNew(childrenOf(callee)[0]))
+  }
+
   #changesOutside(node: AnyNode, code: AnyNode): boolean {
     const target = targetOf(node)
     const object = target?.type === "MemberExpression" ? target.object : objectChangedBy(node)
     const changed = object ?? target
-    if (changed === undefined || (object !== undefined && isFresh(object))) return false
+    if (changed === undefined || (object !== undefined && this.#isNew(object))) return false
     const declaration = this.#declarationOf(changed)
     if (declaration === undefined || !contains(code, declaration)) return true
     if (object === undefined) return false
@@ -157,7 +167,7 @@ export class Locals {
     const statement = this.#parents.get(declaration)!
     return !(statement.type === "VariableDeclaration" && statement.kind === "const" &&
       declaration.type === "VariableDeclarator" && declaration.id.type === "Identifier" &&
-      isFresh(declaration.init ?? changed))
+      this.#isNew(declaration.init ?? changed))
   }
 
   /** The nodes around a node, innermost first. */

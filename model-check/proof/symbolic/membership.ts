@@ -42,8 +42,8 @@ const hasCollision = (part: Part, heaps?: Heaps): Formula =>
  */
 export const membersOf = (part: Part, isCounted: boolean, heaps?: Heaps): ReadonlyArray<Members> => {
   if (isCounted) part.requireDistinct?.()
-  if (part.sorts.length === 0) {
-    // Forking the path gives simpler formulas than merging does.
+  if (part.sorts.length === 0 && !part.isSummarised) {
+    // Forking the path gives simpler formulas than merging does, unless the condition has a name.
     const element = part.pick([])
     if (element === ABSENT) return []
     const { holes, template } = split(element, heaps)

@@ -4,14 +4,26 @@
  *
  * @module
  */
-import { apply, FALSE, type Formula, not, or, truth } from "../logic/formula.ts"
+import { and, apply, FALSE, type Formula, not, or, TRUE, truth } from "../logic/formula.ts"
 import { product } from "../logic/structure.ts"
 import { INT } from "../logic/vocabulary.ts"
 import { isSameData } from "./comparison.ts"
-import { allEqual, type Callback, isEmpty, map, partsOf, rankOf, shuffled, some, someIn } from "./list.ts"
+import { allEqual, type Callback, includes, isEmpty, map, partsOf, rankOf, shuffled, some, someIn } from "./list.ts"
 import { operate } from "./operators.ts"
 import { branch, deferred, fail, quantify, unreachable } from "./paths.ts"
-import { ABSENT, integerOf, isArbitrary, isInteger, isPrimitive, operandOf, type Part, term, termOf } from "./value.ts"
+import {
+  ABSENT,
+  integerOf,
+  isArbitrary,
+  isInteger,
+  isPrimitive,
+  operandOf,
+  type Part,
+  repeatsIn,
+  term,
+  termOf,
+  unknownLength,
+} from "./value.ts"
 import { requireHandler, witness } from "./witness.ts"
 
 type Parts = ReadonlyArray<Part>
@@ -43,6 +55,35 @@ const elementOf = ([part, variables]: readonly [Part, Variables]): unknown => {
   const element = part.pick(variables)
   return element === ABSENT ? unreachable() : element
 }
+
+/** Whether two elements at different positions satisfy a symmetric test. */
+export const somePair = (parts: Parts, test: (one: unknown, other: unknown) => boolean): boolean => {
+  // Two copies of an element would have the same variables.
+  parts.forEach(({ requireDistinct }) => requireDistinct?.())
+  if (repeatsIn(parts) !== undefined) unknownLength(parts)
+  return branch(
+    or(
+      ...parts.flatMap((first, index) =>
+        parts.slice(index).map((second, distance) =>
+          someIn(
+            first,
+            (one, own) =>
+              someIn(
+                second,
+                (other, variables) => and(truth(test(one, other)), distance > 0 ? TRUE : not(allEqual(own, variables))),
+              ),
+          )
+        )
+      ),
+    ),
+  )
+}
+
+/** The only element. The path fails if there are more or fewer. */
+export const onlyElement = (parts: Parts): unknown =>
+  isEmpty(parts) || somePair(parts, () => true)
+    ? fail("it takes the only element of a list that has more or fewer")
+    : elementOf(choose(parts, () => TRUE))
 
 /** The part and the variables of the element at one end; nothing if the list is empty. */
 const locate = (parts: Parts, end: End): readonly [Part, Variables] | undefined => {
@@ -92,7 +133,8 @@ export const drop = (parts: Parts, end: End, count: number): Parts => {
 
 /** The sort key of a comparator of the form `key(a) - key(b)` or its reverse. Any other gives an unknown order. */
 const sortKeyOf = (parts: Parts, compare: Callback): (element: unknown) => unknown => {
-  const difference = (one: unknown, other: unknown): Formula | undefined => termOf(compare(one, other))?.formula
+  const difference = (one: unknown, other: unknown): Formula | undefined =>
+    termOf([compare(one, other)].find(isInteger))?.formula
   // The left side of `compare(a, a)` is only a candidate. It counts if the comparator has this form for all pairs.
   const keyOf = (element: unknown): Formula => difference(element, element)?.operands[0] ?? FALSE
   const sign = [1, -1].find((sign) =>
@@ -132,7 +174,9 @@ export const extreme = (operator: "<" | ">", numbers: unknown): unknown => {
   }
   const parts = map(partsOf(numbers), (number) => term(INT, integerOf(number)))
   if (isEmpty(parts)) return native()
-  return elementOf(
-    choose(parts, (part, own) => truth(!some(parts, (other) => operate(operator, other, elementOf([part, own]))))),
-  )
+  const isUnbeaten = (number: unknown): boolean => !some(parts, (other) => operate(operator, other, number))
+  if (parts.length <= 2) return elementOf(choose(parts, (part, own) => truth(isUnbeaten(elementOf([part, own])))))
+  // Choosing an element would fork the path for each part.
+  const isExtreme = (number: unknown): boolean => includes(parts, number) && isUnbeaten(number)
+  return term(INT, witness([INT], ([number]) => truth(isExtreme(term(INT, number))))[0])
 }

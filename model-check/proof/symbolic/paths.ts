@@ -27,6 +27,9 @@ const MAX_PATHS = 20_000
 const MAX_NESTED_PATHS = 200_000
 const MAX_ITERATIONS = 10_000
 
+/** A merge of more paths than this is not repeated. A smaller one is, which exposes impure code. */
+const MAX_REPEATED_PATHS = 12
+
 interface Decision {
   readonly condition: Formula
   readonly answer: boolean
@@ -41,6 +44,9 @@ interface Run {
   /** The decisions to repeat. All later ones are answered `true`. */
   readonly script: ReadonlyArray<Decision>
   readonly decisions: Array<Decision>
+  /** Its costly merges by their numbers, each with the number of decisions before it. Later runs share a prefix. */
+  readonly merges: Map<number, readonly [decisions: number, result: Merged<unknown>]>
+  mergeCount: number
   iterations: number
   /** The defining properties of the witnesses that this run has used. */
   readonly assumptions: Array<Formula>
@@ -118,6 +124,10 @@ const decide = (run: Run, condition: Formula): Decision => {
   return { condition, answer }
 }
 
+/** The number of this run's decisions whose conditions have a quantifier. */
+export const quantifiedDecisions = (): number =>
+  activeRun().decisions.filter(({ condition }) => condition.text.includes("(exists ")).length
+
 /** Counts an iteration of a `while` or `for` loop. In a state that is not reachable, even correct code may not end. */
 export const countIteration = (): void => {
   if (run !== undefined && ++run.iterations > MAX_ITERATIONS) refuse("a loop that may not end", "use for…of")
@@ -128,7 +138,7 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
   const outer = run
   let paths = 0
   if (outer === undefined) nestedPaths = 0
-  const from = (script: ReadonlyArray<Decision>): A => {
+  const from = (script: ReadonlyArray<Decision>, merges: Run["merges"]): A => {
     if (++paths > MAX_PATHS || ++nestedPaths > MAX_NESTED_PATHS) {
       refuse("code with this many paths", "compute values outside of the callbacks that use them")
     }
@@ -138,6 +148,8 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
       known: outer?.known ?? new Map(),
       script,
       decisions,
+      merges,
+      mergeCount: 0,
       iterations: 0,
       assumptions: [],
       assignments: [...outer?.assignments ?? []],
@@ -150,11 +162,12 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
     if (decisions.length < script.length) refuse("code that behaves differently when it is run again")
     for (let index = decisions.length - 1; index >= script.length; index--) {
       const { condition } = decisions[index]
-      result = join(condition, result, from([...decisions.slice(0, index), { condition, answer: false }]))
+      const shared = new Map(merges.entries().filter(([, [before]]) => before <= index))
+      result = join(condition, result, from([...decisions.slice(0, index), { condition, answer: false }], shared))
     }
     return result
   }
-  return from([])
+  return from([], new Map())
 }
 
 /** A path that must be impossible: the code throws there, or breaks an assumption of the translation. */
@@ -225,32 +238,59 @@ export const assume = (condition: Formula): void => {
 /** The conjunction of the assumptions of this run. */
 export const assumed = (): Formula => and(...activeRun().assumptions)
 
+/** A predicate that may also take notes. It must have no other side effect, since its paths may not be run again. */
+type Noting<Note> = (variables: ReadonlyArray<Formula>, notes: Array<Note>) => Formula
+
+interface Merged<Note> {
+  readonly variables: ReadonlyArray<Variable>
+  readonly holds: Formula
+  readonly fails: Formula
+  readonly given: Formula
+  readonly failure: Failure | undefined
+  readonly notes: ReadonlyArray<Note>
+}
+
+const mergePaths = <Note>(variables: ReadonlyArray<Variable>, test: Noting<Note>): Merged<Note> => {
+  let failure: Failure | undefined
+  const notes: Array<Note> = []
+  const [holds, fails, given] = explore<ReadonlyArray<Formula>>(() => {
+    const result = attempt(() => test(termsOf(variables), notes))
+    if (!(result instanceof Failure)) return [result, FALSE, assumed()]
+    if (result === UNREACHABLE) return [FALSE, FALSE, FALSE]
+    // Either the real code stops before this element, or it never uses the result.
+    if (result === DIVERGENCE) return [FALSE, FALSE, assumed()]
+    failure ??= result
+    return [FALSE, TRUE, assumed()]
+  }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index])))
+  return { variables, holds, fails: exists(variables, fails), given: forall(variables, given), failure, notes }
+}
+
 /**
  * A predicate as one formula in new variables: its paths are merged instead of forking the caller. If it fails for some
  * values, the caller's path fails.
+ *
+ * @param isReusable - whether a run that repeats this one's decisions may use its notes.
  */
-export const merge = (sorts: ReadonlyArray<Sort>, test: Predicate): readonly [ReadonlyArray<Variable>, Formula] => {
-  let failure: Failure | undefined
-  const [variables, [holds, fails, given]] = withVariables(sorts, (variables) => {
-    const merged = explore(() => {
-      const result = attempt(() => test(termsOf(variables)))
-      if (!(result instanceof Failure)) return [result, FALSE, assumed()]
-      if (result === UNREACHABLE) return [FALSE, FALSE, FALSE]
-      // Either the real code stops before this element, or it never uses the result.
-      if (result === DIVERGENCE) return [FALSE, FALSE, assumed()]
-      failure ??= result
-      return [FALSE, TRUE, assumed()]
-    }, (condition, yes, no) => yes.map((formula, index) => cases(condition, formula, no[index])))
-    return [variables, merged] as const
-  })
-  assume(forall(variables, given))
+export const merge = <Note>(
+  sorts: ReadonlyArray<Sort>,
+  test: Noting<Note>,
+  isReusable = true,
+): readonly [ReadonlyArray<Variable>, Formula, ReadonlyArray<Note>] => {
+  const [number, before] = [run === undefined ? 0 : run.mergeCount++, nestedPaths]
+  const merged = run?.merges.get(number)?.[1] as Merged<Note> | undefined ??
+    withVariables(sorts, (variables) => mergePaths(variables, test))
+  if (isReusable && nestedPaths - before > MAX_REPEATED_PATHS) run?.merges.set(number, [run.decisions.length, merged])
+  assume(merged.given)
   // Real code may stop before the failing element, as `some` does. Failing for any element only adds an obligation.
-  if (branch(exists(variables, fails))) throw failure
-  return [variables, holds]
+  if (branch(merged.fails)) throw merged.failure
+  return [merged.variables, merged.holds, merged.notes]
 }
 
 /** The formula "there are values for which `test` holds". */
-export const quantify = (sorts: ReadonlyArray<Sort>, test: Predicate): Formula => exists(...merge(sorts, test))
+export const quantify = (sorts: ReadonlyArray<Sort>, test: Predicate): Formula => {
+  const [variables, holds] = merge(sorts, test)
+  return exists(variables, holds)
+}
 
 /** Assigns to a local variable, and returns the value. */
 export const assign = (variable: Local, value: unknown): unknown => {

@@ -185,9 +185,17 @@ const interceptorOf = (parent: AnyNode, child: AnyNode): string | undefined => {
 /** One link of a chain such as `a?.b[c](d)`. Its text is `open`, then the links before it, then `close`. */
 type Link = "optional" | { readonly open: string; readonly close: () => void; readonly isField?: true }
 
+/** A rewritten module. */
+interface Rewritten {
+  readonly source: string
+  /** Its numeric literals. */
+  readonly literals: ReadonlyArray<number>
+}
+
 class Rewriter {
   readonly #source: string
   readonly #url: string
+  readonly #literals: Array<number> = []
   readonly #output: Array<string> = []
   /** The source is consumed up to here. */
   #cursor = 0
@@ -209,9 +217,9 @@ class Rewriter {
     this.#locals = new Locals(this.#program)
   }
 
-  run(): string {
+  run(): Rewritten {
     this.#node(this.#program)
-    return this.#output.join("")
+    return { source: this.#output.join(""), literals: this.#literals }
   }
 
   #write(text: string): void {
@@ -252,6 +260,7 @@ class Rewriter {
   }
 
   #node(node: AnyNode, isLabelled = false): void {
+    if (node.type === "Literal" && typeof node.value === "number") this.#literals.push(node.value)
     if (node.type === "AssignmentPattern" && mayHaveEffects(node.right)) this.#write(DEFAULT_MARK)
     if (node.type === "AssignmentPattern" && this.#locals.hasEffect(node.right)) this.#write(FALLBACK_MARK)
     if (this.#changed(node) || this.#jumped(node)) return
@@ -444,6 +453,13 @@ class Rewriter {
         return this.#unary(node)
       case "ArrayExpression":
         return this.#array(node)
+      case "TemplateLiteral": {
+        const [first, ...texts] = node.quasis.map(({ value }) => JSON.stringify(value.cooked))
+        if (texts.length === 0) return false
+        const rest = node.expressions.flatMap((expression, index) => [", (", expression, `), ${texts[index]}`])
+        this.#replace(node, "interpolate", first, ...rest)
+        return true
+      }
       case "ObjectExpression":
         return this.#object(node)
       case "NewExpression":
@@ -592,7 +608,7 @@ class Rewriter {
  *
  * @param runtimeUrl - the module that exports `runtime`.
  */
-export const rewrite = (source: string, url: string, runtimeUrl: string): string =>
-  `import { runtime as ${RUNTIME} } from ${JSON.stringify(runtimeUrl)};${
-    new Rewriter(source.replace(/^#!/, "//"), url).run()
-  }`
+export const rewrite = (source: string, url: string, runtimeUrl: string): Rewritten => {
+  const { literals, source: body } = new Rewriter(source.replace(/^#!/, "//"), url).run()
+  return { source: `import { runtime as ${RUNTIME} } from ${JSON.stringify(runtimeUrl)};${body}`, literals }
+}

@@ -14,11 +14,13 @@ import { indexed, mutated, rewriteOf, setOf, withElement } from "./list-methods.
 import { type Callback, concatenate, includes, isList, partsOf } from "./list.ts"
 import { COPY_FIRST, CREATORS, READERS } from "./locals.ts"
 import { type Body, countUp, type Exit, loopOver, type LoopVariable } from "./loop.ts"
+import { spend } from "./meter.ts"
 import { currentTracking } from "./nondeterminism.ts"
 import { isRecord, objectLiteral, propertyOf, singleton, without } from "./object.ts"
 import { operate } from "./operators.ts"
 import { assign, countIteration, decided, isSymbolic, type Local, quantify, Thrown } from "./paths.ts"
 import { refuse } from "./refusal.ts"
+import { interpolate } from "./text.ts"
 import {
   arbitrary,
   describe,
@@ -113,6 +115,7 @@ export const runtime = {
   pass: (value: unknown): unknown => value,
   held: (): unknown => held,
   test: (value: unknown): boolean => {
+    spend(1)
     const result = isTruthy(value)
     held = value
     return result
@@ -128,8 +131,10 @@ export const runtime = {
    */
   needsFallback: (value: unknown): boolean => isNullish(held = value) || (value === TRUSTED_RESULT && isTruthy(value)),
   isNullish: (value: unknown): boolean => isNullish(held = value),
-  operate: (operator: string, one: unknown, other: unknown): unknown =>
-    exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other)),
+  operate: (operator: string, one: unknown, other: unknown): unknown => {
+    spend(1)
+    return exactOr(() => operate(operator, one, other), (refusal) => operate(operator, arbitrary(refusal), other))
+  },
   negate: (value: any): unknown => symbolicOf(value) === undefined ? -value : operate("-", 0, value),
   typeOf: (operand: unknown): string => {
     const value = resolved(operand)
@@ -189,6 +194,7 @@ export const runtime = {
   },
   /** The test of any other loop. */
   repeats: (value: unknown): boolean => {
+    spend(1)
     countIteration()
     return isTruthy(value)
   },
@@ -242,6 +248,7 @@ export const runtime = {
   ],
   /** The delay of a timer. Timers fire in any order, so only a ghost could need its value. */
   delay: orArbitrary,
+  interpolate,
   singleton,
   array: (...lists: ReadonlyArray<Iterable<unknown>>): object =>
     isSymbolic() ? concatenate(lists) : lists.flatMap((list) => [...list]),

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Formula } from "../logic/formula.ts"
-import { INT, type Sort } from "../logic/vocabulary.ts"
+import { INT, isTextSort, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "./refusal.ts"
 import { describe, integerOf, isPlainObject, resolved, symbolicOf, term, UNTRACKED } from "./value.ts"
 
@@ -40,6 +40,9 @@ export const keyOf = (template: Template): string => {
     case "constant":
       return JSON.stringify(template.value) ?? "undefined"
     case "hole":
+      if (isTextSort(template.sort)) {
+        return `<${JSON.stringify([template.sort.before, template.sort.name, template.sort.after])}>`
+      }
       return `<${(template.heap ?? template.sort).name}>`
     case "struct":
       return `{${template.fields.map(([name, field]) => `${JSON.stringify(name)}:${keyOf(field)}`).join()}}`

@@ -36,6 +36,9 @@ export const withWitnesses = <A>(vocabulary: Vocabulary, parameters: ReadonlyArr
   }
 }
 
+/** The handler that is being translated, if any. */
+export const currentHandler = (): Handler | undefined => handler
+
 /** Throws outside of a handler: the formula of a statement has no place for assumptions. */
 export const requireHandler = (): Handler =>
   handler ?? refuse(

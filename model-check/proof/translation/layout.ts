@@ -13,7 +13,7 @@ import { product } from "../logic/structure.ts"
 import { BOOL, INT, type Signature, type Sort } from "../logic/vocabulary.ts"
 import { refuse } from "../symbolic/refusal.ts"
 import { type Heap, holesOf, keyOf, type Template } from "../symbolic/template.ts"
-import { alternativesOf, isSetSchema, isTracked } from "./focus.ts"
+import { alternativesOf, isJsonSchema, isSetSchema, isTracked } from "./focus.ts"
 
 /** A state symbol. Its parameters are the process that owns it, if its role has several, and then its own. */
 export interface Cell extends Signature {
@@ -48,6 +48,8 @@ export interface Union {
   /** The variants that contain a string that nothing was stored in yet. */
   readonly empty: ReadonlyArray<Layout>
   readonly takesStrings: boolean
+  /** Set for `Schema.Json`, whose integers, booleans and `null` are discovered like strings. */
+  readonly isJson?: boolean
 }
 
 /** The inputs of a layout. */
@@ -75,7 +77,9 @@ const isInhabited = (layout: Layout): boolean => {
   return layout.kind !== "struct" || layout.fields.every(([, field]) => isInhabited(field))
 }
 
-const isString = ({ _tag }: SchemaAST.AST): boolean => _tag === "String" || _tag === "TemplateLiteral"
+/** `Schema.Json` counts as a string that may also hold other primitives. */
+const isString = (ast: SchemaAST.AST): boolean =>
+  ast._tag === "String" || ast._tag === "TemplateLiteral" || isJsonSchema(ast)
 
 const tagOf = ({ propertySignatures }: SchemaAST.Objects): unknown => {
   const type = propertySignatures.find(({ name }) => name === "_tag")?.type
@@ -107,6 +111,7 @@ const unionOf = (ast: SchemaAST.AST, path: string, context: LayoutContext): Unio
     flags: inhabited.slice(0, -1).map(([own]) => context.cell(`${own}?`, [], BOOL)),
     empty: declared.map(([, variant]) => variant).filter((variant) => !isInhabited(variant)),
     takesStrings,
+    isJson: alternatives.some(isJsonSchema),
   }
 }
 
@@ -159,6 +164,7 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       cell: context.cell(`${path}.${keyOf(template)}`, holesOf(template), BOOL),
     }))
   if (isSetSchema(ast)) return { kind: "set", path, members: members() }
+  if (isString(ast)) return unionOf(ast, path, context)
   switch (ast._tag) {
     case "Null":
       return { kind: "constant", value: null }
@@ -170,8 +176,6 @@ export const layoutOf = (ast: SchemaAST.AST, path: string, context: LayoutContex
       return { kind: "boolean", cell: context.cell(path, [], BOOL) }
     case "Number":
       return { kind: "scalar", cell: context.cell(path, [], INT) }
-    case "String":
-    case "TemplateLiteral":
     case "Union":
       return unionOf(ast, path, context)
     case "Arrays": {

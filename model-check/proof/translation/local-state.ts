@@ -4,7 +4,7 @@
  * @module
  */
 import { apply, FALSE, type Formula, termsOf, truth, type Variable } from "../logic/formula.ts"
-import { INT, isNameSort } from "../logic/vocabulary.ts"
+import { INT } from "../logic/vocabulary.ts"
 import { isEqual } from "../symbolic/comparison.ts"
 import { isList, isSet, list, partsOf, symbolicSet } from "../symbolic/list.ts"
 import { membersOfAll } from "../symbolic/membership.ts"
@@ -16,6 +16,7 @@ import {
   ABSENT,
   describe,
   integerOf,
+  isInteger,
   isPlainObject,
   type Part,
   resolved,
@@ -117,7 +118,7 @@ const fits = (layout: Layout, value: unknown): boolean => {
       return isPlainObject(value) && hasFields(layout.fields, value) &&
         layout.fields.every(([name, field]) => field.kind !== "constant" || fits(field, value[name]))
     case "union":
-      return (layout.takesStrings && !isPlainObject(value)) ||
+      return layout.isJson || (layout.takesStrings && !isPlainObject(value)) ||
         [...layout.variants, ...layout.empty].some((variant) => fits(variant, value))
   }
 }
@@ -198,7 +199,7 @@ export class Writes {
     for (const { cell, template } of members) this.set(cell, all.get(keyOf(template))?.contains(tupleOf(cell)) ?? FALSE)
   }
 
-  #writeVariant({ empty, flags, path, takesStrings, variants }: Union, value: unknown): void {
+  #writeVariant({ empty, flags, isJson, path, takesStrings, variants }: Union, value: unknown): void {
     const index = variants.findIndex((variant) => fits(variant, value))
     if (index >= 0) {
       // The later flags are not read while this one is true.
@@ -206,9 +207,13 @@ export class Writes {
       return this.write(variants[index], value, path)
     }
     // A new string is a discovery, so the round is repeated with a layout in which the value fits.
-    const sort = termOf(value)?.sort
-    if (takesStrings && (typeof value === "string" || (sort !== undefined && isNameSort(sort)))) {
+    const isString = typeof value === "string" || (termOf(value) !== undefined && !isInteger(value))
+    const isOtherPrimitive = isInteger(value) || typeof value === "boolean" || value === null
+    if ((takesStrings && isString) || (isJson && isOtherPrimitive)) {
       return this.#space.noteStored(path, split(value).template)
+    }
+    if (isJson && value !== undefined) {
+      refuse(`storing this value in ${showPath(path)}, a Schema.Json,`, "declare its shape with another Schema")
     }
     // Writing to a variant without values discovers its strings, which gives it some in the next round.
     const unused = empty.find((variant) => fits(variant, value))

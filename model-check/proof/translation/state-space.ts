@@ -13,6 +13,7 @@ import { isList, isSet } from "../symbolic/list.ts"
 import { isRecord } from "../symbolic/object.ts"
 import { located, placeOf, refuse } from "../symbolic/refusal.ts"
 import { type Heap, type Heaps, holesOf, keyOf, leavesOf, type Template } from "../symbolic/template.ts"
+import { requireApart } from "../symbolic/text.ts"
 import { isPlainObject } from "../symbolic/value.ts"
 import { CollectionHeap, type CollectionKind } from "./heap.ts"
 import { type Cell, fieldPath, type Layout, type LayoutContext, layoutOf, type Relation, structOf } from "./layout.ts"
@@ -53,6 +54,8 @@ export class StateSpace {
   readonly #sequences: ReadonlySet<string>
   readonly #cells = new Map<string, Cell>()
   readonly #stored = new Map<string, Map<string, Template>>()
+  /** The sorts and the constants of all templates. */
+  readonly #forms = new Set<Sort | string>()
   readonly #counted = new Set<string>()
   /** The heaps and the counted lists at the last `refresh`. An exploration must not see its own discoveries. */
   #knownHeaps: ReadonlySet<string> = new Set()
@@ -151,6 +154,8 @@ export class StateSpace {
   #discovered(template: Template, siblings: number): void {
     if (siblings >= MAX_TEMPLATES) refuse("a handler that computes ever new strings", "use integers")
     for (const leaf of leavesOf(template)) {
+      const form = leaf.kind === "hole" ? leaf.sort : String(leaf.value)
+      for (const other of this.#forms.add(form)) requireApart(form, other)
       // The formulas take a constant to differ from every unknown name.
       const name = leaf.kind === "constant" && typeof leaf.value === "string" ? leaf.value : ""
       if (!this.vocabulary.nameSorts.some((sort) => mayBeMember(sort, name))) continue

@@ -5,6 +5,7 @@
  */
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
+import { tagsOf } from "../../../src/system/proof/view.ts"
 import { assertInvariant } from "../../engine/assert-invariant.ts"
 import { type Formula, symbolsOf } from "../logic/formula.ts"
 import { type Rigid, Vocabulary, type Witness } from "../logic/vocabulary.ts"
@@ -57,7 +58,7 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
   if (Object.keys(statements).join() !== Object.keys(instance.statements).join()) {
     refuse("a definition whose statements depend on an unknown")
   }
-  const tags = [...new Set(instance.system.processes.flatMap(({ process }) => Object.keys(process.receive)))]
+  const tags = tagsOf(instance.system)
   const roles = rolesOf(system)
   let sequences: ReadonlySet<string> = new Set()
   let space = new StateSpace(vocabulary, roles, system.focus, sequences)
@@ -81,7 +82,8 @@ const translateToFixpoint = (define: ProofDefinition, instance: ProofInstance): 
     if (refusals.all.length > 0) throw refusals
     const all = [...starts, ...transitions]
     all.forEach(assertWellFormed)
-    const formulas = [...all.flatMap(formulasOf), ...goals.map(({ after }) => after)]
+    const own = [...all.flatMap(formulasOf), ...goals.map(({ after }) => after)]
+    const formulas = [...own, ...vocabulary.abbreviationsIn(own).map(({ body }) => body)]
     const used = symbolsOf(formulas)
     return {
       space,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { encode } from "../../model/values/encoding.ts"
 import { writesUnforced } from "../process/unforced.ts"
 import type { ProofInstance } from "./instance.ts"
 import type { ProofFocus, ProofSystem, Statement } from "./language.ts"
@@ -72,12 +73,17 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
 const SKIPPED_CODE =
   "Code that only computes values outside the focus may be skipped, and is assumed to have no side effects."
 
+/** `encode` is made by a factory, and so has no name of its own. */
+const nameOf = (code: Function): string => code === encode ? "encode" : code.name || "an anonymous function"
+
 const trustedBy = ({ focus, processes }: ProofSystem): string => {
-  const pure = focus?.functions?.map(({ name }) => name) ?? []
+  const pure = focus?.functions?.map(nameOf) ?? []
+  const defined = focus?.definitions?.map(({ call }) => nameOf(call)) ?? []
   // The prover stops computing a delay at the first construct that is outside the subset.
   if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
     (pure.length === 0 ? "" : ` Also that these do not throw, and have no side effects: ${listed(pure)}.`) +
+    (defined.length === 0 ? "" : ` Also that these are pure, and agree with their definitions: ${listed(defined)}.`) +
     (focus === undefined ? "" : ` ${SKIPPED_CODE}`)
 }
 

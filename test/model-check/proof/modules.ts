@@ -40,16 +40,21 @@ export const relocated = (path: string, text: string, beside: ReadonlyArray<stri
 
 /** The imports that a written proof may need, on one line. */
 export const IMPORTS = [
-  `import { Match, pipe, Schema } from "${import.meta.resolve("effect")}"`,
+  `import { Match, pipe, Predicate, Schema } from "${import.meta.resolve("effect")}"`,
   ...Object.entries({
     named: "blueprint",
     machine: "process/machine",
     "defer, ignore": "process/process",
+    backOff: "process/back-off",
+    "isUniqueBy, only": "proof/lists",
     proof: "proof/proof",
   })
     .map(([names, file]) => `import { ${names} } from "${ROOT.href}src/system/${file}.ts"`),
   `import { hasQuorum, majority } from "${ROOT.href}src/consensus/quorum-system.ts"`,
   `import { isSameValue } from "${ROOT.href}src/model/values/encoding.ts"`,
+  `import { tryApply } from "${ROOT.href}src/history/failed-operation.ts"`,
+  `import { tryCallback } from "${ROOT.href}src/model/caught-error.ts"`,
+  `import { returnedJson } from "${ROOT.href}src/service/returned-json.ts"`,
   `import { range } from "${ROOT.href}src/model/variables/domain.ts"`,
 ].join("; ")
 
@@ -82,7 +87,9 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
     handler.includes("opt") ? "opt: Schema.optionalKey(Schema.Int), " : ""
   }n: Schema.Int, b: Schema.Boolean, e: Schema.Literals(["x", "y", "z"]),
       o: Schema.NullOr(Schema.String), xs: Names,
-      r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
+      ${
+    handler.includes("json") ? "json: Schema.optionalKey(Schema.Json), " : ""
+  }r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
     },
     messages,
     timers: ["t"],

@@ -5,9 +5,12 @@
  */
 import { type ProveOptions, withDefaults } from "../../../model-check/proof/options.ts"
 import type { ProofResult } from "../../../model-check/proof/result.ts"
+import { proveInductive, Prover } from "../../../model-check/proof/solving/induction.ts"
 import { type Solver, startSolver } from "../../../model-check/proof/solving/solver.ts"
+import { proofText } from "../../../model-check/proof/text.ts"
 import { decide } from "../../../model-check/proof/verdict.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
+import { translationOf } from "./modules.ts"
 
 let started: Promise<Solver> | undefined
 
@@ -15,5 +18,27 @@ export const solver = (): Promise<Solver> =>
   // Z3 defines a global `Worker` for the threads of its timers. Without it, a query that depends on time fails.
   started ??= startSolver().finally(() => Reflect.deleteProperty(globalThis, "Worker"))
 
-export const resultOf = async (proof: Proof, options: ProveOptions = {}): Promise<ProofResult> =>
-  decide(proof, await solver(), withDefaults({ maxStates: 300, ...options }))
+/** The result, whichever part of the prover has found a counterexample. */
+export const plainResultOf = async (proof: Proof, options: ProveOptions = {}, own?: Solver): Promise<ProofResult> =>
+  decide(proof, own ?? await solver(), withDefaults({ maxStates: 300, ...options }))
+
+/** Whether the solver accepts the formulas if each statement has hints that name all invariants. */
+export const isAcceptedWithHints = async (proof: Proof): Promise<boolean> => {
+  const translation = await translationOf(proof)
+  const uses = translation.goals.map(({ name }) => name)
+  const goals = translation.goals.map((goal) => ({
+    ...goal,
+    hints: { uses, usesLocally: uses, excludesFailures: true },
+  }))
+  const prover = new Prover(await solver(), { ...translation, goals }, { seed: 0, effort: 0.01 })
+  return proveInductive(prover, () => "open").kind === "proved"
+}
+
+/** The result. The solver must not accept a false claim, with or without hints, even if a later test would notice. */
+export const resultOf = async (proof: Proof, options: ProveOptions = {}): Promise<ProofResult> => {
+  const result = await plainResultOf(proof, options)
+  if (result.verdict === "proved" || result.verdict === "refused") return result
+  const isContradicted = result.verdict === "not-inductive" && result.counterexample.contradictsSolver
+  if (isContradicted || await isAcceptedWithHints(proof)) throw new Error(`the solver accepts ${proofText(result)}`)
+  return result
+}

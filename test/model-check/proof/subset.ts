@@ -114,6 +114,8 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   timers: {
     command: [
       ...["setTimer('t')", "cancelTimer('t')", "$list.map(() => cancelTimer('t'))"],
+      "setTimer('t', backOff('a node', { min: 1, max: 9 })(Math.abs(s.n) + 1))",
+      "setTimer('t', Array(3).fill(1).reverse().length)",
       "($bool ? [setTimer('t'), cancelTimer('t')] : [])",
       "setTimer('t', `${self}`.length + Math.round(Math.abs(s.n) * 1.5))",
       block("const X = Math.min(2 ** Math.abs(s.n), 9); return setTimer('t', X)"),
@@ -138,10 +140,19 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     ],
   },
   names: { bool: [...RELATIONS.map((is) => `($name ${is} $name)`), "(s.o === $name)", "($name === '')"] },
+  strings: {
+    int: ["({ [`k:${$name}`]: $int, [`n-${s.n}`]: 7 }[$bool ? `k:${$name}` : `n-${m.a}`] ?? 9)"],
+    bool: [
+      ...["(`k:${$name}` === `k:${$name}`)", "(`k-${s.n}!` === `k-${m.a}!`)", "(`${$name} ${s.e}` === `${$name} x`)"],
+      ...["(`k:${$name}` === $name)", "(`${s.n}.` === s.n)", "(typeof `#${s.n}` === 'string' && !!`#${s.n}`)"],
+      "$list.map((X) => $bool ? `a:${X}` : `b:${X}`).includes(`a:${$name}`)",
+      "(new Set([...$list.map((X) => `k:${X}`), $name]).size > 2)",
+    ],
+  },
   lists: {
     int: [
       ...["[$int, $int].reduce((a, b) => a - b, 0)", "['z', ...all].indexOf($name)", "[$name, $name].indexOf($name)"],
-      ...["([$int, $int].find((n) => n) ?? 9)", "([$int, $int][$int] ?? 9)"],
+      ...["([$int, $int].find((n) => n) ?? 9)", "([$int, $int][$int] ?? 9)", "[$int, $int].findLastIndex((n) => n)"],
     ],
     bool: [
       ...["$list.includes($name)", "$list.some((X) => X < $name || $bool)", "$list.every((X) => $list.includes(X))"],
@@ -149,6 +160,8 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       ...["(all[$int] === $name)", "[$int, 0].some(Boolean)", "$list.map((X) => X === $name).includes(true)"],
       ...[
         "Array.isArray($list)",
+        "isUniqueBy([...s.es, m], ({ a }) => a)",
+        "isUniqueBy([...s.xs, $name], (X) => X)",
         "new Set($list).has($name)",
         "(Map.groupBy(s.es, ({ w }) => w).get($name)?.some(({ a }) => a > 0) ?? m.c)",
       ],
@@ -178,6 +191,8 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     handlers: {
       int: [
         "Math.max($int, ...s.es.map(({ a }) => a + 1))",
+        "Math.max($int, ...s.es.map(({ a }) => a), ...Object.values(s.r))",
+        "((X) => X.length === 1 ? only(X).a : 9)([...s.es, m].filter(({ a }) => a > $int))",
         "Math.min(9, ...Object.values($record))",
         "(s.es.find(({ w }) => w !== $name)?.a ?? 9)",
         "([s.n, m.c ? undefined : k].toSorted((X, Y) => (X ?? s.n - 1) - (Y ?? s.n - 1))[0] ?? 9)",
@@ -270,6 +285,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       "Match.value(m).pipe(Match.tag('O', () => 0), Match.tags({ M: ({ a }) => a }), Match.exhaustive)",
       ...["Match.valueTags(m, { M: ({ a }) => a })", "messages.match(m, { M: ({ a }) => a })"],
     ],
+    bool: ["Predicate.isTagged($bool ? m : s.o, 'M')", "Predicate.isTagged(m, s.b ? 'M' : 'N')"],
     command: ["send(from, messages.cases.M.make({ a: $int, c: $bool, w: $name, extra: 1 }))"],
   },
 }

@@ -23,15 +23,18 @@ const compare = async (
   real: Proof,
   seed: number,
   numRuns: number,
+  repeats = false,
 ): Promise<ReadonlyArray<boolean>> => {
   const translation = await translationOf(translated)
   const hasCollections = translation.transitions.some(({ handler }) => handler === "p receives N")
   const states = fc.noBias(fc.constantFrom(2, 3, 3, 4, 5)).chain((size) => snapshots(size, hasCollections))
-  return fc.sample(states, { seed, numRuns }).flatMap((before, index) => {
-    const instance = instantiate(real.define, { p: Object.keys(before.state).length, k: 1 + index % 3 })
+  return fc.sample(states, { seed, numRuns }).flatMap((random, index) => {
+    const instance = instantiate(real.define, { p: Object.keys(random.state).length, k: 1 + index % 3 })
     const agreement = new Agreement(translation, instance)
-    const { from, message, to } = before.messages[Number(index % 8 === 7)]
+    const { from, message, to } = random.messages[Number(index % 8 === 7)]
     const occurrence: Occurrence = { process: to, from, event: { _tag: "Message", message } }
+    // A second delivery reads the forms of values that only the handler stores.
+    const before = repeats && index % 2 === 0 ? advance(instance, random, occurrence) : random
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
     // These handlers never throw, so only a duplicate or an unknown order may end a path.
@@ -64,6 +67,53 @@ describe("the subset table of the guide", () => {
       }
     },
   )
+})
+
+describe("the translation agrees with plain evaluation", () => {
+  /** Compares random instances of a template. Returns the number of steps, and of the conditions that got names. */
+  const comparing = async (template: string, repeats: boolean, options = "") => {
+    const seen = { steps: 0, abbreviations: 0 }
+    for (const pick of fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
+      const handler = expand(template, 0, pick)
+      const [proof] = await proofsOf(nodeProof("a", handler, "s.b", options))
+      const values = await compare(proof, proof, replay.seed, 16, repeats).catch((cause: unknown) => {
+        throw new Error(handler, { cause: cause instanceof Refusals ? cause.all[0] : cause })
+      })
+      seen.steps += values.length
+      if (!repeats) seen.abbreviations += (await translationOf(proof)).space.vocabulary.abbreviations.size
+    }
+    return seen
+  }
+
+  it.each([
+    "xs: [...s.xs, $name].filter((X) => !s.es.some(({ w }) => w === X)).filter((X) => all.some((Y) => Y > X))",
+    "es: s.es.map((X) => s.xs.some((Y) => Y < X.w) ? { a: X.a + $int, w: $name } : s.b ? X : { ...X, w: self })",
+    "xs: all.map((X) => s.xs.find((Y) => Y > X) ?? $name)",
+    "b: ((X) => X.some((Y) => X.some((z) => z < Y)))(all.filter((X) => s.es.some(({ a, w }) => w === X && a < $int)))",
+    "o: all.map((X) => s.xs.some((Y) => Y < X) ? X : null)[m.a] ?? null",
+    // These callbacks have so many paths that the later branches reuse their formulas.
+    "xs: (m.c ? all : s.xs).filter((X) => [X < self, X < from, X < m.w, s.xs.some((Y) => Y < X)].filter(Boolean).length % 2)," +
+    " n: s.b ? $int : 0, b: all.some((X) => [X > self, X > from, X > m.w, s.n > 0, s.b].filter(Boolean).length === 2)",
+  ])("for a callback that is summarised: %s", async (update) => {
+    const { abbreviations, steps } = await comparing(`next({ ...s, ${update} })`, false)
+    expect(Math.min(abbreviations, steps)).toBeGreaterThan(0)
+  })
+
+  it.each([
+    "next({ ...s, o: m.c ? `k:${from}` : `n-${m.a}`, b: s.o === `k:${m.w}` || s.o === `n-${s.n}` })",
+    "next({ ...s, r: { ...s.r, [`k:${from}`]: (s.r[`k:${m.w}`] ?? 0) + 1 } })",
+    "next({ ...s, xs: [...s.xs, `n/${m.a}/x`], b: s.xs.includes(`n/${s.n}/x`) }, send(from, { ...m, w: `k:${self}` }))",
+    "next({ ...s, json: s.json === undefined ? [$int, $name, null, m.c][Math.abs(m.a % 4)] : s.json === s.n })",
+    "next({ ...s, n: tryCallback('f', () => returnedJson('f', { a: $int }), () => m).a })",
+    "next({ ...s, n: tryApply({ apply: (n, { a }) => [n + a, $int] }, s.n, m)[m.c ? 0 : 1] })",
+  ])("for stored strings, JSON and callbacks: %s", async (handler) => {
+    expect((await comparing(handler, true)).steps).toBeGreaterThan(0)
+  })
+
+  it("for a name and a string around it, between which an untracked value chooses", async () => {
+    const handler = "next({ ...s, b: (() => s.n > 0 ? from : `k:${from}`)() === from })"
+    expect((await comparing(handler, true, "focus: { fields: ['b'], messages: ['M'] }")).steps).toBeGreaterThan(0)
+  })
 })
 
 describe("the translation of random code", () => {
@@ -122,6 +172,13 @@ describe("code outside the subset", () => {
     "Object.is(from, self)": "the call of is",
     "JSON.stringify(m) === ''": "the call of stringify",
     "`${from}` === 'p1'": "converting an unknown name",
+    "`p${m.a}` === from": "converting an unknown number",
+    "`-${m.a}` in s.g": "converting an unknown number",
+    "`${from}:${self}` === ''": "converting an unknown name",
+    "`k:${m.a}` === 'k:1'": "may equal a string of another form",
+    "`k:${m.a}` === `k:1${s.n}`": "may equal a string of another form",
+    "new Set([`k:p${m.a}`, `k:${from}`]).size > 1": "may equal a string of another form",
+    "`k:${m.a}` < `k:${s.n}`": "ordering an unknown name",
     "from === 'p1'": "comparing an unknown name with p1",
     "from + '' === ''": "arithmetic on an unknown name",
     "from.startsWith('p')": "the property startsWith of an unknown name",

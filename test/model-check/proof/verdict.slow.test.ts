@@ -1,15 +1,20 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
 import { proof, type ProofResult, proofText, prove, type ProveOptions } from "../../../model-check/proof/index.ts"
-import { SolverError } from "../../../model-check/proof/solving/solver.ts"
+import { Prover } from "../../../model-check/proof/solving/induction.ts"
+import { type Solver, SolverError } from "../../../model-check/proof/solving/solver.ts"
+import { STUTTER } from "../../../model-check/proof/translation/step.ts"
 import "../../../model-check/testing/vitest.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import { optimisticLockProof } from "../../../spec/lock/optimistic-lock-proof.ts"
 import { fencedLeaseProcesses } from "../../../src/lock/fenced-lease.ts"
-import { nodeProof, proofsOf } from "./modules.ts"
-import { resultOf, solver } from "./solver.ts"
+import { nodeProof, proofsOf, translationOf } from "./modules.ts"
+import { isAcceptedWithHints, plainResultOf, resultOf, solver } from "./solver.ts"
 
 const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0])
+
+const plainResultFor = async (text: string, options?: ProveOptions, own?: Solver): Promise<ProofResult> =>
+  plainResultOf((await proofsOf(text))[0], options, own)
 
 /** Each voter votes once. A candidate leads when it has counted a majority. */
 const election = ({
@@ -42,7 +47,7 @@ export const election = proof({ name: "election", module: import.meta.url }, (an
 
 /** One process with these fields and behaviour, and a claim about its state `s` and the view `v`. */
 const single = (declaration: string, behaviour: string, claim: string, more = "") => `
-const { input, next, process, send } = machine({ messages: Schema.TaggedUnion({ Ping: {} }), ${declaration} })
+const { input, next, process, send, setTimer } = machine({ messages: Schema.TaggedUnion({ Ping: {} }), ${declaration} })
 export const single = proof({ name: "single", module: import.meta.url }, (any) => {
   const { always } = any.system({ processes: [named("a", process({ ${behaviour} }))], ${more} })
   return { claim: always("", (v) => ((s) => ${claim})(v.state("a"))) }
@@ -261,8 +266,8 @@ describe("the model check before the verdict proved", () => {
       "s.n >= 0",
       "focus: { fields: ['n'], messages: [], assuming: [{ that: 'it is never full', call: isFull, returns: false }] }",
     )
-    const result = await resultFor(text)
-    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { statement: "claim" } })
+    const result = await plainResultFor(text)
+    expect(result).toMatchObject({ counterexample: { statement: "claim", contradictsSolver: true } })
     expect(proofText(result)).toContain("the model checker violates it in 201 steps")
   })
 })
@@ -288,6 +293,10 @@ describe("a violation that is too deep for the model check", () => {
   it.each([
     [afterLookUp("7 % (i + 1)"), "not-inductive"],
     [afterLookUp("Math.ceil(7 / (i + 1)) * (i + 1)"), "not-inductive"],
+    ["s.n > 1001 && !isUniqueBy([s.n, ...list], (i) => Math.min(i, 1))", "not-inductive"],
+    ["s.n > 1001 && only([s.n, s.n]) < 0", "not-inductive"],
+    ["tryCallback('f', () => { if (s.n > 1001) throw 1; return false }, () => true)", "unknown"],
+    ["s.n > 1001 && `k:${s.n}` === 'k:1002'", "refused"],
     ["s.n > 1001 && Number() === 0", "not-inductive"],
     ["s.n > 1001 && isSameValue({ a: NaN }, { a: NaN })", "not-inductive"],
     ["s.n > 1001 && isSameValue(NaN, NaN)", "not-inductive"],
@@ -354,6 +363,14 @@ describe("a violation that is too deep for the model check", () => {
     [
       { up: drafting("const { f } = (() => s.seen < 0 ? { f: hook() } : { f: mark })(); f(t)"), options: trusting },
       untracked,
+    ],
+    [{ up: drafting("setTimer('t', Array(3).fill(t).map(mark)[0])") }, "the call of Array"],
+    [
+      {
+        up: "(s) => next({ ...s, bad: tryCallback('f', () => (s.note.a.b, false), () => s.n > 1001) })",
+        options: focus,
+      },
+      "a callback whose errors are caught",
     ],
     [{ start: "(s) => next({ ...s, bad: flag && k > 1001 })" }, "not-inductive"],
     [
@@ -464,6 +481,122 @@ describe("a violation that is too deep for the model check", () => {
   })
 })
 
+describe("the test of the induction on the real handlers", () => {
+  const credulous: Solver = { ask: (_, read) => read("unsat", { core: () => [], values: () => [] }) }
+  const retrying = (wait: string, claim = "s.n >= 0"): string =>
+    `const wait = (n) => { const ticks = 2 ** n > 64 ? 64 : 1; ${wait}; return ticks }` + single(
+      `${counter}, timers: ["t"]`,
+      `${counting("({ n }) => next({ n: n + 1 }, setTimer('t', wait(n)))")}, timers: { t: (s) => next(s) }`,
+      claim,
+    )
+
+  it("finds a delay that throws only after many steps", async () => {
+    const result = await plainResultFor(retrying("if (n >= 500) throw new Error('too many')"))
+    expect(result).toMatchObject({ counterexample: { handler: "a input up", contradictsSolver: true } })
+    expect(proofText(result)).toMatch(/fails: it throws.*too many.*a: n = 50.*The solver accepts/s)
+  })
+
+  it.each([
+    ["a state", single(counter, counting("({ n }) => next({ n: n === 4321 ? -1 : n + 1 })"), "s.n >= 0")],
+    ["a message", nodeProof("a", "next({ ...s, n: s.n + 1, b: m.a > 4321 && m.c })", "!s.b")],
+    ["an unknown", nodeProof("a", "next({ ...s, b: k > 4321 })", "!s.b")],
+  ])("finds what a wrong solver misses, at a large integer in %s", async (_, text) => {
+    expect(await plainResultFor(text, {}, credulous)).toMatchObject({
+      counterexample: { statement: "claim", step: {}, contradictsSolver: true },
+    })
+  })
+
+  it.each([
+    ["an invariant excludes the error", retrying("if (n < 0) throw new Error()")],
+    ["a loop does not end", retrying("for (let i = n; i !== 900; i++);")],
+    ["a recursion does not end", retrying("const up = (i) => i === 900 || up(i + 1); up(n)")],
+    ["a value fails its Schema", retrying("Schema.Int.check(Schema.isLessThan(900)).make(n)")],
+    [
+      "an assumption is false",
+      "const isFull = (n) => n > 900" + single(
+        counter,
+        counting("({ n }) => next({ n: isFull(n) ? -1 : 1 })"),
+        "s.n >= 0",
+        "focus: { fields: ['n'], messages: [], assuming: [{ that: 'it is never full', call: isFull, returns: false }] }",
+      ),
+    ],
+  ])("skips the states in which %s", async (_, text) => {
+    const result = await resultFor(text)
+    expect(result.verdict === "proved" && result.mutatedSteps).toBeGreaterThan(10)
+  })
+})
+
+describe("hints", () => {
+  const chained = (hints: string, bound = "s.state('a').m >= 0"): string => `
+    const { input, next, process } = machine({ durable: { n: Schema.Int, m: Schema.Int }, messages: Schema.Never })
+    const a = process({ initial: { n: 0, m: 0 }, inputs: { up: input(({ m }) => next({ n: m, m: m + 1 })) } })
+    export const chained = proof({ name: "chained", module: import.meta.url }, (any) => {
+      const { always, lemma } = any.system({ processes: [named("a", a)] })
+      return { claim: always("", (s) => s.state("a").n >= 0, ${hints}), bound: lemma("", (s) => ${bound}) }
+    })`
+
+  it.each([
+    [chained("{ uses: ['bound'] }"), /proved {2}claim/],
+    [chained("{}"), /unknown.*claim after "a input up".*an invariant that they do not name/s],
+    [chained("{}", "s.state('a').m < 3"), /bound is false in a small instance.*violates it in 3 steps/s],
+    [chained("{ uses: ['bound'] }", "s.state('a').m >= -1"), /claim is false after "a input up".*m = -1/s],
+  ])("select the lemmas, and a false or weak one still gets its counterexample: %#", async (text, report) => {
+    expect(proofText(await plainResultFor(text))).toMatch(report)
+  })
+
+  it("suffice for an argument about majorities", async () => {
+    expect(await isAcceptedWithHints((await proofsOf(election({})))[0])).toBe(true)
+  })
+
+  it.each([
+    ["{ uses: ['typo'] }", `claim uses the unknown invariant "typo"; expected one of: claim, bound`],
+    ["{ uses: 'bound' }", "must be lists of names"],
+    ["{ use: [] }", "the hints of claim"],
+  ])("are validated: %s", async (hints, error) => {
+    await expect(resultFor(chained(hints))).rejects.toThrow(error)
+  })
+})
+
+describe("the definition of a function", () => {
+  const defined = (simple: string, real = "Math.hypot(n) + 1"): string =>
+    `const grow = (n) => ${real}` + single(
+      counter,
+      counting("({ n }) => next({ n: grow(n) })"),
+      "s.n >= 0",
+      `focus: { fields: ['n'], messages: [], definitions: [{ call: grow, as: ${simple} }] }`,
+    )
+
+  it.each([
+    [defined("(n) => { if (n < 0) throw 1; return n + 1 }"), /proved.*agree with their definitions: grow/],
+    [defined("(n) => { if (n > 900) throw 1; return n + 1 }"), /unknown.*no failure after "a input up"/],
+    [defined("(n) => n + 1", "n === 900 ? -1 : n + 1"), /not-inductive.*n = 900.*the focus trusts/],
+  ])("is trusted and tested, and its precondition is proved: %#", async (text, report) => {
+    expect(proofText(await plainResultFor(text)).replaceAll(/\s+/g, " ")).toMatch(report)
+  })
+
+  it("must not have a definition itself", async () => {
+    await expect(resultFor(defined("grow"))).rejects.toThrow("the latter must have no definition")
+  })
+})
+
+it.each([
+  "Schema.TaggedUnion({ Ping: {} })",
+  "Schema.Union([Schema.TaggedStruct('Ping', {})])",
+])("a statement may exclude a message of %s that has no handler", async (messages) => {
+  const up = counting("({ n }) => next({ n: 1 }, n < 0 ? send('a', { _tag: 'Ping' }) : [])")
+  const text = single(`${counter}, messages: ${messages}`, up, "s.n >= 0 && v.sent('Ping').length === 0")
+  expect(await resultFor(text)).toMatchObject({ verdict: "proved" })
+})
+
+it.each([
+  ["a process whose name is computed", nodeProof("a", "next(s)").replace("named(name,", "named(`node:${name}`,")],
+  ["a template string as the name of a timer", nodeProof("a", "next(s, setTimer(`t:${from}`))")],
+  ["may equal a string of another form", nodeProof("a", "next({ ...s, xs: [`k:${m.a}`, 'k:1'] })")],
+  ["a Schema.Json", nodeProof("a", "next({ ...s, json: m })")],
+])("refuses what the formulas cannot represent: %s", async (reason, text) => {
+  expect(reasonOf(await resultFor(text))).toContain(reason)
+})
+
 describe("a focus", () => {
   const focused = (handler: string, more = ""): string =>
     `const digest = (xs) => xs.join().length\n` +
@@ -506,6 +639,16 @@ describe("the solver", () => {
   it("gives unknown, and never proved, for a true claim that is beyond it", async () => {
     const result = await resultFor(nodeProof("a", "next({ ...s, n: m.a })", "s.n % k < k"))
     expect(proofText(result)).toContain("unknown: the solver found neither a proof nor a counterexample")
+  })
+
+  it("is not given a finite query that is too large to write out", async () => {
+    const translation = await translationOf((await proofsOf(election({})))[0])
+    const prover = new Prover(await solver(), translation, { seed: 0, effort: 1 })
+    const condition = { step: STUTTER, assumptions: [], conclusion: translation.goals[0].after }
+    const many = { ...condition, assumptions: Array(100_000).fill(condition.conclusion) }
+    const bounds = { sizes: prover.sizes(5), integers: [0], isExact: true }
+    expect([condition, many].map((one) => prover.finite(one, bounds, (answer) => answer))).toEqual(["sat", "unknown"])
+    expect(prover.queries).toBe(1)
   })
 
   it("makes any error fatal, although Z3 would answer for the rest", async () => {
