@@ -1,6 +1,6 @@
 /**
- * The table of the reference protocols, in the README and on the home page. Only the choice of protocols and of their
- * main properties is written here. The cells come from the suites, the fuzzing plan, the proofs and the kits' guides.
+ * The table of the reference protocols, in the README and on the home page. Only the protocols, their main properties
+ * and the limits of proofs are written here. The rest comes from the suites, the fuzzing plan, the proofs and the kits' guides.
  *
  * @module
  */
@@ -34,6 +34,15 @@ const REFERENCES: ReadonlyArray<Reference> = [
   ["service/deadline", "Deadline propagation", "notInVain"],
 ]
 
+/** The main limits of the proofs. A protocol's page has the whole scope. */
+const PROOF_LIMITS: { readonly [suite: string]: string } = {
+  "balance/round-robin": "fixed membership",
+  "balance/uniform-random": "fixed membership; not uniformity",
+  "service/idempotency-key": "no expiry; one request per client; a counting object",
+  "service/transactional-outbox": "a counting object",
+  "service/saga": "orchestrated; three steps",
+}
+
 /** Where the table's links lead, which differs between the repository and the site. */
 export interface Urls {
   readonly ofSuite: (name: string) => string
@@ -66,7 +75,8 @@ const fuzzedCell = (suite: Suite, properties: ReadonlyArray<string>): string => 
 
 const provedCell = (suite: Suite): string => {
   const proof = proofs.find(({ name }) => name === suite.name)?.summary()
-  return names(provedOf({ proof }).map(({ name }) => name)) || "no"
+  const [claims, limits] = [names(provedOf({ proof }).map(({ name }) => name)), PROOF_LIMITS[suite.name]]
+  return limits === undefined ? claims || "no" : `${claims} (${limits})`
 }
 
 const kitCell = (suite: Suite, { ofGuide }: Urls): string => {

@@ -24,7 +24,7 @@ describe("the README", () => {
   })
 
   it("counts the suites that have proofs", () => {
-    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["nine", 9])
+    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["16", 16])
   })
 })
 

@@ -9,8 +9,9 @@ import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all, replay } from "../../support/replay.ts"
+import { long } from "../../support/slow.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
-import { resultOf } from "./solver.ts"
+import { plainResultOf, resultOf } from "./solver.ts"
 
 /** The protocols in which the solver must refute at least one seeded bug. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
@@ -18,8 +19,17 @@ const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
 const claimsOf = (proof: Proof) =>
   proof.summary().statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)
 
+const MULTI_PAXOS = "consensus/multi-paxos"
+
+/** Multi-Paxos takes minutes, and so runs only each night. */
+const seedsOf = ({ name }: Proof): ReadonlyArray<number> =>
+  name === MULTI_PAXOS ? all ? [0, 1, 2] : [] : all ? [0, 1, 2, 3, 4] : [0]
+
+/** The proofs that are tried on the seeded bugs of their suites, and on mutants. The others have bugs of their own. */
+const WITH_SUITE_BUGS = proofs.filter(({ name }) => /^commit|^lock|single-decree|raft/.test(name))
+
 describe.each(proofs)("$name", (proof) => {
-  it.each(all ? [0, 1, 2, 3, 4] : [0])("is proved with the solver seed %i", async (seed) => {
+  it.each(seedsOf(proof))("is proved with the solver seed %i", async (seed) => {
     const scope = proof.name === "consensus/single-decree-paxos"
       ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
       : proof.summary().scope
@@ -85,7 +95,7 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
 }
 
 describe("a seeded bug that violates a proved claim", () => {
-  it.each(proofs.filter(({ name }) => all || /fenced-lease|two-phase/.test(name)))(
+  it.each(WITH_SUITE_BUGS.filter(({ name }) => all || /fenced-lease|two-phase/.test(name)))(
     "is not proved: $name",
     async (proof) => {
       const verdicts: { [bug: string]: string } = {}
@@ -120,6 +130,51 @@ describe("a setting that is known to be unsafe", () => {
   })
 })
 
+describe("a seeded bug in the source", () => {
+  const seeded = (name: string, path: string, right: string, wrong: string, others: ReadonlyArray<string> = []) => {
+    expect(sourceOf(path)).toContain(right)
+    const shipped = proofs.find((proof) => proof.name === name)!
+    return withText(shipped, [`src/${name}.ts`, path, ...others], path, sourceOf(path).replace(right, wrong))
+  }
+
+  it.each([
+    ["replication/redundant-workers", "keys are not looked up", "", "state.keys.includes(key)", "false"],
+    ["service/idempotency-key", "requests in progress are not searched", "", ", ...state.working].find", "].find"],
+    ["service/transactional-outbox", "the other rows are marked", "", "keyOf(row.id) === key", "keyOf(row.id) !== key"],
+    ["service/saga", "an early undo is not recorded", "/participant", "return { ...log, steps }", "return log"],
+    ["balance/round-robin", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
+    [
+      "balance/uniform-random",
+      "all members have a chance",
+      "",
+      "(_, { candidates }) => equallyLikely(candidates.map(({ name }) => name))",
+      "({ members }) => equallyLikely(members)",
+    ],
+  ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
+    const result = await plainResultOf(await seeded(name, `src/${name}${part}.ts`, right, wrong), { maxStates: 1 })
+    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
+    expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  })
+
+  long("fails the proof of Multi-Paxos, if a candidate drops the reported votes", async () => {
+    const roles = [`src/${MULTI_PAXOS}/server.ts`]
+    const [right, wrong] = ["withVotes(role.votes, votes)", "role.votes"]
+    const proof = await seeded(MULTI_PAXOS, `src/${MULTI_PAXOS}/leader.ts`, right, wrong, roles)
+    const result = await plainResultOf(proof, { maxStates: 1 })
+    const failed = result.verdict === "unknown" ? result.open : [Reflect.get(result, "counterexample")]
+    expect(new Set(failed.map(({ handler }) => handler))).toEqual(new Set(["s receives Promise"]))
+    expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  }, 1_800_000)
+
+  long("in a lemma of Multi-Paxos gets a trace", async () => {
+    const path = `spec/${MULTI_PAXOS}-proof.ts`
+    const proof = await seeded(MULTI_PAXOS, path, "ballot <= s.state(voter)", "ballot < s.state(voter)")
+    expect(await plainResultOf(proof)).toMatchObject({
+      counterexample: { statement: "votesArePromised", reachability: { verdict: "violated" } },
+    })
+  })
+})
+
 const SHARED = new Map([["commit/two-phase-commit", ["src/commit/participant.ts"]], ["lock/fenced-lease", [
   "src/lock/resource.ts",
 ]]])
@@ -147,8 +202,8 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       { name }: Proof,
     ) => [...globSync([`src/${name}.ts`, `src/${name}/*.ts`], { cwd: root }), ...SHARED.get(name) ?? []]
     const options = { strict: true, module: ts.ModuleKind.NodeNext, allowImportingTsExtensions: true, types: [] }
-    const program = ts.createProgram(proofs.flatMap(filesOf).map((path) => root + path), options)
-    const mutants = proofs.flatMap((proof) =>
+    const program = ts.createProgram(WITH_SUITE_BUGS.flatMap(filesOf).map((path) => root + path), options)
+    const mutants = WITH_SUITE_BUGS.flatMap((proof) =>
       filesOf(proof).flatMap((path) => mutantsOf(program.getSourceFile(root + path)!, program.getTypeChecker(), path))
         .map((mutant) => ({ proof, mutant }))
     )
@@ -162,7 +217,7 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       const { mutant: { file, name, text }, proof } = next
       const mutated = await withText(proof, filesOf(proof), file, text).catch(() => undefined)
       if (mutated === undefined || !isRejected(mutated)) return
-      verdicts.push([`${file}: ${name}`, (await resultOf(mutated, { maxStates: 1 })).verdict])
+      verdicts.push([`${file}: ${name}`, (await plainResultOf(mutated, { maxStates: 1 })).verdict])
     })
     await fc.assert(triesNext, reaching(1_000, { rejected: 20 }, () => ({ rejected: verdicts.length })))
     expect(verdicts.filter(([, verdict]) => verdict === "proved")).toEqual([])
