@@ -62,7 +62,7 @@ export const GUIDES = {
       "interleaving",
       "virtual time",
     ),
-    guide("simulating-applications", "Simulating applications", "fetch"),
+    guide("simulating-applications", "Simulating applications", "fetch", "ORM", "job queue"),
     guide("simulating-postgresql", "Simulating PostgreSQL", "pg", "advisory lock"),
     guide("simulating-redis", "Simulating Redis", "ioredis", "TTL", "Lua"),
     guide("simulating-clusters", "Simulating clusters", "swarm testing", "fault profile"),

@@ -50,13 +50,24 @@ const lenient = (get: () => unknown) => (): unknown => {
   }
 }
 
+type Instances = Map<string, ModuleInstance>
+
+/**
+ * Only its execution keeps all modules of a program. A package may keep one forever, as an ORM does with a decorated
+ * class, and that one must not reach the others through its `require`.
+ */
+const programs = new WeakMap<Environment, ReadonlyArray<Instances>>()
+
 /** The modules of one program. */
 class ModuleGraph {
-  readonly #instances = new Map<string, ModuleInstance>()
+  readonly #instances: WeakRef<Instances>
   readonly #global: object
 
-  constructor(global: object) {
-    this.#global = global
+  constructor(environment: Environment) {
+    const instances: Instances = new Map()
+    programs.set(environment, [...programs.get(environment) ?? [], instances])
+    this.#instances = new WeakRef(instances)
+    this.#global = globalObjectOf(environment)
     const ownRequire = (file: string | URL): unknown =>
       this.#requireFor(
         String(String(file).startsWith("file:") ? file : pathToFileURL(String(file))),
@@ -79,8 +90,12 @@ class ModuleGraph {
   }
 
   #instanceOf(path: string): ModuleInstance {
-    if (!this.#instances.has(path)) this.#instances.set(path, new ModuleInstance())
-    return this.#instances.get(path)!
+    const instances = this.#instances.deref()
+    if (instances === undefined) {
+      throw invalid(`a program of an earlier execution imports ${path}; call world.load again`)
+    }
+    if (!instances.has(path)) instances.set(path, new ModuleInstance())
+    return instances.get(path)!
   }
 
   #requireFor(url: string, nodeRequire: NodeJS.Require): (specifier: string) => unknown {
@@ -165,7 +180,7 @@ export const evaluate = async (environment: Environment, url: URL): Promise<Reco
   let path: string | undefined
   try {
     path = resolve(`./${basename(fileURLToPath(url))}`, url.href, "import")
-    return await new ModuleGraph(globalObjectOf(environment)).import(path, "bundler")
+    return await new ModuleGraph(environment).import(path, "bundler")
   } catch (error) {
     if (!(error instanceof ModuleNotFound)) throw error
     throw environment.abort(invalid(

@@ -74,9 +74,12 @@ describe("world.load", () => {
     expect(output).toMatch(/store\.read\(\) {2}app\.ts:6\n[^]*a throws at app\.ts:7/)
   })
 
-  it("frees the modules of past executions", async () => {
+  it("frees the modules of past executions, even if a package keeps one of them", async () => {
     const url = project({
-      "a.js": `export const state = {}; process.on("SIGTERM", () => state); globalThis.kept = state`,
+      "a.js": `export const state = {}; process.on("SIGTERM", () => state); globalThis.kept = state
+        import "./entity.js"`,
+      "entity.js": `import registry from "registry"; registry.push(class { load = () => import("./a.js") })`,
+      "node_modules/registry/index.js": "module.exports = []",
     })
     const states: Array<WeakRef<object>> = []
     await simulate(async (world) => {

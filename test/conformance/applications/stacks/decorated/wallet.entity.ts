@@ -1,0 +1,10 @@
+import { Column, Entity, PrimaryColumn } from "typeorm"
+
+@Entity()
+export class Wallet {
+  @PrimaryColumn()
+  id!: number
+
+  @Column()
+  balance!: number
+}

@@ -1,0 +1,14 @@
+import { PgClient } from "@effect/sql-pg"
+import { Effect, ManagedRuntime, Redacted } from "effect"
+
+const runtime = ManagedRuntime.make(PgClient.layer({ url: Redacted.make(process.env["DATABASE_URL"]!) }))
+
+export const deposit = async (isFixed: boolean): Promise<void> => await runtime.runPromise(transaction(isFixed)) // lost update: a fiber has no stack, so its statements get this line
+
+const transaction = (isFixed: boolean) =>
+  PgClient.PgClient.use((sql) =>
+    sql.withTransaction(Effect.gen(function*() {
+      const [row] = yield* sql<{ balance: number }>`select * from wallet ${sql.literal(isFixed ? "for update" : "")}`
+      yield* sql`update wallet set balance = ${row.balance + 10}`
+    }))
+  )
