@@ -5,7 +5,7 @@
  */
 import { type Actor, keepsAlive } from "./actor.ts"
 import type { Agenda } from "./agenda.ts"
-import { linesIn, timedOut } from "./control/addresses.ts"
+import { linesIn, timedOutIn } from "./control/addresses.ts"
 import { isInProgram } from "./program.ts"
 import type { OpenCall } from "./remote/connection.ts"
 import { shown } from "./remote/payload.ts"
@@ -70,13 +70,16 @@ export const whyStarved = (execution: Stopped, isStuck: boolean): string | undef
   const lines = linesIn(execution)
   const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !isInProgram(holder))?.holder
   if (crashed === undefined) return undefined
-  const starved = execution.population.processes.find((actor) =>
-    (isStuck ? actor.status === "running" && !actor.isDaemon : timedOut.has(actor)) && actor !== crashed &&
+  const suspects = isStuck ? waitingIn(execution).map(({ actor }) => actor) : [...timedOutIn(execution)]
+  const starved = suspects.find((actor) =>
+    actor !== crashed &&
     (!execution.isIsolated || actor.history === crashed.history) &&
     !lines.some(({ holder, isOpen }) => holder === actor && (isOpen || !isStuck))
   )
-  return starved && `${starved.label} may wait for a connection that ${crashed.name} held when it crashed; ` +
-      "create the pool in a module, and load that with world.load"
+  const remedy = crashed.service === undefined
+    ? "create the pool in a module, and load that with world.load"
+    : "create a new pool in the option restart of world.fetch"
+  return starved && `${starved.label} may wait for a connection that ${crashed.name} held when it crashed; ${remedy}`
 }
 
 /** Explains why an execution was still alive at `maxSteps`. */

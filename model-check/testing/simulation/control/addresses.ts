@@ -4,6 +4,7 @@
  * @module
  */
 import type { Socket } from "node:net"
+import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import type { Actor } from "../actor.ts"
 
 /** A server whose sockets stay in memory. */
@@ -26,8 +27,10 @@ export const declaredIn: WeakMap<object, Map<string, Declared>> = new WeakMap()
 /** The sockets that were connected to such a server. */
 export const inMemory: WeakSet<Socket> = new WeakSet()
 
+const timedOut = new WeakMap<object, Set<Actor>>()
+
 /** The actors that a timer of a package has woken since they last used a declared server, as a pool's timeout does. */
-export const timedOut: WeakSet<Actor> = new WeakSet()
+export const timedOutIn = (execution: object): Set<Actor> => getOrInsert(timedOut, execution, () => new Set())
 
 /** The names of the loopback interface count as one. */
 export const addressOf = (host: string | undefined, port: unknown): string => {

@@ -9,7 +9,7 @@ import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, type PendingEvent } from "../actor.ts"
 import { type Program, programOf } from "../program.ts"
 import { callingPackage, type PackageSite } from "../source-place.ts"
-import { timedOut } from "./addresses.ts"
+import { timedOutIn } from "./addresses.ts"
 import type { Interception } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
 
@@ -129,7 +129,9 @@ export class VirtualTimer {
   #fire(): void {
     this.#event = undefined
     if (this.#repeats) this.refresh()
-    else if (this.#package !== undefined && this.#actor.status === "running") timedOut.add(this.#actor)
+    else if (this.#package !== undefined && this.#actor.status === "running") {
+      timedOutIn(this.#actor.environment).add(this.#actor)
+    }
     this.#callback()
   }
 

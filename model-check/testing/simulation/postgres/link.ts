@@ -23,6 +23,8 @@ export interface Endpoint {
   readonly connection: Connection
   readonly server: Server
   readonly shared: boolean
+  /** Whether a statement makes the rest of its phase wait in real time. By default it does. */
+  readonly reportsIo?: () => boolean
   /** The faults that can affect an attempt to connect. */
   readonly connectFaults: { readonly lost: boolean; readonly late: boolean }
 }
@@ -129,7 +131,7 @@ export class Link implements Carrier {
     startTimer?: (timeout: Timeout) => void,
   ): Promise<void> {
     const { connection: { network, remote }, session } = this
-    network.didIo(remote, "runs a statement")
+    if (this.#endpoint.reportsIo?.() ?? true) network.didIo(remote, "runs a statement")
     const statements = this.#endpoint.server.parse(config.text ?? "")
     const timed = this.#clock.start(config, statements, session.state.status !== "I")
     const setClock = (client: PoolClient) => this.#endpoint.server.setClock(client, config.text ?? "", timed)

@@ -5,7 +5,7 @@
  */
 import type { Socket } from "node:net"
 import { type Actor, currentActor, type Lane } from "../actor.ts"
-import { timedOut } from "../control/addresses.ts"
+import { timedOutIn } from "../control/addresses.ts"
 import { checkNotIsolated, type Controller } from "../controller.ts"
 import { mixText } from "../hash.ts"
 import { crashWith, type Program, programOf, type Role } from "../program.ts"
@@ -89,7 +89,8 @@ export class Line {
       this.#checkSharing(actor, this.holder)
       if (roleOf(actor) === "crashes") return crashWith(network, actor, this.holder)
       const message = `${actor.label} uses the connection to ${remote.name} on which ${this.holder.name} has crashed`
-      return this.#abort(`${message}; give it a client of its own, with another world.load`)
+      const how = actor.service === undefined ? "with another world.load" : "in the option restart of world.fetch"
+      return this.#abort(`${message}; give it a client of its own, ${how}`)
     }
     this.isFrozen = false
     this.#usedBy(actor)
@@ -204,7 +205,7 @@ export class Line {
 
   #usedBy(actor: Actor): void {
     this.holder = actor
-    timedOut.delete(actor)
+    timedOutIn(this.host.network).delete(actor)
     if (actor.kind === "scenario") return this.#noteProgram(actor)
     if (this.#users.has(actor)) return
     for (const other of this.#users) this.#checkSharing(actor, other)

@@ -193,6 +193,8 @@ class PostgresPeer implements Peer {
       connection: line.connection({ blocked: () => Statement.areBlocked(network, server) }),
       server,
       shared: false,
+      // A teardown may go on to wait for the connection of a crashed process, and must then be abandoned.
+      reportsIo: () => !network.isTearingDown,
       connectFaults: line.host.faults,
     }, {
       onOutcome: (outcome) => this.#link === link && this.#answer(outcome),

@@ -38,11 +38,26 @@ it("crashes the processes that share a connection together", async () => {
 it.each([0, 500])("does not blame a wait for a crashed process's connection (timeout %d)", async (timeout) => {
   const { report } = await explore((world) => {
     const pool = newPool({ max: 1, connectionTimeoutMillis: timeout })
-    world.teardown(() => pool.end())
+    world.teardown(() => increment(newPool()).then(() => pool.end()))
     for (const name of "ab") world.process(name, () => increment(pool))
   }, CRASH)
   expect(report).toMatch(/^incomplete.*b may wait for a connection that a held.*world\.load/)
 })
+
+it.each([[false, /^incomplete.*restart of world\.fetch/], [true, /^holds.*crash: 1/]])(
+  "does not blame a handler whose pool survives its crash (restart: %s)",
+  async (restarts, expected) => {
+    const open = () => newPool({ max: 1, connectionTimeoutMillis: 2_000 })
+    const { report } = await explore((world) => {
+      let pool = open()
+      const options = restarts ? { restart: () => void (pool = open()) } : {}
+      const fetch = world.fetch(async () => Response.json(await increment(pool)), options)
+      const call = () => fetch("http://shop.test/")
+      world.process("a", async () => expect((await call().catch(call)).ok).toBe(true), { reliable: true })
+    }, CRASH)
+    expect(report).toMatch(expected)
+  },
+)
 
 it("asks a process that restarts to load its own program", async () => {
   await expect(explore(async (world) => {
