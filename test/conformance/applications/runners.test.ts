@@ -5,7 +5,7 @@
  */
 import { build } from "esbuild"
 import { spawnSync } from "node:child_process"
-import { symlinkSync, writeFileSync } from "node:fs"
+import { copyFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -34,6 +34,7 @@ beforeAll(async () => {
     platform: "node",
     packages: "external",
   })
+  copyFileSync(join(import.meta.dirname, "runner-app.ts"), join(folder, "runner-app.ts"))
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"))
   writeFileSync(
     join(folder, "package.json"),
@@ -46,13 +47,13 @@ it.each([
     "Jest",
     ["--experimental-vm-modules", createRequire(import.meta.url).resolve("jest/bin/jest"), "--no-watchman"],
     "declare(test, simulate, () => expect(1).toBe(2))",
-    /Tests: +14 passed, 14 total/,
+    /Tests: +15 passed, 15 total/,
   ],
   [
     "node:test",
     ["--test"],
     `import assert from "node:assert"; import test from "node:test"; declare(test, simulate, () => assert.fail())`,
-    /pass 14\n.*fail 0/,
+    /pass 15\n.*fail 0/,
   ],
 ])("%s", (_, args, body, expected) => {
   const imports = `import { declare } from "./cases.js"; import { simulate } from "./testing/simulation/index.js"`

@@ -5,7 +5,20 @@
  */
 import type { TsConfigJson } from "get-tsconfig"
 import { createRequire } from "node:module"
-import type TypeScript from "typescript"
+
+interface Diagnostic {
+  readonly file?: { getLineAndCharacterOfPosition(position: number): { readonly line: number } }
+  readonly start: number
+  readonly messageText: unknown
+}
+
+/** The part of the compiler's API that is used here. */
+interface TypeScript {
+  readonly ModuleKind: object
+  convertCompilerOptionsFromJson(options: object, folder: string): { readonly options: object }
+  transpileModule(text: string, options: object): { outputText: string; diagnostics: ReadonlyArray<Diagnostic> }
+  flattenDiagnosticMessageText(text: unknown, separator: string): string
+}
 
 /** TypeScript 7 has no `transpileModule`, so version 6 is published under a second name. */
 const PACKAGES = ["typescript", "@typescript/typescript6"]
@@ -14,7 +27,7 @@ const PACKAGES = ["typescript", "@typescript/typescript6"]
 const EMIT_OPTIONS = /decorator|^jsx|^strict|^useDefineForClassFields$|^verbatimModuleSyntax$/i
 
 /** The compiler that is installed for a file. */
-export const typeScriptFor = (path: string): typeof TypeScript | undefined => {
+export const typeScriptFor = (path: string): TypeScript | undefined => {
   for (const name of PACKAGES) {
     try {
       const compiler = createRequire(path)(name)
@@ -32,7 +45,7 @@ export const definesFields = ({ target = "esnext", useDefineForClassFields }: Ts
 
 /** Returns JavaScript with an inline source map, and with imports and exports as they were written. */
 export const transpile = (
-  compiler: typeof TypeScript,
+  compiler: TypeScript,
   path: string,
   text: string,
   options: TsConfigJson.CompilerOptions,
@@ -46,8 +59,8 @@ export const transpile = (
     inlineSourceMap: true,
   }, ".")
   const output = compiler.transpileModule(text, { fileName: path, compilerOptions, reportDiagnostics: true })
-  const problem = output.diagnostics?.find(({ file }) => file !== undefined)
+  const problem = output.diagnostics.find(({ file }) => file !== undefined)
   if (problem === undefined) return output.outputText
-  const { line } = problem.file!.getLineAndCharacterOfPosition(problem.start!)
+  const { line } = problem.file!.getLineAndCharacterOfPosition(problem.start)
   throw new SyntaxError(`line ${line + 1}: ${compiler.flattenDiagnosticMessageText(problem.messageText, " ")}`)
 }

@@ -3,8 +3,6 @@ import { Effect, ManagedRuntime, Redacted } from "effect"
 
 const runtime = ManagedRuntime.make(PgClient.layer({ url: Redacted.make(process.env["DATABASE_URL"]!) }))
 
-export const deposit = async (isFixed: boolean): Promise<void> => await runtime.runPromise(transaction(isFixed)) // lost update: a fiber has no stack, so its statements get this line
-
 const transaction = (isFixed: boolean) =>
   PgClient.PgClient.use((sql) =>
     sql.withTransaction(Effect.gen(function*() {
@@ -12,3 +10,8 @@ const transaction = (isFixed: boolean) =>
       yield* sql`update wallet set balance = ${row.balance + 10}`
     }))
   )
+
+/** A fiber has no stack, so its statements get the line that awaits it. */
+export const deposit = async (isFixed: boolean): Promise<void> => {
+  await runtime.runPromise(transaction(isFixed)) // lost update
+}

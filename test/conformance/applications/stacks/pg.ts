@@ -1,6 +1,6 @@
-import pg from "pg"
+import { Pool } from "pg"
 
-const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] })
+const pool = new Pool({ connectionString: process.env["DATABASE_URL"] })
 
 export const deposit = async (isFixed: boolean): Promise<unknown> => {
   if (isFixed) return await pool.query("update wallet set balance = balance + 10")

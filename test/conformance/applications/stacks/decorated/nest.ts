@@ -34,7 +34,7 @@ class WalletController {
   controllers: [WalletController],
   providers: [WalletService],
 })
-class AppModule {}
+class AppModule {} // oxlint-disable-line typescript/no-extraneous-class -- its decorator defines it
 
 export const createServer = async (): Promise<Server> => {
   const app = await NestFactory.create(AppModule, { logger: false, abortOnError: false })
