@@ -127,10 +127,6 @@ export class Execution implements Controller {
     return this.session.timeline
   }
 
-  get simulation(): object {
-    return this.session
-  }
-
   get isTraced(): boolean {
     return this.trace !== undefined
   }

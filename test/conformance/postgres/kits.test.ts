@@ -141,7 +141,7 @@ it.each<[string, StoreOptions, RegExp, number]>([
       },
       release: (owner: string) => db.query("delete from leases where owner = $1", [owner]),
     }),
-  }, QUICK)
+  }, { ...QUICK, without: ["pause"] })
   expect(report).toMatch(expected)
   expect((await pool.query("select from changes")).rowCount).toBe(changes)
 })

@@ -65,8 +65,6 @@ export interface OpenConnection {
 
 /** The services that an execution provides to calls. */
 export interface Network extends Environment {
-  /** The same object in all executions of a simulation, as a key for caches. */
-  readonly simulation: object
   readonly timeline: Timeline
   readonly isTraced: boolean
   readonly isIsolated: boolean

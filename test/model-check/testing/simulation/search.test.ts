@@ -198,22 +198,25 @@ describe("a replay token", () => {
     expect((await simulate(unchecked, { replay: replay! })).verdict).toBe("incomplete")
   })
 
-  it.each(["", "4:pd.1m1vr19:", "5:", "5:4:c:"])("is parsed or rejected, however it is damaged: %s", (prefix) => {
-    const token = `${prefix}1:1.0.2.0.500:2.1-17.3:sy6tob`
-    const edits = fc.tuple(fc.nat(token.length), fc.nat(3), fc.string({ unit: fc.constantFrom(..."019.:-+x \n") }))
-    fc.assert(
-      fc.property(edits, ([at, removed, inserted]) => {
-        const parsed = Result.try(() => parseToken(token.slice(0, at) + inserted + token.slice(at + removed)))
-        const isSound = Result.match(parsed, {
-          onFailure: (error) => Object(error).reason === "invalid",
-          onSuccess: ({ model: { faults }, schedule }) =>
-            [...Object.values(faults), ...schedule.flat()].every(Number.isInteger),
-        })
-        expect(isSound).toBe(true)
-      }),
-      replay,
-    )
-  })
+  it.each(["", "4:pd.1m1vr19:", "5:", "5:4:c:", "6:1.2.tqm9a1.k3:"])(
+    "is parsed or rejected, however it is damaged: %s",
+    (prefix) => {
+      const token = `${prefix}1:1.0.2.0.500:2.1-17.3:sy6tob`
+      const edits = fc.tuple(fc.nat(token.length), fc.nat(3), fc.string({ unit: fc.constantFrom(..."019.:-+x \n") }))
+      fc.assert(
+        fc.property(edits, ([at, removed, inserted]) => {
+          const parsed = Result.try(() => parseToken(token.slice(0, at) + inserted + token.slice(at + removed)))
+          const isSound = Result.match(parsed, {
+            onFailure: (error) => Object(error).reason === "invalid",
+            onSuccess: ({ model: { faults }, schedule }) =>
+              [...Object.values(faults), ...schedule.flat()].every(Number.isInteger),
+          })
+          expect(isSound).toBe(true)
+        }),
+        replay,
+      )
+    },
+  )
 })
 
 describe("assertions", () => {

@@ -7,6 +7,7 @@ import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { clockUsesOf, embeddedIn } from "../../../../model-check/testing/simulation/postgres/clock-uses.ts"
 import { outlineOf, statementsOf } from "../../../../model-check/testing/simulation/postgres/sql.ts"
+import { redirected, restored } from "../../../../model-check/testing/simulation/postgres/stored-sql.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models } from "../../../support/replay.ts"
 
@@ -106,6 +107,19 @@ it("finds the same expressions in code that is quoted once or twice", () => {
       }
     }),
     { numRuns: models(1_000) },
+  )
+})
+
+it("redirects each reading of a function, and restores its body exactly", () => {
+  let found = 0
+  fc.assert(
+    fc.property(select, ({ readings, text }) => {
+      const original = `create function f() returns text language sql as $function$ ${text} $function$`
+      const changed = redirected(original)
+      expect([changed.split("/*touchstone*/").length - 1, restored(changed)]).toEqual([readings.length, original])
+      found += readings.length
+    }),
+    reaching(1_000, { found: 200 }, () => ({ found })),
   )
 })
 
