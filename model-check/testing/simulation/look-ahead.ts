@@ -82,7 +82,8 @@ export const lookAhead = async (
         `Executions end although a periodic timer of ${timer.housekeeper.name} causes requests; a process that sleeps ` +
           "lets it fire.",
       )
-    } else work.push(...found)
+    } else if (found.length > 0) work.push(...found)
+    else execution.assume(`Executions end before the timers of ${timer.housekeeper.name} that cause no request.`)
   }
   execution.isScheduling = execution.isLookingAhead = false
   execution.violation = violation

@@ -7,7 +7,9 @@
  *
  * - quiet: it leads to no request, and is ignored;
  * - work: it leads to requests, which end. The search restarts, and waits for such timers;
- * - endless: it leads to requests, and keeps firing. It is ignored, and the result names that assumption.
+ * - endless: it leads to requests, and keeps firing. It is ignored.
+ *
+ * The result names each package whose timers were ignored.
  *
  * @module
  */

@@ -5,8 +5,8 @@
  */
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isInPackage, nativePath, parseStack } from "../../../src/model/stack-frames.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 
 /** The simulation, and the conformance kits that drive it. */
 const OWN_FOLDER = fileURLToPath(new URL("..", import.meta.url))
@@ -65,22 +65,22 @@ const callSites = (): ReadonlyArray<NodeJS.CallSite> => {
   return sites as ReadonlyArray<NodeJS.CallSite>
 }
 
-/** The package of a file, or `null` if the file only passes a call on. */
-const packageOf = (file: string): string | undefined | null => {
+/** The package of a file: empty if it has none, and `null` if the file only passes a call on. */
+const packageOf = (file: string): string | null => {
   const path = nativePath(file)
   if (file.startsWith("node:") || SUBSTITUTES.some((own) => path.startsWith(own))) return null
-  if (path.startsWith(OWN_FOLDER)) return undefined
-  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll("\\", "/"))?.[1]
+  if (path.startsWith(OWN_FOLDER)) return ""
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll("\\", "/"))?.[1] ?? ""
 }
 
-const packages = new Map<string, ReturnType<typeof packageOf>>()
+const packages = new Map<string, string | null>()
 
 /** The caller of a substituted function, if it is in a package other than this one. */
 export const callingPackage = (): PackageSite | undefined => {
   for (const site of callSites()) {
     const file = site.getFileName()
     const name = file ? getOrInsert(packages, file, () => packageOf(file)) : null
-    if (name !== null) return name === undefined ? undefined : { name, place: `${file}:${site.getPosition()}` }
+    if (name !== null) return name === "" ? undefined : { name, place: `${file}:${site.getPosition()}` }
   }
   return undefined
 }

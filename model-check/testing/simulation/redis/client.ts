@@ -69,7 +69,7 @@ export const backendOf = (network: Network, remote: Actor): Backend => {
         kind: "alwaysFails",
         target: `${remote.name} EVALSHA`,
         message: `EVALSHA ${digest} fails with NOSCRIPT even if the server has the script, because virtual time ` +
-          "needs its source; load it in the scenario, through a simulated client",
+          "needs its source; load it in the scenario, after world.redis or world.server",
       })
     }
     network.didIo(remote, "releases its keys")
@@ -91,7 +91,7 @@ export const clockObserver = (network: Controller, name: string, actor: Actor): 
     usedForeignKey: (key) =>
       warn(
         `the key ${key} of ${name} expires on the real clock, since this execution has not set its TTL; delete or ` +
-          "set the key in the setup, after world.redis",
+          "set the key in the setup, through a simulated client",
       ),
   }
 }

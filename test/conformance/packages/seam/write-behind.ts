@@ -3,9 +3,9 @@
  *
  * @module
  */
-import pg from "pg"
+import { Pool } from "pg"
 
-const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"], max: 1 })
+const pool = new Pool({ connectionString: process.env["DATABASE_URL"], max: 1 })
 let buffered = 0
 
 export const add = (n: number): Promise<unknown> => pool.query("update counter set n = n + $1", [n])
