@@ -13,7 +13,7 @@ import { currentActor, type Environment, outside } from "../actor.ts"
 import { invalid, type SimulationError } from "../simulation-error.ts"
 import { type CompiledModule, compiledModule } from "./compiled-module.ts"
 import { ModuleInstance } from "./module-instance.ts"
-import { globalObjectOf, releaseListeners } from "./program-globals.ts"
+import { globalObjectOf, heldBy, releaseListeners } from "./program-globals.ts"
 import { isExternal, ModuleNotFound, resolve } from "./resolution.ts"
 
 const requireExternal = createRequire(import.meta.url)
@@ -50,23 +50,13 @@ const lenient = (get: () => unknown) => (): unknown => {
   }
 }
 
-type Instances = Map<string, ModuleInstance>
-
-/**
- * Only its execution keeps all modules of a program. A package may keep one forever, as an ORM does with a decorated
- * class, and that one must not reach the others through its `require`.
- */
-const programs = new WeakMap<Environment, ReadonlyArray<Instances>>()
-
 /** The modules of one program. */
 class ModuleGraph {
-  readonly #instances: WeakRef<Instances>
+  readonly #instances: WeakRef<Map<string, ModuleInstance>>
   readonly #global: object
 
   constructor(environment: Environment) {
-    const instances: Instances = new Map()
-    programs.set(environment, [...programs.get(environment) ?? [], instances])
-    this.#instances = new WeakRef(instances)
+    this.#instances = heldBy(environment, new Map())
     this.#global = globalObjectOf(environment)
     const ownRequire = (file: string | URL): unknown =>
       this.#requireFor(

@@ -11,7 +11,4 @@ const transaction = (isFixed: boolean) =>
     }))
   )
 
-/** A fiber has no stack, so its statements get the line that awaits it. */
-export const deposit = async (isFixed: boolean): Promise<void> => {
-  await runtime.runPromise(transaction(isFixed)) // lost update
-}
+export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed))
