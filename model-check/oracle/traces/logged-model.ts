@@ -4,10 +4,10 @@
  *
  * @module
  */
+import { withIgnoredDeliveries } from "../../../src/model/ignored-deliveries.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
-import { withIgnoredDeliveries } from "../../../src/system/compile/ignored-deliveries.ts"
 
 /** A model with every input and rule that a deployment of it has. */
 export const deployedModel = (model: AnyModel): AnyModel => {

@@ -16,6 +16,7 @@ import * as service from "../../../../src/service/index.ts"
 import type { Processes, SystemDefinition } from "../../../../src/system/blueprint.ts"
 import { naiveProcess } from "../../../support/naive-process.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
 import { slowRows } from "../../../support/slow.ts"
 
 /** A random run, as pairs of a process and its event. Time stands still, and no process is suspected. */
@@ -110,26 +111,29 @@ const NETWORKS = [
   unordered({ duplication: 3 }),
 ]
 
-it.each(["Paxos", ...slowRows(Object.keys(SYSTEMS).slice(1))])("accepts the naive logs of %s", (name) => {
-  const networks = name === "Paxos" ? [...NETWORKS, unordered({ ignored: "kept" })] : NETWORKS
-  for (const network of networks.filter(({ order }) => name !== "failover" || order === "fifo")) {
-    const { definition, model } = SYSTEMS[name](network)
-    const oracle = new Oracle(model())
-    const seen = { ignored: 0, duplicate: 0 }
-    const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
-      const log = drive(definition, new Random(seed), seen)
-      const events = log.flatMap(([, event]) => event.action ? [Struct.omit(event, ["sends", "receives"])] : [])
-      expect(oracle.judge(events).verdict).toBe("consistent")
-      oracle.begin()
-      for (const event of events) expect(oracle.record(event).verdict).toBe("consistent")
-      const logs = Map.groupBy(log, ([name]) => name).values().map((own) => own.map(([, event]) => event))
-      expect(oracle.judge(...logs).verdict).toBe("consistent")
-    })
-    // The outbox ignores nothing.
-    const cases = { ...network.duplication !== 0 && { duplicate: 1 }, ...name !== "outbox" && { ignored: 1 } }
-    fc.assert(property, reaching(3, cases, () => seen))
-  }
-})
+it.each(["Paxos", ...slowRows(Object.keys(SYSTEMS).slice(1, all ? undefined : 4))])(
+  "accepts the naive logs of %s",
+  (name) => {
+    const networks = name === "Paxos" ? [...NETWORKS, unordered({ ignored: "kept" })] : NETWORKS
+    for (const network of networks.filter(({ order }) => name !== "failover" || order === "fifo")) {
+      const { definition, model } = SYSTEMS[name](network)
+      const oracle = new Oracle(model())
+      const seen = { ignored: 0, duplicate: 0 }
+      const property = fc.property(fc.noShrink(fc.nat()), (seed) => {
+        const log = drive(definition, new Random(seed), seen)
+        const events = log.flatMap(([, event]) => event.action ? [Struct.omit(event, ["sends", "receives"])] : [])
+        expect(oracle.judge(events).verdict).toBe("consistent")
+        oracle.begin()
+        for (const event of events) expect(oracle.record(event).verdict).toBe("consistent")
+        const logs = Map.groupBy(log, ([name]) => name).values().map((own) => own.map(([, event]) => event))
+        expect(oracle.judge(...logs).verdict).toBe("consistent")
+      })
+      // The outbox ignores nothing.
+      const cases = { ...network.duplication !== 0 && { duplicate: 1 }, ...name !== "outbox" && { ignored: 1 } }
+      fc.assert(property, reaching(3, cases, () => seen))
+    }
+  },
+)
 
 describe("a wrong log", () => {
   const deliver = (_tag: string, to = "p1") => ({

@@ -5,8 +5,8 @@
  * @module
  */
 import { Record } from "effect"
-import type { Action, Actions } from "../../model/actions/action.ts"
-import type { AnyModel } from "../../model/model.ts"
+import type { Action, Actions } from "./actions/action.ts"
+import type { AnyModel } from "./model.ts"
 
 /** Marks the arguments of a delivery. A variant that guards the action passes them on, so it keeps its guard. */
 export const OBSERVED: unique symbol = Symbol.for("touchstone/observed")
