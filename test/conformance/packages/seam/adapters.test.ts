@@ -43,7 +43,7 @@ describe.each(["lost", "crash", "late", "pause"] as const)("under %s, world.serv
       }
       return async () => outcomes.add(`${results.join(" ")}: ${await read()}`)
     }, { ...LIMITS, isolated: true, faults: { [fault]: 1, maxDelay: 3_000 } })
-    expect(result.verdict, result.report).toBe("holds")
+    expect(result.report).toMatch(/^holds/)
     expect(result.faults[fault]).toBeGreaterThan(0)
     expect(outcomes.size).toBeGreaterThan(1)
     return outcomes

@@ -50,7 +50,7 @@ describe.each([
         relayed(bytes, 7)
         seen.accepted++
       } catch (error) {
-        expect(error).toBeInstanceOf(ProtocolError)
+        if (!(error instanceof ProtocolError)) throw error
         seen.rejected++
       }
     })
