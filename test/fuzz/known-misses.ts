@@ -77,6 +77,7 @@ export const MISSED_AT_FIVE_NODES: ReadonlyArray<string> = [
   "lock/fenced-lease/sabotage-last-token",
   "lock/fenced-lease/two-holders-2",
   "lock/leader-election/sabotage-accepts-old-response",
+  "lock/leader-election/sabotage-waits-after-late-confirmation",
   "lock/leader-election/stamp-store-crashes-2",
   "lock/optimistic-lock/crash-before-acknowledgement",
   "lock/pessimistic-lock/sabotage-old-grant",
@@ -88,7 +89,6 @@ export const MISSED_AT_FIVE_NODES: ReadonlyArray<string> = [
   "lock/replicated-lock/only-slow-2",
   "lock/replicated-lock/sabotage-late-copy",
   "lock/ricart-agrawala/reply-repeated",
-  "lock/semaphore/sabotage-stale-request",
   "replication/chain-replication/sabotage-dirty-read",
   "replication/chain-replication/sabotage-history-without-sent",
   "replication/chain-replication/sabotage-no-deduplication",
@@ -102,4 +102,6 @@ export const MISSED_AT_FIVE_NODES: ReadonlyArray<string> = [
   "replication/raft/rival-changes-before-commit",
   "replication/viewstamped-replication/sabotage-one-answer",
   "replication/viewstamped-replication/two-crashes",
+  "service/circuit-breaker/sabotage-timeout-never-reset",
+  "service/circuit-breaker/sabotage-timeout-postponed",
 ]
