@@ -13,10 +13,10 @@ import {
   detectorIn,
   FAILURES,
   hasThrown,
+  keeperRestarts,
   linearizability,
   memberStaysUp,
   messagesArrive,
-  neverFails,
   responsiveness,
   serviceIn,
   SILENCES,
@@ -47,7 +47,7 @@ export const matrices = [
     assumptions: [
       messagesArrive,
       clientRuns,
-      neverFails("manager", FAILURES),
+      keeperRestarts("manager", FAILURES),
       memberStaysUp(FAILURES),
     ],
     limits: { safety: { maxStates: 6_000, walks: 30 } },
@@ -60,7 +60,7 @@ export const matrices = [
     system: (environment) =>
       failoverByHeartbeats({ ...serviceIn(environment), servers, period: 2, timeout: 4, clock: {} }),
     progress: (system) => responsiveness(system),
-    assumptions: [messagesArrive, clientRuns, neverFails("manager", SILENCES), memberStaysUp(SILENCES), {
+    assumptions: [messagesArrive, clientRuns, keeperRestarts("manager", SILENCES), memberStaysUp(SILENCES), {
       text: "Some server can receive.",
       brokenBy: ["deafness + deafness"],
       forfeits: ["answers", WITNESS],

@@ -80,13 +80,6 @@ export const clientRuns: StatedAssumption = {
   forfeits: [WITNESS],
 }
 
-/** The process that decides the views does not fail. Safety does not depend on that. */
-export const neverFails = (role: string, failures: ReadonlyArray<string>): StatedAssumption => ({
-  text: `The ${role} never fails.`,
-  brokenBy: pairs([`crashStop of ${role}`, `crashRecovery of ${role}`], failures),
-  forfeits: PROGRESS,
-})
-
 /** The process that decides the views does not stop for good. Safety does not depend on that. */
 export const keeperRestarts = (role: string, failures: ReadonlyArray<string>): StatedAssumption => ({
   text: `The ${role} restarts after a crash.`,
