@@ -1,6 +1,6 @@
-import { createClient } from "redis5"
 import { once } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
+import { createClient } from "redis5"
 import { describe, expect, it } from "vitest"
 import type { Scenario } from "../../../../model-check/testing/simulation/index.ts"
 import { increment, useServers } from "./servers.ts"
