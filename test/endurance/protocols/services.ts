@@ -173,6 +173,11 @@ export const services: ReadonlyArray<Protocol> = [
     roles: ["service", "consumer"],
     spare: ["consumer"],
     backlogPerRequest: 1,
+    assumptions: [{
+      text: "Each poll sends every unacknowledged event again.",
+      brokenBy: /cut link towards service/,
+      forfeits: ["bytes"],
+    }],
     workload: (trial) => ({
       request: (order) =>
         trial.served += Number(["begin", "commit"].every((input) => trial.input("service", input, { order }))),
