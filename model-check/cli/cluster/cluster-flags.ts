@@ -5,6 +5,7 @@
  */
 import { Option } from "effect"
 import { Argument, type Command, Flag } from "effect/cli"
+import { optionsWith } from "../../check/options.ts"
 import { type CheckFlags, sharedFlags } from "../check/check-flags.ts"
 import { plainCheck } from "../check/plain-check.ts"
 import { fileFlag, optional } from "../flags.ts"
@@ -37,7 +38,7 @@ export const clusterFlags = {
   checkpoint: sharedFlags("checkpoint").checkpoint.pipe(
     Flag.withDescription("writes this runner's checkpoints to its own folder; rerun the same command to resume"),
   ),
-  ...sharedFlags("set", "maxDepth", "maxStates", "maxSeconds", "memory", "symmetry", "seed", "keepGoing", "auditAll"),
+  ...sharedFlags("set", ...optionsWith("cluster")),
   ...sharedFlags("full", "reporter", "json", "html", "show", "sequence"),
 }
 

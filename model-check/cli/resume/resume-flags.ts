@@ -4,11 +4,12 @@
  * @module
  */
 import { Argument, type Command } from "effect/cli"
+import { optionsWith } from "../../check/options.ts"
 import { sharedFlags } from "../check/check-flags.ts"
 
 export const resumeFlags = {
   folder: Argument.String("folder").pipe(Argument.withDescription("the folder that was passed to --checkpoint")),
-  ...sharedFlags("maxDepth", "maxStates", "maxSeconds", "memory", "threads"),
+  ...sharedFlags(...optionsWith("resume"), "threads"),
   ...sharedFlags("verbose", "full", "reporter", "json", "html", "show", "sequence", "strict"),
 }
 
