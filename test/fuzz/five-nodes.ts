@@ -67,6 +67,7 @@ const NOT_AT_FIVE: { readonly [configuration: string]: string } = {
   "replication/chain-replication/slow-and-restarts": "its two faults leave three copies",
   "replication/failover/sabotage-deaf-replica-promoted": "a third server takes over from the promoted one",
   "replication/failover/sabotage-deaf-joiner-stays": "its server s2 joins only if the first view has one member",
+  "replication/failover/sabotage-any-heartbeat-counted": "its server s3 joins only if the first view has two members",
 }
 
 /** The constant that gives the number of nodes, if a suite has one. */

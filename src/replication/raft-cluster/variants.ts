@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { Struct } from "effect"
 import type { MachineRole } from "../../system/composition/role.ts"
 import { untyped } from "../../system/process/machine.ts"
 import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
@@ -159,7 +160,7 @@ export const clientVariant = <P extends AnyProcess>(deployed: P, { hints, keepsT
   if (hints && keepsTurn) return deployed
   const NotLeader: AnyProcess["receive"][string] = (...event) =>
     hints
-      ? andThen(deployed.receive["NotLeader"](...event), ({ redirectedBy: _, ...state }) => untyped.next(state))
+      ? andThen(deployed.receive["NotLeader"](...event), (state) => untyped.next(Struct.omit(state, ["redirectedBy"])))
       : ignore
   return { ...deployed, receive: { ...deployed.receive, NotLeader } }
 }

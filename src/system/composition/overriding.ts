@@ -11,9 +11,7 @@ type Merged<R extends Tables> = R & Required<Pick<R, keyof Tables>>
 export const overriding = <R extends Tables>(
   ...layers: ReadonlyArray<R>
 ): Merged<R> =>
-  layers.reduce<Merged<R>>((below, layer) => ({
-    ...below,
-    ...layer,
-    receive: { ...below.receive, ...layer.receive },
-    timers: { ...below.timers, ...layer.timers },
-  }), {} as Merged<R>)
+  Object.assign({}, ...layers, {
+    receive: Object.assign({}, ...layers.map(({ receive }) => receive)),
+    timers: Object.assign({}, ...layers.map(({ timers }) => timers)),
+  })

@@ -34,7 +34,8 @@ const rules: Rules<StateOf<ReturnType<typeof multiPaxosServer>>> = {
   laggingCandidateYields: (step) => {
     const { before: { begun, log } } = step
     const message = receivedIn<Message>(step)
-    return message?._tag !== "Heartbeat" || log.length - message.chosen <= 1 || begun === returning.candidacies
+    const mayLeadAgain = begun > 0 && begun < returning.candidacies
+    return message?._tag !== "Heartbeat" || log.length - message.chosen <= 1 || !mayLeadAgain
   },
 }
 
