@@ -4,9 +4,10 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
-import { cellName, cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
+import { cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
 import { WITNESS } from "../../test/fault-matrix/declaration.ts"
 import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
+import { outcomeOf, OUTCOMES } from "./cell-outcome.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import type { Subject } from "./subject.ts"
 
@@ -27,10 +28,13 @@ const FAULT_LABELS: { readonly [kind in RoleFault["kind"]]: string } = {
 }
 
 const MARKS: { readonly [search in CellRecord[0]]: { readonly mark: string; readonly meaning: string } } = {
-  exhaustive: { mark: "●", meaning: "holds in every state" },
-  mixed: { mark: "◐", meaning: "is safe in every state, and made progress in every random walk" },
-  fuzzed: { mark: "○", meaning: "had no violation in random walks, which does not show that there is none" },
+  exhaustive: { mark: "●", meaning: "searched exhaustively" },
+  mixed: { mark: "◐", meaning: "safety searched, progress sampled" },
+  fuzzed: { mark: "○", meaning: "only sampled by random walks, which can miss a violation" },
 }
+
+const LEGEND = `${Object.values(MARKS).map(({ mark, meaning }) => `${mark} ${meaning}`).join("; ")}.
+Column +1 adds the fault of row 1. A letter names the assumption that the faults break, and an empty cell cannot occur.`
 
 /** A livelock repeats its steps up to a bound, so a longer counterexample is cut. */
 const MAX_STEPS = 30
@@ -53,14 +57,13 @@ const evidenceMarkup = ({ cell, kind, property, sentences }: Evidence): string =
   return `<details><summary><span>${where}, ${name} is violated.</span></summary><ol>${steps}</ol>${rest}</details>`
 }
 
-const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRecord, index: number): string => {
-  const all = Object.entries(cells).map(([name, [search, ...own]]) => {
+const outcomeMarkup = (outcome: string): string => `<b class="${outcome}">${outcome}</b>`
+
+const matrixMarkup = (record: MatrixRecord, index: number): string => {
+  const { assumptions, cells, properties, safety, title, walks } = record
+  const all = Object.entries(cells).map(([name, [search]]) => {
     const { faults, network } = cellNamed(name)
-    // Faults are optional, so a pair has the counterexamples of each of its faults, even if its walks missed them.
-    const inherited = faults.map((fault) => cells[cellName({ network, faults: [fault] })])
-      .flatMap(([, ...broken]) => broken)
-    const record: CellRecord = [search, ...new Set(search === "exhaustive" ? own : [...own, ...inherited])]
-    return { network, faults: faults.map(labelOf), record }
+    return { network, faults: faults.map(labelOf), search, ...outcomeOf(record, name) }
   })
   const networks = [...new Set(all.map(({ network }) => network))]
   const faults = [...new Set(all.flatMap(({ faults }) => faults))]
@@ -70,9 +73,9 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
       one.network === (network ?? one.network) && one.faults.toSorted().join() === wanted.toSorted().join()
     )
     if (found === undefined) return ""
-    const [search, ...broken] = found.record
-    return broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("") ||
-      `<span role="img" aria-label="${search}">${MARKS[search].mark}</span>`
+    const { broken, outcome, search } = found
+    const letters = broken.map((assumption) => `<a href="#${idOf(assumption)}">${letterOf(assumption)}</a>`).join("")
+    return `${outcomeMarkup(outcome)}<span role="img" aria-label="${search}">${MARKS[search].mark}</span>${letters}`
   }
   const table = tableMarkup(
     ["Fault", ...networks.map((network) => `<code>${network}</code>`), ...faults.map((_, other) => `+${other + 1}`)],
@@ -86,16 +89,24 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
     ],
     `Fault matrix ${index + 1}`,
   )
-  const breaking = all.filter(({ record }) => record.length > 1).length
+  const occurring = Object.entries(OUTCOMES)
+    .map(([name, meaning]) => ({ name, meaning, count: all.filter(({ outcome }) => outcome === name).length }))
+    .filter(({ count }) => count > 0)
+  const searched = all.filter(({ search }) => search === "exhaustive").length
+  const listed = (names: ReadonlyArray<string>): string => names.map(code).join(", ") || "none"
   return folded(
     inline(title),
-    `${counted(all.length, "cell")}, with a broken assumption in ${breaking || "none"}.`,
+    `${counted(all.length, "cell")}, ${searched || "none"} of them searched exhaustively. ${
+      occurring.map(({ count, name }) => `${outcomeMarkup(name)}: ${count}`).join(", ")
+    }.`,
     [
-      `<p>Properties: ${properties.map(code).join(", ")}.</p>`,
+      `<p>Safety: ${listed(safety)}. Progress: ${listed(properties.filter((name) => !safety.includes(name)))}.</p>`,
+      `<p>${occurring.map(({ meaning, name }) => `${outcomeMarkup(name)}: ${meaning}`).join("<br>")}</p>`,
+      `<p class="quiet">${LEGEND}</p>`,
       table,
-      all.every(({ record: [search] }) => search === "exhaustive")
+      searched === all.length
         ? ""
-        : `<p class="quiet">A fuzzed cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two.</p>`,
+        : `<p class="quiet">A sampled cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two.</p>`,
       ...assumptions.flatMap(({ evidence, text }, assumption) => [
         `<p id="${idOf(assumption)}"><strong>Assumption ${letterOf(assumption)}.</strong> ${inline(text)}</p>`,
         ...evidence.map(evidenceMarkup),
@@ -108,11 +119,10 @@ const matrixMarkup = ({ assumptions, cells, properties, title, walks }: MatrixRe
 /** The section on the fault matrices of a protocol, if it has any. */
 export const faultMatrixSection = ({ name }: Pick<Subject, "name">): Section | undefined => {
   const records = recordsOf(name)
-  const legend = Object.values(MARKS).map(({ mark, meaning }) => `${mark} ${meaning}`).join("; ")
   return records.length === 0 ? undefined : section(
     "fault-matrix",
     "Fault matrix",
-    `<p class="quiet">Every fault of every role is <a href="../guides/protocols.html#fault-matrices">checked</a> alone on each network, and with a second fault: column +1 adds the fault of row 1. A cell with ${legend}. A letter names the assumption that the faults break, and an empty cell cannot occur.</p>`,
+    `<p class="quiet">Every fault of every role is <a href="../guides/protocols.html#fault-matrices">checked</a> alone on each network, and with a second fault.</p>`,
     ...records.map(matrixMarkup),
     `<p class="after">To check the cells again, run this in a checkout:</p>`,
     codeMarkup(`npm run fault-matrix -- ${name} --pairs`, "sh"),

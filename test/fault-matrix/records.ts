@@ -17,6 +17,8 @@ export type Evidence = Pick<Failure, "kind" | "property" | "sentences"> & { read
 export interface MatrixRecord {
   readonly title: string
   readonly properties: ReadonlyArray<string>
+  /** Those of the properties that are declared as safety. The others are about progress. */
+  readonly safety: ReadonlyArray<string>
   /** The fewest walks of a fuzzed cell with one fault, and with two. */
   readonly walks: { readonly single: number; readonly pair: number }
   readonly assumptions: ReadonlyArray<{ readonly text: string; readonly evidence: ReadonlyArray<Evidence> }>
