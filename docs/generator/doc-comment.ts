@@ -82,10 +82,14 @@ const calledWith = ({ arguments: [first] }: ts.CallExpression): string | undefin
   return ts.isCallExpression(first) ? calledWith(first) : ts.isStringLiteral(first) ? first.text : undefined
 }
 
-/**
- * The rows of a suite. An uncommented row such as `violated("late", constants, late, …)` uses the declaration of its
- * model.
- */
+/** The text of a row's argument `model`. */
+const modelNameOf = ({ arguments: [, , named] }: ts.CallExpression): string | undefined =>
+  named !== undefined && ts.isObjectLiteralExpression(named)
+    ? named.properties.filter(ts.isPropertyAssignment).find(({ name }) => name.getText() === "model")?.initializer
+      .getText()
+    : undefined
+
+/** The rows of a suite. An uncommented row whose `model` is declared in the same file uses that declaration. */
 const rowsOf = (source: ts.SourceFile): ReadonlyArray<DocumentedRow> => {
   const declared = new Map(
     source.statements.filter(ts.isVariableStatement).flatMap((statement) =>
@@ -98,7 +102,7 @@ const rowsOf = (source: ts.SourceFile): ReadonlyArray<DocumentedRow> => {
     if (name === undefined) return ts.forEachChild(node, visit)
     const comments = ts.getLeadingCommentRanges(source.text, node.getFullStart()) ?? []
     const prose = comments.map(({ end, pos }) => source.text.slice(pos, end).replace(/^\/\/ ?/, "")).join("\n")
-    const checked = declared.get((node as ts.CallExpression).arguments[2]?.getText() ?? "")
+    const checked = declared.get(modelNameOf(node as ts.CallExpression) ?? "")
     rows.push(
       prose === "" && checked !== undefined
         ? { name, prose: proseOf(docsOf(checked).at(-1)), code: checked.getText() }

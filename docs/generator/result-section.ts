@@ -10,18 +10,14 @@ import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assu
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantWords } from "./scope.ts"
-import { changeOf } from "./story.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
 const MAX_ROWS = 8
 
 /** The faults or the change that distinguish a configuration, as HTML. */
-export const scenarioOf = (subject: Subject, { model, name }: Configuration): string => {
-  const { fails, story } = subject.suite?.page?.configurations[name] ?? {}
-  const comment = changeOf(subject, name, model)?.prose.split(/(?<=\.)\s/)[0]?.replace(/\.$/, "")
-  return inline(fails ?? story?.title ?? (comment || inWords(name)))
-}
+export const scenarioOf = ({ suite }: Subject, { name }: Configuration): string =>
+  inline(suite?.page?.configurations[name]?.fails ?? inWords(name))
 
 const explored = (subject: Subject): ReadonlyArray<string> => {
   const shown = (subject.suite?.configurations ?? []).flatMap((configuration) => {

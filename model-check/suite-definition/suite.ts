@@ -45,53 +45,6 @@ export interface Row<K> {
 }
 
 /**
- * A configuration that holds, as a row of its suite. Counts are compared only if they are given. Mark a slow one with
- * `{ ...holds(…), long: true }`.
- *
- * @param constants - values of the types that `model` declares.
- * @param distinct - the number of distinct states.
- * @param generated - the number of states that the search generates, including duplicates.
- * @param depth - the number of breadth-first levels, of which the initial states are the first.
- */
-export const holds = <K = {}>(
-  name: string,
-  constants: NoInfer<K>,
-  model: (constants: K) => AnyModel,
-  distinct?: number,
-  generated?: number,
-  depth?: number,
-): Row<K> => ({
-  name,
-  constants,
-  model,
-  expected: {
-    verdict: "holds",
-    ...distinct !== undefined && { distinct },
-    ...generated !== undefined && { generated },
-    ...depth !== undefined && { depth },
-  },
-})
-
-/**
- * A configuration that violates a property, as a row of its suite.
- *
- * @param constants - values of the types that `model` declares.
- * @param steps - the length of the shortest counterexample. It is compared only if it is given.
- */
-export const violated = <K = {}>(
-  name: string,
-  constants: NoInfer<K>,
-  model: (constants: K) => AnyModel,
-  property: string,
-  steps?: number,
-): Row<K> => ({
-  name,
-  constants,
-  model,
-  expected: { verdict: "violated", property, ...steps !== undefined && { steps } },
-})
-
-/**
  * A configuration that is too large to explore and is fuzzed instead, as a row of its suite.
  *
  * @param covers - the combinations of features and fault kinds that some walk must witness.
@@ -114,19 +67,6 @@ export const fuzzed = <K = {}>(
   fuzz: Fuzzing,
   ...covers: ReadonlyArray<string>
 ): Row<K> => ({ name, constants, model, expected: { verdict: "holds", fuzz }, covers })
-
-/** A long-running configuration that holds and needs symbolic search, as a row of its suite. */
-export const symbolic = <K = {}>(
-  name: string,
-  constants: NoInfer<K>,
-  model: (constants: K) => AnyModel,
-): Row<K> & { readonly long: true } => ({
-  name,
-  constants,
-  model,
-  expected: { verdict: "holds", search: "symbolic" },
-  long: true,
-})
 
 /**
  * Adds witnesses to a configuration: each combination, such as `"join + crashStop"`, must occur in one run.

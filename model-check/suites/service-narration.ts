@@ -1,9 +1,9 @@
 /**
- * The sentences, state rows and descriptions that the pages of replicated services share.
+ * The sentences and state rows that the pages of replicated services share.
  *
  * @module
  */
-import type { ProtocolNarration, ProtocolPage, Sentences, StepDetails } from "../suite-definition/protocol-page.ts"
+import type { ProtocolNarration, Sentences, StepDetails } from "../suite-definition/protocol-page.ts"
 import { isClient } from "./client-name.ts"
 
 /** The number of messages in flight with this tag. */
@@ -99,17 +99,3 @@ export const serviceStyle =
     if (isClient(process)) return s.state[process].waiting ? "waits" : "free"
     return matches(s, process) ? "done" : "free"
   }
-
-/** The configurations that primary-backup replication, chain replication and failover all have. */
-export const SERVICE_CONFIGURATIONS: ProtocolPage["configurations"] = {
-  "slow-and-restarts": { fails: "One of two servers is wrongly suspected, and the other restarts" },
-  "slow-and-stops-3": { fails: "One of three servers is wrongly suspected, and one stops" },
-  "slow-and-restarts-3": { fails: "One of three servers is wrongly suspected, and one restarts" },
-  "state-in-chunks": { fails: "A restart, with a state that exceeds one message" },
-  "counter-stops": { fails: "A server stops while a client increments a counter" },
-  "sabotage-no-deduplication": { fails: "Servers execute a retried request again" },
-  "sabotage-numbers-reused": { fails: "A restarted client reuses its sequence numbers" },
-  "sabotage-join-dropped": {
-    fails: "A join request that arrives before the state is known to be complete is dropped",
-  },
-}

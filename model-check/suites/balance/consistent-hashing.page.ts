@@ -38,17 +38,10 @@ export const consistentHashingPage: ProtocolPage = {
     firstClockwise: "a key belongs to the next server clockwise",
   },
   configurations: {
-    "bounded-3-4": { fails: "Three servers and four active requests; servers join, leave, fail and crash" },
-    "unbounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; no bound" },
-    "all-keys-asked": { fails: "No faults; no bound" },
-    "bounded-2": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },
-    "bounded-3": { fails: "Servers leave, rejoin, become unhealthy and crash; with a bound" },
-    "tight-3": { fails: "Servers leave, rejoin, become unhealthy and crash; the bound is the average load" },
     "sabotage-remainder": {
       story: { ...moduloStory, rule: "Use a hash ring, so that only the removed server's keys move." },
     },
     "no-bound": {
-      fails: "All requests have the same key; no bound",
       story: {
         id: "hot-key",
         title: "A hot key overloads one server",
@@ -60,7 +53,6 @@ export const consistentHashingPage: ProtocolPage = {
       },
     },
     "full-moves": {
-      fails: "A server becomes unhealthy, with a bound",
       story: {
         id: "full-moves",
         title: "One server's failure moves another server's keys",
@@ -71,8 +63,6 @@ export const consistentHashingPage: ProtocolPage = {
         telling: hashingStyle(consistentHashing({ percent: 125, points: 3 })),
       },
     },
-    "above-after-release": { fails: "Other requests complete, and the bound falls" },
-    "one-key-asked": { fails: "The same key is requested forever" },
   },
   next: {
     "balance/rendezvous": "the same stability without a ring",

@@ -15,9 +15,10 @@ import {
 import { backends, consistentHashing, hashOf } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { consistentHashingPage } from "./consistent-hashing.page.ts"
 
@@ -82,86 +83,123 @@ export const consistentHashingSuite: Suite = suite({
   source: "Mirrokni, Thorup and Zadimoghaddam, Consistent hashing with bounded loads (2016)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds("unbounded-3", { ...base, keys: 12, inFlight: 1, percent: 100 }, unbounded),
-    holds(
-      "all-keys-asked",
-      { ...base, keys: 12, inFlight: 1, percent: 100 },
-      modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
-    ),
-    holds("bounded-2", { ...base, backends: 2, inFlight: 5 }, bounded),
-    holds("bounded-3-4", base, bounded),
-    covering(holds("bounded-3", { ...base, inFlight: 3 }, bounded), "unhealthy + removed"),
-    holds("tight-3", { ...base, inFlight: 3, percent: 100 }, bounded),
+    holds("unbounded-3", "Servers leave, rejoin, become unhealthy and crash; no bound", {
+      constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, model: unbounded,
+    }),
+    holds("all-keys-asked", "No faults; no bound", {
+      constants: { ...base, keys: 12, inFlight: 1, percent: 100 },
+      model: modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
+    }),
+    holds("bounded-2", "Servers leave, rejoin, become unhealthy and crash; with a bound", {
+      constants: { ...base, backends: 2, inFlight: 5 }, model: bounded,
+    }),
+    holds("bounded-3-4", "Three servers and four active requests; servers join, leave, fail and crash", {
+      constants: base, model: bounded,
+    }),
+    holds("bounded-3", "Servers leave, rejoin, become unhealthy and crash; with a bound", {
+      constants: { ...base, inFlight: 3 }, model: bounded, covers: ["unhealthy + removed"],
+    }),
+    holds("tight-3", "Servers leave, rejoin, become unhealthy and crash; the bound is the average load", {
+      constants: { ...base, inFlight: 3, percent: 100 }, model: bounded,
+    }),
     // The paper's claim that no backend is ever above the bound. It relies on moving items when others are removed.
-    violating("above-after-release", base, "alwaysWithinBound", 4, {}),
+    violating("above-after-release", "Other requests complete, and the bound falls", {
+      constants: base, scenario: {}, violates: "alwaysWithinBound", steps: 4,
+    }),
     // The claim that only the keys of an added or removed backend move, for a balancer with a bound.
-    violating("full-moves", { ...base, keys: 12 }, "onlyItsKeysMove", 2, { events: ["fail"] }),
+    violating("full-moves", "A server becomes unhealthy, with a bound", {
+      constants: { ...base, keys: 12 }, scenario: { events: ["fail"] }, violates: "onlyItsKeysMove", steps: 2,
+    }),
     // The load bound, for a balancer without one: all requests have the same hot key.
-    violating("no-bound", { ...base, keys: 1 }, "givenWithinBound", 2, withoutBound),
-    violating("one-key-asked", { ...base, keys: 1 }, "nobodyStarves", 2, withoutBound),
-    // Completed requests are not subtracted, so the bound grows with every request ever made.
-    violating("sabotage-leak", base, "accounted", 2, { change: () => ({ release: (state) => state }) }),
-    // The new request is not counted in the bound, so the first request fits nowhere.
-    violating("sabotage-late-count", base, "served", 1, {
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const loads = Object.values(state.connections)
-          const capacity = Math.ceil(loads.reduce((sum, load) => sum + load, 0) / loads.length)
-          const candidates = request.candidates.filter(({ name }) => state.connections[name] < capacity)
-          return choose(state, { ...request, candidates }, null)
-        },
-      }),
+    violating("no-bound", "All requests have the same key; no bound", {
+      constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "givenWithinBound", steps: 2,
     }),
-    // A backend accepts one request more than the bound.
-    violating("sabotage-one-more", { ...base, percent: 100 }, "givenWithinBound", 2, {
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const connections = Object.fromEntries(
-            Object.entries(state.connections).map(([name, load]) => [name, Math.max(0, load - 1)]),
-          )
-          const { backend, state: next } = choose({ ...state, connections }, request, null)
-          return backend === null ? { backend, state } : {
-            backend,
-            state: {
-              ...next,
-              connections: { ...state.connections, [backend]: state.connections[backend] + 1 },
+    violating("one-key-asked", "The same key is requested forever", {
+      constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "nobodyStarves", steps: 2,
+    }),
+    violating(
+      "sabotage-leak",
+      "Completed requests are not subtracted, so the bound grows with every request ever made",
+      { constants: base, scenario: { change: () => ({ release: (state) => state }) }, violates: "accounted", steps: 2 },
+    ),
+    violating("sabotage-late-count", "The new request is not counted in the bound, so the first request fits nowhere", {
+      constants: base, violates: "served", steps: 1,
+      scenario: {
+        change: ({ choose }) => ({
+          choose: (state, request) => {
+            const loads = Object.values(state.connections)
+            const capacity = Math.ceil(loads.reduce((sum, load) => sum + load, 0) / loads.length)
+            const candidates = request.candidates.filter(({ name }) => state.connections[name] < capacity)
+            return choose(state, { ...request, candidates }, null)
+          },
+        }),
+      },
+    }),
+    violating("sabotage-one-more", "A backend accepts one request more than the bound", {
+      constants: { ...base, percent: 100 }, violates: "givenWithinBound", steps: 2,
+      scenario: {
+        change: ({ choose }) => ({
+          choose: (state, request) => {
+            const connections = Object.fromEntries(
+              Object.entries(state.connections).map(([name, load]) => [name, Math.max(0, load - 1)]),
+            )
+            const { backend, state: next } = choose({ ...state, connections }, request, null)
+            return backend === null ? { backend, state } : {
+              backend,
+              state: {
+                ...next,
+                connections: { ...state.connections, [backend]: state.connections[backend] + 1 },
+              },
+            }
+          },
+        }),
+      },
+    }),
+    violating(
+      "sabotage-remainder",
+      "The hash modulo the backend count selects the backend, so almost all keys move on each change",
+      {
+        constants: { ...base, keys: 12 }, violates: "onlyItsKeysMove", steps: 1,
+        scenario: {
+          events: ["fail"],
+          change: ({ choose }) => ({
+            choose: (state, request) => {
+              const { candidates, key } = request
+              const one = candidates.slice(hashOf(key) % Math.max(1, candidates.length)).slice(0, 1)
+              return choose(state, { key, candidates: one }, null)
             },
-          }
+          }),
         },
-      }),
+      },
+    ),
+    violating("sabotage-blind", "The ring lookup ignores health", {
+      constants: base, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: ({ choose }) => ({
+          choose: (state, request) => {
+            const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
+            return choose(state, { ...request, candidates: all }, null)
+          },
+        }),
+      },
     }),
-    // The hash modulo the backend count selects the backend, so almost all keys move on each change.
-    violating("sabotage-remainder", { ...base, keys: 12 }, "onlyItsKeysMove", 1, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const { candidates, key } = request
-          const one = candidates.slice(hashOf(key) % Math.max(1, candidates.length)).slice(0, 1)
-          return choose(state, { key, candidates: one }, null)
-        },
-      }),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, scenario: { ...withoutBound, change: offByOne },
+      violates: "nobodyStarves", steps: 4,
     }),
-    // The ring lookup ignores health.
-    violating("sabotage-blind", base, "onlyHealthy", 2, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
-          return choose(state, { ...request, candidates: all }, null)
-        },
-      }),
+    again("sabotage-remainder-1", "The hash modulo the backend count selects the backend, with one request at a time", {
+      repeats: "sabotage-remainder", constants: { inFlight: 1, percent: 100 }, violates: "onlyItsKeysMove", steps: 1,
     }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", { ...base, keys: 12, inFlight: 1, percent: 100 }, "nobodyStarves", 4, {
-      ...withoutBound,
-      change: offByOne,
+    again(
+      "sabotage-remainder-off-the-ring",
+      "The hash modulo the backend count selects the backend, and not the next point on the ring",
+      { repeats: "sabotage-remainder-1", violates: "firstClockwise", steps: 0 },
+    ),
+    again("sabotage-off-by-one-keyless", "The last backend is never considered, so it owns no key", {
+      repeats: "sabotage-off-by-one", violates: "everybodyHasKeys", steps: 0,
     }),
-    // The hash modulo the backend count selects the backend, with one request at a time.
-    again("sabotage-remainder-1", "sabotage-remainder", { inFlight: 1, percent: 100 }, "onlyItsKeysMove", 1),
-    // The hash modulo the backend count selects the backend, and not the next point on the ring.
-    again("sabotage-remainder-off-the-ring", "sabotage-remainder-1", {}, "firstClockwise", 0),
-    // The last backend is never considered, so it owns no key.
-    again("sabotage-off-by-one-keyless", "sabotage-off-by-one", {}, "everybodyHasKeys", 0),
   ],
 })

@@ -51,7 +51,6 @@ export const envoyHealthCheckPage: ProtocolPage = {
     firstDecides: "the first probe decides",
   },
   configurations: {
-    counted: { fails: "Arbitrary probe results" },
     "sabotage-counts-answers": {
       story: {
         id: "says-no",

@@ -7,9 +7,10 @@ import { envoyHealthProperties, probedByEnvoy } from "../../../spec/balance/envo
 import { type EnvoyHealthCheck, envoyHealthCheck, healthCheck } from "../../../src/balance/index.ts"
 import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { showing } from "../sabotage.ts"
 import { envoyHealthCheckPage } from "./envoy-health-check.page.ts"
 
@@ -69,12 +70,25 @@ export const envoyHealthCheckSuite: Suite = suite({
   description: "Health checks that act immediately on an unexpected response, and count transient failures",
   source: "The documentation of Envoy: health checking",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("counted", base, arbitraryResults),
-    violated("sabotage-counts-answers", base, countsAnswers, "obeyed", 2),
-    violated("sabotage-hasty", base, hasty, "patient", 2),
-    violated("sabotage-late", base, late, "prompt", 3),
-    violated("sabotage-slow-start", base, slowStart, "firstDecides", 1),
-    violated("sabotage-forgets-failures", base, forgetsFailures, "patient", 2),
+    holds("counted", "Arbitrary probe results", { constants: base, model: arbitraryResults }),
+    violated("sabotage-counts-answers", "An unexpected response counts as an ordinary failure, as in HAProxy", {
+      constants: base, model: countsAnswers, violates: "obeyed", steps: 2,
+    }),
+    violated("sabotage-hasty", "One timeout marks a backend unhealthy, regardless of the threshold", {
+      constants: base, model: hasty, violates: "patient", steps: 2,
+    }),
+    violated("sabotage-late", "It takes one failure more than the threshold", {
+      constants: base, model: late, violates: "prompt", steps: 3,
+    }),
+    violated("sabotage-slow-start", "A new backend needs the full number of successes", {
+      constants: base, model: slowStart, violates: "firstDecides", steps: 1,
+    }),
+    violated(
+      "sabotage-forgets-failures",
+      "One success suffices for a backend that has never been healthy, however often it has failed",
+      { constants: base, model: forgetsFailures, violates: "patient", steps: 2 },
+    ),
   ],
 })

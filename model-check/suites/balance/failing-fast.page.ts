@@ -52,10 +52,7 @@ export const failingFastPage: ProtocolPage = {
   },
   claims: { fewFail: "consecutive failures are bounded" },
   configurations: {
-    "round-robin": { fails: "Round robin" },
-    ejected: { fails: "Ejection after two consecutive failures" },
     "black-hole": {
-      fails: "Least connections",
       story: {
         id: "black-hole",
         title: "The broken server receives every request",
@@ -66,7 +63,6 @@ export const failingFastPage: ProtocolPage = {
       },
     },
     "ejected-late": {
-      fails: "Ejection after three consecutive failures",
       story: {
         id: "taken-out-late",
         title: "Three requests fail before the server is ejected",

@@ -8,9 +8,10 @@ import { failingFast } from "../../../spec/balance/failing-fast.ts"
 import { backends, leastConnections, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { failingFastPage } from "./failing-fast.page.ts"
 
 const constants = {
@@ -57,10 +58,17 @@ export const failingFastSuite: Suite = suite({
   description: "A backend that fails immediately looks idle, and attracts all requests",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 20, Load balancing in the datacenter",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("round-robin", { backends: 2, inFlight: 3, mayFail: 1 }, withRoundRobin),
-    holds("ejected", { backends: 3, inFlight: 3, mayFail: 2 }, ejected),
-    violated("black-hole", { backends: 3, inFlight: 3, mayFail: 5 }, blackHole, "fewFail", 6),
-    violated("ejected-late", { backends: 3, inFlight: 3, mayFail: 2 }, ejectedLate, "fewFail", 3),
+    holds("round-robin", "Round robin", { constants: { backends: 2, inFlight: 3, mayFail: 1 }, model: withRoundRobin }),
+    holds("ejected", "Ejection after two consecutive failures", {
+      constants: { backends: 3, inFlight: 3, mayFail: 2 }, model: ejected,
+    }),
+    violated("black-hole", "Least connections", {
+      constants: { backends: 3, inFlight: 3, mayFail: 5 }, model: blackHole, violates: "fewFail", steps: 6,
+    }),
+    violated("ejected-late", "Ejection after three consecutive failures", {
+      constants: { backends: 3, inFlight: 3, mayFail: 2 }, model: ejectedLate, violates: "fewFail", steps: 3,
+    }),
   ],
 })

@@ -34,15 +34,7 @@ export const haproxyRoundRobinPage: ProtocolPage = {
     },
   },
   configurations: {
-    "anything-5": { fails: "Five backends fail, recover, leave and join" },
-    "stable-5-1-1": { fails: "No faults" },
-    "stable-3-2": { fails: "No faults" },
-    "drained-2-1-0": { fails: "One server has weight 0" },
-    "sick-2-1": { fails: "Servers become unhealthy and crash" },
-    "joining-2-1": { fails: "Servers leave and rejoin" },
-    "others-rejoin-1-1-1": { fails: "Servers leave and rejoin; none starves" },
     "short-3-3-2": {
-      fails: "No faults, but one server receives too little",
       story: {
         id: "short",
         title: "One server always receives less than its share",
@@ -53,7 +45,6 @@ export const haproxyRoundRobinPage: ProtocolPage = {
           "If this matters, use nginx's smooth weighted round robin. With the weights 3, 3 and 2, the error is one request in 128.",
       },
     },
-    "after-recovery-2-1": { fails: "Servers become unhealthy; the shares do not hold immediately after recovery" },
   },
   next: {
     "balance/smooth-weighted-round-robin": "nginx's algorithm, which always stays close to the shares",

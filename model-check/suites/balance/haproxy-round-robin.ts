@@ -8,9 +8,10 @@ import { Schema } from "effect"
 import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { backends, type Balancer, haproxyRounds, roundRobin } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { haproxyRoundRobinPage } from "./haproxy-round-robin.page.ts"
 
@@ -52,56 +53,78 @@ export const haproxyRoundRobinSuite: Suite = suite({
   source: "Tarreau, Fast Weighted Round Robin (HAProxy, 2009)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds("stable-5-1-1", { weights: [5, 1, 1], scale: 16 }, stable),
-    holds("stable-3-2", { weights: [3, 2], scale: 16 }, stable),
-    holds("drained-2-1-0", { weights: [2, 1, 0], scale: 16 }, stable),
-    holds("sick-2-1", { weights: [2, 1], scale: 1 }, modelWith({ events: ["fail", "die"] }, balancerProperties)),
-    holds("joining-2-1", { weights: [2, 1], scale: 1 }, modelWith({ events: ["join"] }, balancerProperties)),
-    holds("others-rejoin-1-1-1", { weights: [1, 1, 1], scale: 1 }, othersRejoin),
-    fuzzed(
-      "anything-5",
-      { weights: [5, 3, 2, 1, 1], scale: 16 },
-      modelWith({ events: ["fail", "die", "join"] }, balancerProperties),
-      { walks: 30, depth: 100 },
-      "unhealthy + removed",
+    holds("stable-5-1-1", "No faults", { constants: { weights: [5, 1, 1], scale: 16 }, model: stable }),
+    holds("stable-3-2", "No faults", { constants: { weights: [3, 2], scale: 16 }, model: stable }),
+    holds("drained-2-1-0", "One server has weight 0", { constants: { weights: [2, 1, 0], scale: 16 }, model: stable }),
+    holds("sick-2-1", "Servers become unhealthy and crash", {
+      constants: { weights: [2, 1], scale: 1 }, model: modelWith({ events: ["fail", "die"] }, balancerProperties),
+    }),
+    holds("joining-2-1", "Servers leave and rejoin", {
+      constants: { weights: [2, 1], scale: 1 }, model: modelWith({ events: ["join"] }, balancerProperties),
+    }),
+    holds("others-rejoin-1-1-1", "Servers leave and rejoin; none starves", {
+      constants: { weights: [1, 1, 1], scale: 1 }, model: othersRejoin,
+    }),
+    fuzzed("anything-5", "Five backends fail, recover, leave and join", {
+      constants: { weights: [5, 3, 2, 1, 1], scale: 16 }, fuzz: { walks: 30, depth: 100 },
+      covers: ["unhealthy + removed"], model: modelWith({ events: ["fail", "die", "join"] }, balancerProperties),
+    }),
+    violated("short-3-3-2", "No faults, but one server receives too little", {
+      constants: { weights: [3, 3, 2], scale: 1 }, model: sharesAlone(), violates: "proportionally", steps: 31,
+    }),
+    violated("after-recovery-2-1", "Servers become unhealthy; the shares do not hold immediately after recovery", {
+      constants: { weights: [2, 1], scale: 16 }, model: sharesAlone("fail"), violates: "proportionally", steps: 40,
+    }),
+    violating(
+      "sabotage-rounded-off",
+      "Rounding errors are not carried over, so a backend that is due every 5/3 requests receives all of them",
+      {
+        constants: { weights: [3, 2], scale: 1 }, violates: "proportionally", steps: 7,
+        scenario: {
+          change: ({ choose }) => ({
+            choose: (state, request) => {
+              const rest = Object.fromEntries(state.members.map((name: string) => [name, 0]))
+              return choose({ ...state, rest }, request, null)
+            },
+          }),
+        },
+      },
     ),
-    violated("short-3-3-2", { weights: [3, 3, 2], scale: 1 }, sharesAlone(), "proportionally", 31),
-    violated("after-recovery-2-1", { weights: [2, 1], scale: 16 }, sharesAlone("fail"), "proportionally", 40),
-    // Rounding errors are not carried over, so a backend that is due every 5/3 requests receives all of them.
-    violating("sabotage-rounded-off", { weights: [3, 2], scale: 1 }, "proportionally", 7, {
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const rest = Object.fromEntries(state.members.map((name: string) => [name, 0]))
-          return choose({ ...state, rest }, request, null)
-        },
-      }),
+    violating("sabotage-unweighted", "The weights are ignored: plain round robin", {
+      constants: { weights: [5, 1, 1], scale: 1 }, scenario: { balancer: roundRobin },
+      violates: "proportionally", steps: 10,
     }),
-    // The weights are ignored: plain round robin.
-    violating("sabotage-unweighted", { weights: [5, 1, 1], scale: 1 }, "proportionally", 10, { balancer: roundRobin }),
-    // The balancer selects by due time and ignores health.
-    violating("sabotage-blind", { weights: [1, 1], scale: 1 }, "onlyHealthy", 2, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => choose(state, { ...request, candidates: backends({ b1: 1, b2: 1 }) }, null),
-      }),
+    violating("sabotage-blind", "The balancer selects by due time and ignores health", {
+      constants: { weights: [1, 1], scale: 1 }, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: ({ choose }) => ({
+          choose: (state, request) => choose(state, { ...request, candidates: backends({ b1: 1, b2: 1 }) }, null),
+        }),
+      },
     }),
-    // The request is rejected if the backend that is due first is unhealthy.
-    violating("sabotage-refusing", { weights: [1, 1], scale: 1 }, "served", 2, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const { backend, state: next } = choose(state, { ...request, candidates: backends({ b1: 1, b2: 1 }) }, null)
-          return request.candidates.some(({ name }) => name === backend)
-            ? { backend, state: next }
-            : { backend: null, state }
-        },
-      }),
+    violating("sabotage-refusing", "The request is rejected if the backend that is due first is unhealthy", {
+      constants: { weights: [1, 1], scale: 1 }, violates: "served", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: ({ choose }) => ({
+          choose: (state, request) => {
+            const { backend, state: next } = choose(state, { ...request, candidates: backends({ b1: 1, b2: 1 }) }, null)
+            return request.candidates.some(({ name }) => name === backend)
+              ? { backend, state: next }
+              : { backend: null, state }
+          },
+        }),
+      },
     }),
-    // Requests are not counted, so the first due backend stays due forever.
-    violating("sabotage-stands-still", { weights: [2, 1], scale: 1 }, "nobodyStarves", 2, {
-      window: undefined,
-      change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),
+    violating("sabotage-stands-still", "Requests are not counted, so the first due backend stays due forever", {
+      constants: { weights: [2, 1], scale: 1 }, violates: "nobodyStarves", steps: 2,
+      scenario: {
+        window: undefined,
+        change: ({ choose }) => ({ choose: (state, request) => ({ ...choose(state, request, null), state }) }),
+      },
     }),
   ],
 })

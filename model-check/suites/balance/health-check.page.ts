@@ -59,15 +59,7 @@ export const healthCheckPage: ProtocolPage = {
     neverRefused: "no request is rejected",
   },
   configurations: {
-    draining: { fails: "One backend drains" },
-    joined: { fails: "One backend has joined later" },
-    "sabotage-draining-counts": { fails: "A draining backend counts as healthy, and prevents panic mode" },
-    "sabotage-joiner-not-counted": { fails: "The failures of a backend that has joined later are not counted" },
-    two: { fails: "Arbitrary results, with two servers" },
-    three: { fails: "Arbitrary results, with three servers" },
-    calm: { fails: "Arbitrary results, without panic mode" },
     "sick-chosen": {
-      fails: "Two of three servers are unhealthy, and the balancer panics",
       story: {
         id: "panic",
         title: "In panic mode, unhealthy servers receive requests",
@@ -78,7 +70,6 @@ export const healthCheckPage: ProtocolPage = {
       },
     },
     "nobody-left": {
-      fails: "All servers are unhealthy, without panic mode",
       story: {
         id: "nobody-left",
         title: "All servers look unhealthy, so every request is rejected",

@@ -12,9 +12,10 @@ import {
 import { backends, type Health, healthCheck, outlierEjection, roundRobin } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { showing } from "../sabotage.ts"
 import { routes } from "./balancing.ts"
 import { healthCheckPage } from "./health-check.page.ts"
@@ -185,31 +186,67 @@ export const healthCheckSuite: Suite = suite({
     },
     progress: routes,
   },
+  // dprint-ignore
   configurations: [
-    holds("two", two, arbitraryResults),
-    holds("calm", { ...three, backends: 2, panic: 0, percent: 100 }, arbitraryResults),
-    covering(
-      holds("three", { ...three, failures: 1 }, arbitraryResults),
-      "failedProbes + ejection + panic",
-    ),
-    holds("draining", pair, holding(draining)),
-    holds("joined", pair, holding(joined)),
-    violated("sabotage-draining-counts", pair, drainingCounts, "neverRefused", 2),
-    violated("sabotage-joiner-not-counted", pair, joinerNotCounted, "ejectedAtOnce", 2),
-    violated("nobody-left", { ...three, panic: 0 }, noCandidates, "neverRefused", 7),
-    violated("sick-chosen", three, unhealthySelected, "onlyAble", 5),
-    violated("sabotage-hasty", three, hasty, "patient", 1),
-    violated("sabotage-not-in-a-row", three, notInARow, "patient", 3),
-    violated("sabotage-late", three, late, "prompt", 2),
-    violated("sabotage-for-good", three, neverRecovers, "prompt", 3),
-    violated("sabotage-no-floor", three, noFloor, "floor", 10),
-    violated("sabotage-unforgiving", three, unforgiving, "forCause", 12),
-    violated("sabotage-slow-ejection", three, slowEjection, "ejectedAtOnce", 8),
-    violated("sabotage-without-effect", three, withoutEffect, "onlyAble", 3),
-    violated("sabotage-hasty-2", two, hasty, "patient", 1),
-    violated("sabotage-late-2", two, late, "prompt", 2),
-    violated("sabotage-no-floor-2", two, noFloor, "floor", 8),
-    violated("sabotage-unforgiving-2", two, unforgiving, "forCause", 8),
-    violated("sabotage-without-effect-2", two, withoutEffect, "onlyAble", 3),
+    holds("two", "Arbitrary results, with two servers", { constants: two, model: arbitraryResults }),
+    holds("calm", "Arbitrary results, without panic mode", {
+      constants: { ...three, backends: 2, panic: 0, percent: 100 }, model: arbitraryResults,
+    }),
+    holds("three", "Arbitrary results, with three servers", {
+      constants: { ...three, failures: 1 }, model: arbitraryResults, covers: ["failedProbes + ejection + panic"],
+    }),
+    holds("draining", "One backend drains", { constants: pair, model: holding(draining) }),
+    holds("joined", "One backend has joined later", { constants: pair, model: holding(joined) }),
+    violated("sabotage-draining-counts", "A draining backend counts as healthy, and prevents panic mode", {
+      constants: pair, model: drainingCounts, violates: "neverRefused", steps: 2,
+    }),
+    violated("sabotage-joiner-not-counted", "The failures of a backend that has joined later are not counted", {
+      constants: pair, model: joinerNotCounted, violates: "ejectedAtOnce", steps: 2,
+    }),
+    violated("nobody-left", "All servers are unhealthy, without panic mode", {
+      constants: { ...three, panic: 0 }, model: noCandidates, violates: "neverRefused", steps: 7,
+    }),
+    violated("sick-chosen", "Two of three servers are unhealthy, and the balancer panics", {
+      constants: three, model: unhealthySelected, violates: "onlyAble", steps: 5,
+    }),
+    violated("sabotage-hasty", "One failed probe marks a backend unhealthy, regardless of the threshold", {
+      constants: three, model: hasty, violates: "patient", steps: 1,
+    }),
+    violated("sabotage-not-in-a-row", "A success does not reset the count of failed probes", {
+      constants: three, model: notInARow, violates: "patient", steps: 3,
+    }),
+    violated("sabotage-late", "It takes one failure more than the threshold", {
+      constants: three, model: late, violates: "prompt", steps: 2,
+    }),
+    violated("sabotage-for-good", "An unhealthy backend is never checked for recovery", {
+      constants: three, model: neverRecovers, violates: "prompt", steps: 3,
+    }),
+    violated("sabotage-no-floor", "There is no cap, so all backends can be ejected", {
+      constants: three, model: noFloor, violates: "floor", steps: 10,
+    }),
+    violated("sabotage-unforgiving", "A success does not reset the count of failed requests", {
+      constants: three, model: unforgiving, violates: "forCause", steps: 12,
+    }),
+    violated("sabotage-slow-ejection", "It takes one failure more than the threshold", {
+      constants: three, model: slowEjection, violates: "ejectedAtOnce", steps: 8,
+    }),
+    violated("sabotage-without-effect", "An ejected backend is still selected", {
+      constants: three, model: withoutEffect, violates: "onlyAble", steps: 3,
+    }),
+    violated("sabotage-hasty-2", "One failed probe marks a backend unhealthy, regardless of the threshold", {
+      constants: two, model: hasty, violates: "patient", steps: 1,
+    }),
+    violated("sabotage-late-2", "It takes one failure more than the threshold", {
+      constants: two, model: late, violates: "prompt", steps: 2,
+    }),
+    violated("sabotage-no-floor-2", "There is no cap, so all backends can be ejected", {
+      constants: two, model: noFloor, violates: "floor", steps: 8,
+    }),
+    violated("sabotage-unforgiving-2", "A success does not reset the count of failed requests", {
+      constants: two, model: unforgiving, violates: "forCause", steps: 8,
+    }),
+    violated("sabotage-without-effect-2", "An ejected backend is still selected", {
+      constants: two, model: withoutEffect, violates: "onlyAble", steps: 3,
+    }),
   ],
 })

@@ -44,11 +44,7 @@ export const herdPage: ProtocolPage = {
   },
   claims: { noHerd: "the servers' loads stay close" },
   configurations: {
-    fresh: { fails: "Fresh load information" },
-    "own-counts": { fails: "Each balancer counts its own requests" },
-    "own-counts-of-three": { fails: "Each balancer counts its own requests" },
     stampede: {
-      fails: "Periodic load reports",
       story: {
         id: "stampede",
         title: "All balancers stampede to the server that was idle",
@@ -60,7 +56,6 @@ export const herdPage: ProtocolPage = {
       },
     },
     "own-counts-differ": {
-      fails: "Each balancer counts its own requests, from the same initial state",
       story: {
         id: "own-counts-differ",
         title: "With local counts, two balancers make the same choice",

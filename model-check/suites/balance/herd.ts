@@ -8,9 +8,10 @@ import { oldView } from "../../../spec/balance/herd.ts"
 import { backends } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { herdPage } from "./herd.page.ts"
 
 const constants = {
@@ -46,11 +47,18 @@ export const herdSuite: Suite = suite({
   description: "Several balancers with fresh, stale or local load information",
   source: "Mitzenmacher, How useful is old information? (2000)",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("fresh", { ...base, view: "fresh", most: 1 }, views),
-    holds("own-counts", { ...base, most: 2 }, views),
-    holds("own-counts-of-three", { ...base, balancers: 3, requests: 6, most: 3 }, views),
-    violated("stampede", { ...base, view: "reported", most: 5 }, views, "noHerd", 6),
-    violated("own-counts-differ", { ...base, most: 1 }, views, "noHerd", 2),
+    holds("fresh", "Fresh load information", { constants: { ...base, view: "fresh", most: 1 }, model: views }),
+    holds("own-counts", "Each balancer counts its own requests", { constants: { ...base, most: 2 }, model: views }),
+    holds("own-counts-of-three", "Each balancer counts its own requests", {
+      constants: { ...base, balancers: 3, requests: 6, most: 3 }, model: views,
+    }),
+    violated("stampede", "Periodic load reports", {
+      constants: { ...base, view: "reported", most: 5 }, model: views, violates: "noHerd", steps: 6,
+    }),
+    violated("own-counts-differ", "Each balancer counts its own requests, from the same initial state", {
+      constants: { ...base, most: 1 }, model: views, violates: "noHerd", steps: 2,
+    }),
   ],
 })

@@ -33,11 +33,7 @@ export const jumpHashPage: ProtocolPage = {
     reaches: (s) => s.status.b3 === "absent" && s.load.b1 === 1,
   },
   configurations: {
-    "sick-4": { fails: "Servers become unhealthy and crash" },
-    "anything-3": { fails: "The last server leaves and rejoins; any becomes unhealthy or crashes" },
-    "all-keys-asked": { fails: "No faults" },
     "from-the-middle": {
-      fails: "The first server leaves",
       story: {
         id: "from-the-middle",
         title: "Removing the first server moves most keys",

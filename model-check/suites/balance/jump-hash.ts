@@ -10,10 +10,11 @@ import { everyBackendHasKeys, minimalDisruption } from "../../../spec/balance/ha
 import { hashOf, jumpHash, jumpHashing } from "../../../src/balance/index.ts"
 import { type AnyModel, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Row, type Suite } from "../../suite-definition/suite.ts"
+import type { Row, Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { guardedActions } from "../restriction.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { jumpHashPage } from "./jump-hash.page.ts"
 
@@ -62,77 +63,111 @@ export const jumpHashSuite: Suite = suite({
   source: "Lamping and Veach, A fast, minimal memory, consistent hash algorithm (2014)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds(
-      "sick-4",
-      { ...base, backends: 4 },
-      modelWith({ events: ["fail", "die"] }, balancerProperties, {
+    holds("sick-4", "Servers become unhealthy and crash", {
+      constants: { ...base, backends: 4 },
+      model: modelWith({ events: ["fail", "die"] }, balancerProperties, {
         onlyItsKeysMove: minimalDisruption,
         everybodyHasKeys: everyBackendHasKeys,
       }),
-    ),
+    }),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, modelWith({ events: [] }, { nobodyStarves: noBackendStarves })),
+    holds("all-keys-asked", "No faults", {
+      constants: base, model: modelWith({ events: [] }, { nobodyStarves: noBackendStarves }),
+    }),
     lastLeaves(
-      covering(
-        holds(
-          "anything-3",
-          base,
-          modelWith({}, balancerProperties, {
-            onlyItsKeysMove: minimalDisruption,
-            everybodyHasKeys: everyBackendHasKeys,
-          }),
-        ),
-        "unhealthy + removed",
-      ),
+      holds("anything-3", "The last server leaves and rejoins; any becomes unhealthy or crashes", {
+        constants: base, covers: ["unhealthy + removed"],
+        model: modelWith({}, balancerProperties, {
+          onlyItsKeysMove: minimalDisruption,
+          everybodyHasKeys: everyBackendHasKeys,
+        }),
+      }),
     ),
     // A backend leaves from the middle, so the later ones are renumbered and unrelated keys move.
-    violating("from-the-middle", { ...base, leave: "any" }, "onlyItsKeysMove", 1, { events: ["join"] }),
-    // The hash modulo the backend count selects the bucket, so almost all keys move on each change.
-    lastLeaves(violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
-      change: {
-        choose: (state, { candidates, key }) => ({
-          state,
-          backend: candidates[hashOf(key) % candidates.length]?.name ?? null,
-        }),
-      },
-    })),
-    // Only healthy backends are buckets, so an unhealthy one leaves from the middle.
-    lastLeaves(violating("sabotage-healthy-only", base, "onlyItsKeysMove", 1, {
-      change: {
-        choose: (state, request) => ({
-          state,
-          backend: jumpHashing.choose({ members: request.candidates.map(({ name }) => name) }, request, null).backend,
-        }),
-      },
-    })),
-    // The key's bucket is selected even if it is unhealthy.
-    lastLeaves(violating("sabotage-blind", base, "onlyHealthy", 2, {
-      change: {
-        choose: (state, { candidates, key }) => ({
-          state,
-          backend: candidates.length === 0
-            ? null
-            : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)],
-        }),
-      },
-    })),
-    // The request is rejected if the key's bucket is unhealthy.
-    lastLeaves(violating("sabotage-refusing", base, "served", 2, {
-      change: {
-        choose: (state, { candidates, key }) => {
-          const bucket = state.members.length === 0
-            ? null
-            : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)]
-          return { state, backend: candidates.find(({ name }) => name === bucket)?.name ?? null }
+    violating("from-the-middle", "The first server leaves", {
+      constants: { ...base, leave: "any" }, scenario: { events: ["join"] }, violates: "onlyItsKeysMove", steps: 1,
+    }),
+    lastLeaves(
+      violating(
+        "sabotage-remainder",
+        "The hash modulo the backend count selects the bucket, so almost all keys move on each change",
+        {
+          constants: base, violates: "onlyItsKeysMove", steps: 1,
+          scenario: {
+            change: {
+              choose: (state, { candidates, key }) => ({
+                state,
+                backend: candidates[hashOf(key) % candidates.length]?.name ?? null,
+              }),
+            },
+          },
         },
-      },
-    })),
-    // All keys get the same hash.
-    lastLeaves(violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
-      change: { choose: (state, request) => jumpHashing.choose(state, { ...request, key: "k" }, null) },
-    })),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", base, "nobodyStarves", 4, { events: [], change: offByOne }),
+      ),
+    ),
+    lastLeaves(
+      violating(
+        "sabotage-healthy-only",
+        "Only healthy backends are buckets, so an unhealthy one leaves from the middle",
+        {
+          constants: base, violates: "onlyItsKeysMove", steps: 1,
+          scenario: {
+            change: {
+              choose: (state, request) => ({
+                state,
+                backend: jumpHashing.choose(
+                  { members: request.candidates.map(({ name }) => name) },
+                  request,
+                  null,
+                ).backend,
+              }),
+            },
+          },
+        },
+      ),
+    ),
+    lastLeaves(
+      violating("sabotage-blind", "The key's bucket is selected even if it is unhealthy", {
+        constants: base, violates: "onlyHealthy", steps: 2,
+        scenario: {
+          change: {
+            choose: (state, { candidates, key }) => ({
+              state,
+              backend: candidates.length === 0
+                ? null
+                : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)],
+            }),
+          },
+        },
+      }),
+    ),
+    lastLeaves(
+      violating("sabotage-refusing", "The request is rejected if the key's bucket is unhealthy", {
+        constants: base, violates: "served", steps: 2,
+        scenario: {
+          change: {
+            choose: (state, { candidates, key }) => {
+              const bucket = state.members.length === 0
+                ? null
+                : state.members[jumpHash(BigInt(hashOf(key)), state.members.length)]
+              return {
+                state,
+                backend: candidates.find(({ name }) => name === bucket)?.name ?? null,
+              }
+            },
+          },
+        },
+      }),
+    ),
+    lastLeaves(
+      violating("sabotage-keyless", "All keys get the same hash", {
+        constants: base, violates: "everybodyHasKeys", steps: 0,
+        scenario: { change: { choose: (state, request) => jumpHashing.choose(state, { ...request, key: "k" }, null) } },
+      }),
+    ),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 4,
+    }),
   ],
 })

@@ -33,13 +33,7 @@ export const leastConnectionsPage: ProtocolPage = {
     "balancer's count": ({ balancer }, backend) => String(balancer.connections[backend] ?? 0),
   },
   configurations: {
-    "stable-1-1-1": { fails: "No faults" },
-    "stable-2-1": { fails: "No faults" },
-    "anything-1-1-1": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "anything-2-1-0": { fails: "Servers leave, rejoin, become unhealthy and crash; one has weight 0" },
-    "fair-dice-1-1-1": { fails: "No faults; ties are broken by a fair random choice" },
     "silent-death": {
-      fails: "A server crashes, and its requests are not subtracted",
       story: {
         id: "busy-for-ever",
         title: "A crashed server looks busy forever",
@@ -60,7 +54,6 @@ export const leastConnectionsPage: ProtocolPage = {
         troubles: ["Hot spot: one backend is overloaded"],
       },
     },
-    "same-for-ever": { fails: "Ties are always broken in the same way" },
   },
   next: {
     "balance/failing-fast": "a broken server receives every request",

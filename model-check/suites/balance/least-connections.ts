@@ -11,9 +11,10 @@ import { type LoadBalancingVariables } from "../../../spec/balance/load-balancin
 import { backends, leastConnections } from "../../../src/balance/index.ts"
 import { type AnyModel, type Language, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { leastConnectionsPage } from "./least-connections.page.ts"
 
@@ -62,93 +63,122 @@ export const leastConnectionsSuite: Suite = suite({
   source: "Haight, Two queues in parallel (1958); the directives least_conn of nginx and leastconn of HAProxy",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds("stable-1-1-1", { weights: [1, 1, 1], inFlight: 5 }, stable),
-    holds("stable-2-1", { weights: [2, 1], inFlight: 6 }, stable),
-    covering(
-      holds("anything-1-1-1", { ...base, weights: [1, 1, 1] }, allEvents),
-      "unhealthy + removed",
-    ),
-    holds("anything-2-1-0", { ...base, weights: [2, 1, 0] }, allEvents),
-    holds(
-      "fair-dice-1-1-1",
-      { weights: [1, 1, 1], inFlight: 1 },
-      modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
-    ),
-    violated("silent-death", base, unreportedCrash, "accounted", 2),
+    holds("stable-1-1-1", "No faults", { constants: { weights: [1, 1, 1], inFlight: 5 }, model: stable }),
+    holds("stable-2-1", "No faults", { constants: { weights: [2, 1], inFlight: 6 }, model: stable }),
+    holds("anything-1-1-1", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { ...base, weights: [1, 1, 1] }, model: allEvents, covers: ["unhealthy + removed"],
+    }),
+    holds("anything-2-1-0", "Servers leave, rejoin, become unhealthy and crash; one has weight 0", {
+      constants: { ...base, weights: [2, 1, 0] }, model: allEvents,
+    }),
+    holds("fair-dice-1-1-1", "No faults; ties are broken by a fair random choice", {
+      constants: { weights: [1, 1, 1], inFlight: 1 },
+      model: modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+    }),
+    violated("silent-death", "A server crashes, and its requests are not subtracted", {
+      constants: base, model: unreportedCrash, violates: "accounted", steps: 2,
+    }),
     // The random choice can be the same forever.
-    violating("same-for-ever", base, "nobodyStarves", 2, {}),
-    // Completions are not counted, so past requests look active.
-    violating("sabotage-leak", base, "accounted", 2, { change: { release: (state) => state } }),
-    // A leaving backend's active requests are forgotten, so it looks idle when it rejoins.
-    violating("sabotage-forgetful", base, "accounted", 2, {
-      events: ["join"],
-      change: {
-        leave: ({ connections, members }, backend) => {
-          const { [backend]: _, ...others } = connections
-          return { members: members.filter((member) => member !== backend), connections: others }
+    violating("same-for-ever", "Ties are always broken in the same way", {
+      constants: base, scenario: {}, violates: "nobodyStarves", steps: 2,
+    }),
+    violating("sabotage-leak", "Completions are not counted, so past requests look active", {
+      constants: base, scenario: { change: { release: (state) => state } }, violates: "accounted", steps: 2,
+    }),
+    violating(
+      "sabotage-forgetful",
+      "A leaving backend's active requests are forgotten, so it looks idle when it rejoins",
+      {
+        constants: base, violates: "accounted", steps: 2,
+        scenario: {
+          events: ["join"],
+          change: {
+            leave: ({ connections, members }, backend) => {
+              const { [backend]: _, ...others } = connections
+              return { members: members.filter((member) => member !== backend), connections: others }
+            },
+            release: (state, backend) =>
+              (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
+          },
         },
-        release: (state, backend) =>
-          (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
       },
-    }),
-    // A joining backend is assumed to be idle, although it is still draining requests.
-    violating("sabotage-fresh-start", base, "accounted", 3, {
-      events: ["join"],
-      change: {
-        join: (state, backend) => {
-          const { connections, members } = leastConnections.join(state, backend)
-          return { members, connections: { ...connections, [backend]: 0 } }
+    ),
+    violating(
+      "sabotage-fresh-start",
+      "A joining backend is assumed to be idle, although it is still draining requests",
+      {
+        constants: base, violates: "accounted", steps: 3,
+        scenario: {
+          events: ["join"],
+          change: {
+            join: (state, backend) => {
+              const { connections, members } = leastConnections.join(state, backend)
+              return { members, connections: { ...connections, [backend]: 0 } }
+            },
+            release: (state, backend) =>
+              (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
+          },
         },
-        release: (state, backend) =>
-          (state.connections[backend] ?? 0) > 0 ? leastConnections.release(state, backend) : state,
       },
-    }),
-    // Requests are not counted when they are routed, as in a balancer that samples an average periodically.
-    violating("sabotage-uncounted", base, "leastLoaded", 2, {
-      change: {
-        choose: (state, _, choice) => ({ state, backend: choice }),
-        release: (state) => state,
+    ),
+    violating(
+      "sabotage-uncounted",
+      "Requests are not counted when they are routed, as in a balancer that samples an average periodically",
+      {
+        constants: base, violates: "leastLoaded", steps: 2,
+        scenario: { change: { choose: (state, _, choice) => ({ state, backend: choice }), release: (state) => state } },
       },
-    }),
-    // The weights are ignored, so a backend with twice the capacity receives no more requests.
-    violating("sabotage-unweighted", { ...base, weights: [2, 1] }, "leastLoaded", 3, {
-      change: {
-        chances: (state, request) =>
-          leastConnections.chances(state, {
-            ...request,
-            candidates: request.candidates.map(({ name }) => ({ name, weight: 1 })),
-          }),
-      },
-    }),
-    // The most loaded backend is selected instead of the least loaded.
-    violating("sabotage-fullest", base, "leastLoaded", 2, {
-      change: {
-        chances: (state, request) =>
-          leastConnections.chances({
-            ...state,
-            connections: Object.fromEntries(Object.entries(state.connections).map(([name, count]) => [name, -count])),
-          }, request),
-      },
-    }),
-    // The balancer selects by load and ignores health.
-    violating("sabotage-blind", base, "onlyHealthy", 2, {
-      events: ["fail"],
-      change: {
-        chances: (state, request) => {
-          const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
-          return leastConnections.chances(state, { ...request, candidates: all })
+    ),
+    violating(
+      "sabotage-unweighted",
+      "The weights are ignored, so a backend with twice the capacity receives no more requests",
+      {
+        constants: { ...base, weights: [2, 1] }, violates: "leastLoaded", steps: 3,
+        scenario: {
+          change: {
+            chances: (state, request) =>
+              leastConnections.chances(state, {
+                ...request,
+                candidates: request.candidates.map(({ name }) => ({ name, weight: 1 })),
+              }),
+          },
         },
-        choose: (state, request, choice) =>
-          leastConnections.choose(state, { ...request, candidates: backends({ [choice]: 1 }) }, choice),
+      },
+    ),
+    violating("sabotage-fullest", "The most loaded backend is selected instead of the least loaded", {
+      constants: base, violates: "leastLoaded", steps: 2,
+      scenario: {
+        change: {
+          chances: (state, request) =>
+            leastConnections.chances({
+              ...state,
+              connections: Object.fromEntries(Object.entries(state.connections).map(([name, count]) => [name, -count])),
+            }, request),
+        },
       },
     }),
-    // A request is rejected if only one backend is available.
-    violating("sabotage-needs-a-choice", base, "served", 2, { events: ["fail"], change: needsAChoice }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", { ...base, inFlight: 1 }, "nobodyStarves", 2, {
-      fairRandom: true,
-      change: offByOne,
+    violating("sabotage-blind", "The balancer selects by load and ignores health", {
+      constants: base, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: {
+          chances: (state, request) => {
+            const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
+            return leastConnections.chances(state, { ...request, candidates: all })
+          },
+          choose: (state, request, choice) =>
+            leastConnections.choose(state, { ...request, candidates: backends({ [choice]: 1 }) }, choice),
+        },
+      },
+    }),
+    violating("sabotage-needs-a-choice", "A request is rejected if only one backend is available", {
+      constants: base, scenario: { events: ["fail"], change: needsAChoice }, violates: "served", steps: 2,
+    }),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: { ...base, inFlight: 1 }, scenario: { fairRandom: true, change: offByOne },
+      violates: "nobodyStarves", steps: 2,
     }),
   ],
 })

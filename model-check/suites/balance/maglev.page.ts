@@ -35,11 +35,7 @@ export const maglevPage: ProtocolPage = {
     takenInTurn: "the servers claim slots in turn",
   },
   configurations: {
-    "anything-3": { fails: "Servers leave, rejoin and become unhealthy; 1 unrelated slot of 31 moves" },
-    "sick-4": { fails: "Servers become unhealthy; 4 unrelated slots of 53 move" },
-    "all-keys-asked": { fails: "No faults" },
     "others-move": {
-      fails: "A server becomes unhealthy",
       story: {
         id: "others-move",
         title: "One server's failure moves unrelated keys",
@@ -56,7 +52,6 @@ export const maglevPage: ProtocolPage = {
         rule: "Rebuild the table when a server becomes unhealthy.",
       },
     },
-    "fewer-moves": { fails: "The claim that fewer slots move" },
   },
   next: {
     "balance/rendezvous": "moves only the removed server's keys",

@@ -31,11 +31,7 @@ export const powerOfTwoChoicesPage: ProtocolPage = {
     fullestAvoided: "the most loaded servers are selected with probability p²",
   },
   configurations: {
-    "anything-2": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "anything-3": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "fair-dice-3": { fails: "No faults; the random choice is fair" },
     "not-the-least": {
-      fails: "Both samples are the same server",
       story: {
         id: "not-the-least",
         title: "The busy server is selected while two are idle",

@@ -10,9 +10,10 @@ import { balancerProperties, noBackendStarves } from "../../../spec/balance/fair
 import type { BalancedSystem } from "../../../spec/balance/load-balancing.ts"
 import { backends, type CountingState, powerOfTwoChoices } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { powerOfTwoChoicesPage } from "./power-of-two-choices.page.ts"
 
@@ -45,54 +46,67 @@ export const powerOfTwoChoicesSuite: Suite = suite({
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds("anything-2", { ...base, inFlight: 4 }, modelWith({ events: ["fail", "die", "join"] }, allProperties)),
-    covering(
-      holds("anything-3", { ...base, backends: 3 }, modelWith({ events: ["fail", "die", "join"] }, allProperties)),
-      "unhealthy + removed",
-    ),
-    holds(
-      "fair-dice-3",
-      { backends: 3, inFlight: 1 },
-      modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
-    ),
-    // The guarantee of least connections: no backend is less loaded than the selected one.
-    violating("not-the-least", { backends: 3, inFlight: 3 }, "leastLoaded", 2, {}),
-    // The random choice can be the same forever.
-    violating("same-for-ever", { ...base, inFlight: 1 }, "nobodyStarves", 2, {}),
-    // The first sample is always selected, which is uniform random.
-    violating("sabotage-first-of-two", base, "fullestAvoided", 1, {
-      change: {
-        choose: (state, request, [first]) => powerOfTwoChoices.choose(state, request, [first, first]),
-      },
+    holds("anything-2", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { ...base, inFlight: 4 }, model: modelWith({ events: ["fail", "die", "join"] }, allProperties),
     }),
-    // The more loaded of the two samples is selected.
-    violating("sabotage-fuller-of-two", base, "fullestAvoided", 1, {
-      change: {
-        choose: (state, request, [one, other]) => {
-          const { backend } = powerOfTwoChoices.choose(state, request, [one, other])
-          const fuller = backend === one ? other : one
-          return powerOfTwoChoices.choose(state, request, [fuller, fuller])
+    holds("anything-3", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { ...base, backends: 3 }, model: modelWith({ events: ["fail", "die", "join"] }, allProperties),
+      covers: ["unhealthy + removed"],
+    }),
+    holds("fair-dice-3", "No faults; the random choice is fair", {
+      constants: { backends: 3, inFlight: 1 },
+      model: modelWith({ fairRandom: true }, { nobodyStarves: noBackendStarves }),
+    }),
+    // The guarantee of least connections: no backend is less loaded than the selected one.
+    violating("not-the-least", "Both samples are the same server", {
+      constants: { backends: 3, inFlight: 3 }, scenario: {}, violates: "leastLoaded", steps: 2,
+    }),
+    // The random choice can be the same forever.
+    violating("same-for-ever", "The random choice never varies", {
+      constants: { ...base, inFlight: 1 }, scenario: {}, violates: "nobodyStarves", steps: 2,
+    }),
+    violating("sabotage-first-of-two", "The first sample is always selected, which is uniform random", {
+      constants: base, violates: "fullestAvoided", steps: 1,
+      scenario: {
+        change: {
+          choose: (state, request, [first]) => powerOfTwoChoices.choose(state, request, [first, first]),
         },
       },
     }),
-    // Completed requests are not subtracted.
-    violating("sabotage-leak", base, "accounted", 2, { change: { release: (state) => state } }),
-    // The samples are drawn from all members, including unhealthy ones.
-    violating("sabotage-blind", base, "onlyHealthy", 2, {
-      events: ["fail"],
-      change: {
-        chances: (state, request) => powerOfTwoChoices.chances(state, { ...request, candidates: all(state) }),
-        choose: (state, request, choice) =>
-          powerOfTwoChoices.choose(state, { ...request, candidates: all(state) }, choice),
+    violating("sabotage-fuller-of-two", "The more loaded of the two samples is selected", {
+      constants: base, violates: "fullestAvoided", steps: 1,
+      scenario: {
+        change: {
+          choose: (state, request, [one, other]) => {
+            const { backend } = powerOfTwoChoices.choose(state, request, [one, other])
+            const fuller = backend === one ? other : one
+            return powerOfTwoChoices.choose(state, request, [fuller, fuller])
+          },
+        },
       },
     }),
-    // A request is rejected if only one backend is available.
-    violating("sabotage-needs-a-choice", base, "served", 2, { events: ["fail"], change: needsAChoice }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", { backends: 3, inFlight: 1 }, "nobodyStarves", 4, {
-      fairRandom: true,
-      change: offByOne,
+    violating("sabotage-leak", "Completed requests are not subtracted", {
+      constants: base, scenario: { change: { release: (state) => state } }, violates: "accounted", steps: 2,
+    }),
+    violating("sabotage-blind", "The samples are drawn from all members, including unhealthy ones", {
+      constants: base, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: {
+          chances: (state, request) => powerOfTwoChoices.chances(state, { ...request, candidates: all(state) }),
+          choose: (state, request, choice) =>
+            powerOfTwoChoices.choose(state, { ...request, candidates: all(state) }, choice),
+        },
+      },
+    }),
+    violating("sabotage-needs-a-choice", "A request is rejected if only one backend is available", {
+      constants: base, scenario: { events: ["fail"], change: needsAChoice }, violates: "served", steps: 2,
+    }),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: { backends: 3, inFlight: 1 }, scenario: { fairRandom: true, change: offByOne },
+      violates: "nobodyStarves", steps: 4,
     }),
   ],
 })

@@ -31,9 +31,6 @@ export const rendezvousPage: ProtocolPage = {
   },
   claims: { ...style.claims, highestScore: "the highest score wins" },
   configurations: {
-    "anything-3": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "anything-4": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "all-keys-asked": { fails: "No faults" },
     "sabotage-remainder": {
       story: { ...moduloStory, rule: "Select by score, since the scores of the other servers do not change." },
     },

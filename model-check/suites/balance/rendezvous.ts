@@ -8,9 +8,10 @@ import { everyBackendHasKeys, highestScore, minimalDisruption } from "../../../s
 import { backends, fmix32, hashOf, rendezvous } from "../../../src/balance/index.ts"
 import { names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { rendezvousPage } from "./rendezvous.page.ts"
 
@@ -51,66 +52,94 @@ export const rendezvousSuite: Suite = suite({
   source: "Thaler and Ravishankar, Using name-based mappings to increase hit rates (1998)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    covering(holds("anything-3", base, allEvents), "unhealthy + removed"),
-    holds("anything-4", { backends: 4, keys: 16 }, allEvents),
+    holds("anything-3", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: base, model: allEvents, covers: ["unhealthy + removed"],
+    }),
+    holds("anything-4", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { backends: 4, keys: 16 }, model: allEvents,
+    }),
     // Every backend that owns a key eventually receives requests, if every key is requested infinitely often.
-    holds("all-keys-asked", base, modelWith({ events: [] }, { nobodyStarves: noBackendStarves })),
-    // The hash modulo the backend count selects the backend, so almost all keys move on each change.
-    violating("sabotage-remainder", base, "onlyItsKeysMove", 1, {
-      change: {
-        choose: (state, { candidates, key }) => ({
-          state,
-          backend: candidates[hashOf(key) % candidates.length]?.name ?? null,
-        }),
-      },
+    holds("all-keys-asked", "No faults", {
+      constants: base, model: modelWith({ events: [] }, { nobodyStarves: noBackendStarves }),
     }),
-    // Scores are computed from list positions instead of names, so removing a backend changes the scores of the others.
-    violating("sabotage-by-place", base, "onlyItsKeysMove", 1, {
-      change: {
-        choose: (state, request) => {
-          const places = backends(Object.fromEntries(request.candidates.map((_, place) => [`place ${place}`, 1])))
-          const { backend } = rendezvous.choose(rendezvous.start(places), { ...request, candidates: places }, null)
-          return { state, backend: request.candidates[Number(backend?.split(" ")[1])]?.name ?? null }
+    violating(
+      "sabotage-remainder",
+      "The hash modulo the backend count selects the backend, so almost all keys move on each change",
+      {
+        constants: base, violates: "onlyItsKeysMove", steps: 1,
+        scenario: {
+          change: {
+            choose: (state, { candidates, key }) => ({
+              state,
+              backend: candidates[hashOf(key) % candidates.length]?.name ?? null,
+            }),
+          },
+        },
+      },
+    ),
+    violating(
+      "sabotage-by-place",
+      "Scores are computed from list positions instead of names, " +
+        "so removing a backend changes the scores of the others",
+      {
+        constants: base, violates: "onlyItsKeysMove", steps: 1,
+        scenario: {
+          change: {
+            choose: (state, request) => {
+              const places = backends(Object.fromEntries(request.candidates.map((_, place) => [`place ${place}`, 1])))
+              const { backend } = rendezvous.choose(rendezvous.start(places), { ...request, candidates: places }, null)
+              return { state, backend: request.candidates[Number(backend?.split(" ")[1])]?.name ?? null }
+            },
+          },
+        },
+      },
+    ),
+    violating("sabotage-keyless", "The score ignores the key, so one backend owns all keys", {
+      constants: base, violates: "everybodyHasKeys", steps: 0,
+      scenario: { change: { choose: (state, request) => rendezvous.choose(state, { ...request, key: "k" }, null) } },
+    }),
+    violating("sabotage-lowest", "The lowest score wins", {
+      // Equally few keys move, but the result disagrees with balancers that use the highest.
+      constants: base, violates: "highestScore", steps: 0,
+      scenario: {
+        change: {
+          choose: (state, { candidates, key }) => ({
+            state,
+            backend: candidates.map(({ name }) =>
+              name
+            ).toSorted((one, other) => fmix32(hashOf(key) ^ hashOf(one)) - fmix32(hashOf(key) ^ hashOf(other)))[0] ??
+              null,
+          }),
         },
       },
     }),
-    // The score ignores the key, so one backend owns all keys.
-    violating("sabotage-keyless", base, "everybodyHasKeys", 0, {
-      change: { choose: (state, request) => rendezvous.choose(state, { ...request, key: "k" }, null) },
-    }),
-    // The lowest score wins. Equally few keys move, but the result disagrees with balancers that use the highest.
-    violating("sabotage-lowest", base, "highestScore", 0, {
-      change: {
-        choose: (state, { candidates, key }) => ({
-          state,
-          backend: candidates.map(({ name }) =>
-            name
-          ).toSorted((one, other) => fmix32(hashOf(key) ^ hashOf(one)) - fmix32(hashOf(key) ^ hashOf(other)))[0] ??
-            null,
-        }),
-      },
-    }),
-    // The member with the highest score is selected even if it is unhealthy.
-    violating("sabotage-blind", base, "onlyHealthy", 2, {
-      change: {
-        choose: (state, request) => {
-          const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
-          return rendezvous.choose(state, { ...request, candidates: all }, null)
+    violating("sabotage-blind", "The member with the highest score is selected even if it is unhealthy", {
+      constants: base, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        change: {
+          choose: (state, request) => {
+            const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
+            return rendezvous.choose(state, { ...request, candidates: all }, null)
+          },
         },
       },
     }),
-    // The request is rejected if the backend with the highest score is unhealthy.
-    violating("sabotage-refusing", base, "served", 2, {
-      change: {
-        choose: (state, request) => {
-          const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
-          const { backend } = rendezvous.choose(state, { ...request, candidates: all }, null)
-          return { state, backend: request.candidates.some(({ name }) => name === backend) ? backend : null }
+    violating("sabotage-refusing", "The request is rejected if the backend with the highest score is unhealthy", {
+      constants: base, violates: "served", steps: 2,
+      scenario: {
+        change: {
+          choose: (state, request) => {
+            const all = backends(Object.fromEntries(state.members.map((name) => [name, 1])))
+            const { backend } = rendezvous.choose(state, { ...request, candidates: all }, null)
+            return { state, backend: request.candidates.some(({ name }) => name === backend) ? backend : null }
+          },
         },
       },
     }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", base, "nobodyStarves", 4, { events: [], change: offByOne }),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 4,
+    }),
   ],
 })

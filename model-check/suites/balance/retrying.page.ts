@@ -44,11 +44,7 @@ export const retryingPage: ProtocolPage = {
     loadAtRetry: "retries stay within the claimed load",
   },
   configurations: {
-    cancelled: { fails: "A retry cancels the previous attempt" },
-    budget: { fails: "A retry budget of 20 %" },
-    "budget-half": { fails: "A retry budget of 50 %; the load at most doubles" },
     doubled: {
-      fails: "Every client retries once",
       story: {
         id: "doubled",
         title: "Retries double the load",
@@ -59,7 +55,6 @@ export const retryingPage: ProtocolPage = {
       },
     },
     "budget-is-no-sum": {
-      fails: "The claim that a 50 % budget adds 50 % to the load",
       story: {
         id: "budget-is-no-sum",
         title: "A budget of 50 % adds more than 50 %",
@@ -68,9 +63,6 @@ export const retryingPage: ProtocolPage = {
         helps: "Size the budget accordingly: at 50 % the load can double, and at 20 % it grows by at most a quarter.",
       },
     },
-    "no-budget": { fails: "Clients retry without a budget", kind: "flawed" },
-    "budget-is-used": { fails: "The claim that a budget allows no retries" },
-    "budget-of-all": { fails: "A retry budget of 100 %" },
   },
   next: {
     "balance/herd": "another way to overload a server",

@@ -9,9 +9,10 @@ import { retrying } from "../../../spec/balance/retrying.ts"
 import { retryBudget } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { retryingPage } from "./retrying.page.ts"
 
 const constants = {
@@ -56,15 +57,30 @@ export const retryingSuite: Suite = suite({
   description: "Clients that retry against a slow backend while their first attempts are still running",
   source: "Beyer et al., Site Reliability Engineering (2016), chapter 22, Addressing cascading failures",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("cancelled", { clients: 3, retries: 1, cancels: true, more: 0 }, unbudgeted),
-    holds("budget", { ...base, retries: 2, more: 1 }, budgeted),
-    holds("budget-half", base, bounded(50, 200)),
-    violated("doubled", { ...base, clients: 3, retries: 1, more: 2 }, unbudgeted, "noStorm", 6),
-    violated("budget-is-used", { ...base, retries: 2 }, budgeted, "noStorm", 2),
-    violated("budget-is-no-sum", base, bounded(50, 150), "loadAtRetry", 5),
-    violated("budget-of-all", { ...base, clients: 3 }, bounded(100, 300), "loadAtRetry", 4),
+    holds("cancelled", "A retry cancels the previous attempt", {
+      constants: { clients: 3, retries: 1, cancels: true, more: 0 }, model: unbudgeted,
+    }),
+    holds("budget", "A retry budget of 20 %", { constants: { ...base, retries: 2, more: 1 }, model: budgeted }),
+    holds("budget-half", "A retry budget of 50 %; the load at most doubles", {
+      constants: base, model: bounded(50, 200),
+    }),
+    violated("doubled", "Every client retries once", {
+      constants: { ...base, clients: 3, retries: 1, more: 2 }, model: unbudgeted, violates: "noStorm", steps: 6,
+    }),
+    violated("budget-is-used", "The claim that a budget allows no retries", {
+      constants: { ...base, retries: 2 }, model: budgeted, violates: "noStorm", steps: 2,
+    }),
+    violated("budget-is-no-sum", "The claim that a 50 % budget adds 50 % to the load", {
+      constants: base, model: bounded(50, 150), violates: "loadAtRetry", steps: 5,
+    }),
+    violated("budget-of-all", "A retry budget of 100 %", {
+      constants: { ...base, clients: 3 }, model: bounded(100, 300), violates: "loadAtRetry", steps: 4,
+    }),
     // Without a budget, the same clients exceed the bound that the budget keeps.
-    violated("no-budget", { ...base, retries: 2, more: 1 }, unbudgeted, "noStorm", 3),
+    violated("no-budget", "Clients retry without a budget", {
+      constants: { ...base, retries: 2, more: 1 }, model: unbudgeted, violates: "noStorm", steps: 3, kind: "flawed",
+    }),
   ],
 })

@@ -29,14 +29,7 @@ export const roundRobinPage: ProtocolPage = {
     "active requests": ({ load }, backend) => String(load[backend]),
   },
   configurations: {
-    stable: { fails: "No faults" },
-    sick: { fails: "Servers become unhealthy" },
-    dying: { fails: "Servers crash" },
-    changing: { fails: "Servers leave and rejoin" },
-    joining: { fails: "Servers join" },
-    anything: { fails: "Servers leave, rejoin, become unhealthy and crash" },
     restarts: {
-      fails: "The rotation restarts after each change",
       story: {
         id: "begins-anew",
         title: "A membership change gives one server two turns",
@@ -48,7 +41,6 @@ export const roundRobinPage: ProtocolPage = {
       },
     },
     "others-rejoin": {
-      fails: "Two servers leave and rejoin repeatedly",
       story: {
         id: "passed-over",
         title: "Two flapping servers starve a third",

@@ -6,9 +6,10 @@
 import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, roundRobin, type RoundRobinState } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin.page.ts"
 
@@ -46,73 +47,90 @@ export const roundRobinSuite: Suite = suite({
   source: "Kleinrock, Analysis of a time-shared processor (1964)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    holds("stable", { ...base, inFlight: 2 }, fair()),
-    holds("sick", base, fair("fail")),
-    holds("dying", { ...base, inFlight: 2 }, fair("die")),
-    holds("changing", base, joining([], "join")),
-    holds("joining", base, joining(["b1"], "join")),
-    covering(
-      holds("anything", { ...base, inFlight: 2 }, joining([], "fail", "die", "join")),
-      "unhealthy + removed",
-    ),
+    holds("stable", "No faults", { constants: { ...base, inFlight: 2 }, model: fair() }),
+    holds("sick", "Servers become unhealthy", { constants: base, model: fair("fail") }),
+    holds("dying", "Servers crash", { constants: { ...base, inFlight: 2 }, model: fair("die") }),
+    holds("changing", "Servers leave and rejoin", { constants: base, model: joining([], "join") }),
+    holds("joining", "Servers join", { constants: base, model: joining(["b1"], "join") }),
+    holds("anything", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { ...base, inFlight: 2 }, model: joining([], "fail", "die", "join"), covers: ["unhealthy + removed"],
+    }),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.
-    violating("others-rejoin", base, "nobodyStarves", 8, { events: ["join"], window: undefined }),
+    violating("others-rejoin", "Two servers leave and rejoin repeatedly", {
+      constants: base, scenario: { events: ["join"], window: undefined }, violates: "nobodyStarves", steps: 8,
+    }),
     // The rotation restarts after each membership change, so churn sends all requests to the first backend.
-    violating("restarts", base, "evenly", 4, {
-      events: ["join"],
-      change: ({ join, leave }) => ({
-        join: (state, backend) => ({ ...join(state, backend), next: 0 }),
-        leave: (state, backend) => ({ ...leave(state, backend), next: 0 }),
-      }),
+    violating("restarts", "The rotation restarts after each change", {
+      constants: base, violates: "evenly", steps: 4,
+      scenario: {
+        events: ["join"],
+        change: ({ join, leave }) => ({
+          join: (state, backend) => ({ ...join(state, backend), next: 0 }),
+          leave: (state, backend) => ({ ...leave(state, backend), next: 0 }),
+        }),
+      },
     }),
-    // The index is not adjusted when a backend leaves, so one backend is skipped.
-    violating("sabotage-leaves-gap", base, "evenly", 6, {
-      events: ["join"],
-      change: ({ leave }) => ({
-        leave: (state, backend) => {
-          const left = leave(state, backend)
-          return { ...left, next: state.next < left.members.length ? state.next : 0 }
-        },
-      }),
+    violating("sabotage-leaves-gap", "The index is not adjusted when a backend leaves, so one backend is skipped", {
+      constants: base, violates: "evenly", steps: 6,
+      scenario: {
+        events: ["join"],
+        change: ({ leave }) => ({
+          leave: (state, backend) => {
+            const left = leave(state, backend)
+            return { ...left, next: state.next < left.members.length ? state.next : 0 }
+          },
+        }),
+      },
     }),
-    // A joining backend is prepended, and the index is not adjusted.
-    violating("sabotage-joins-in-front", base, "evenly", 5, {
-      events: ["join"],
-      change: () => ({
-        join: ({ members, next }, backend) => ({ members: [backend, ...members], next }),
-      }),
+    violating("sabotage-joins-in-front", "A joining backend is prepended, and the index is not adjusted", {
+      constants: base, violates: "evenly", steps: 5,
+      scenario: {
+        events: ["join"],
+        change: () => ({
+          join: ({ members, next }, backend) => ({ members: [backend, ...members], next }),
+        }),
+      },
     }),
-    // The first healthy backend is selected, instead of the next in the rotation.
-    violating("sabotage-first-healthy", base, "evenly", 3, {
-      change: ({ choose }) => ({
-        choose: (state, request) => choose({ ...state, next: 0 }, request, null),
-      }),
+    violating("sabotage-first-healthy", "The first healthy backend is selected, instead of the next in the rotation", {
+      constants: base, violates: "evenly", steps: 3,
+      scenario: {
+        change: ({ choose }) => ({
+          choose: (state, request) => choose({ ...state, next: 0 }, request, null),
+        }),
+      },
     }),
-    // The first healthy backend is always selected, so the others starve.
-    violating("sabotage-first-alone", base, "nobodyStarves", 3, {
-      window: undefined,
-      change: ({ choose }) => ({ choose: (state, request) => choose({ ...state, next: 0 }, request, null) }),
+    violating("sabotage-first-alone", "The first healthy backend is always selected, so the others starve", {
+      constants: base, violates: "nobodyStarves", steps: 3,
+      scenario: {
+        window: undefined,
+        change: ({ choose }) => ({ choose: (state, request) => choose({ ...state, next: 0 }, request, null) }),
+      },
     }),
-    // The balancer ignores health.
-    violating("sabotage-blind", base, "onlyHealthy", 2, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => choose(state, { ...request, candidates: all(state) }, null),
-      }),
+    violating("sabotage-blind", "The balancer ignores health", {
+      constants: base, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: ({ choose }) => ({
+          choose: (state, request) => choose(state, { ...request, candidates: all(state) }, null),
+        }),
+      },
     }),
-    // The request is rejected if the next backend is unhealthy.
-    violating("sabotage-gives-up", base, "served", 2, {
-      events: ["fail"],
-      change: ({ choose }) => ({
-        choose: (state, request) => {
-          const inTurn = state.members[state.next]
-          return request.candidates.some(({ name }) => name === inTurn)
-            ? choose(state, request, null)
-            : { state, backend: null }
-        },
-      }),
+    violating("sabotage-gives-up", "The request is rejected if the next backend is unhealthy", {
+      constants: base, violates: "served", steps: 2,
+      scenario: {
+        events: ["fail"],
+        change: ({ choose }) => ({
+          choose: (state, request) => {
+            const inTurn = state.members[state.next]
+            return request.candidates.some(({ name }) => name === inTurn)
+              ? choose(state, request, null)
+              : { state, backend: null }
+          },
+        }),
+      },
     }),
   ],
 })

@@ -32,15 +32,6 @@ export const smoothWeightedRoundRobinPage: ProtocolPage = {
     credit: ({ balancer }, backend) => String(balancer.current?.[backend] ?? "–"),
   },
   configurations: {
-    "anything-5": { fails: "Five backends fail, recover, leave and join" },
-    "stable-5-1-1": { fails: "No faults" },
-    "stable-3-2": { fails: "No faults" },
-    "stable-7-5-3-1": { fails: "No faults" },
-    "drained-2-1-0": { fails: "One server has weight 0" },
-    "equal-1-1-1": { fails: "Servers with equal weights become unhealthy; the shares hold immediately" },
-    "sick-2-1-1": { fails: "Servers become unhealthy and crash" },
-    "joining-2-1-1": { fails: "Servers leave and rejoin" },
-    "others-rejoin-1-1-1": { fails: "Servers leave and rejoin; none starves" },
     "sabotage-bursts": {
       story: {
         id: "bursts",
@@ -53,7 +44,6 @@ export const smoothWeightedRoundRobinPage: ProtocolPage = {
       },
     },
     "after-recovery-2-1-1": {
-      fails: "Servers become unhealthy; the shares do not hold immediately after recovery",
       story: {
         id: "after-recovery",
         title: "After a recovery, one server receives a burst",

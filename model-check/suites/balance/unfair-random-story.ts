@@ -7,7 +7,6 @@ import type { ConfigurationDescription } from "../../suite-definition/protocol-p
 
 /** The story of an unfair random choice. */
 export const unfairRandomStory: ConfigurationDescription = {
-  fails: "The random choice never varies",
   story: {
     id: "same-for-ever",
     title: "The same server is picked at random forever",

@@ -7,9 +7,10 @@ import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../
 import { balancerProperties, evenly, noBackendStarves } from "../../../spec/balance/fairness.ts"
 import { backends, uniformRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random.page.ts"
 
@@ -45,56 +46,70 @@ export const uniformRandomSuite: Suite = suite({
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    covering(holds("anything", { backends: 3 }, allEvents), "unhealthy + removed"),
-    holds(
-      "fair-dice",
-      { backends: 3 },
-      modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
-    ),
+    holds("anything", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { backends: 3 }, model: allEvents, covers: ["unhealthy + removed"],
+    }),
+    holds("fair-dice", "No faults; the random choice is fair", {
+      constants: { backends: 3 },
+      model: modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+    }),
     // The guarantee of round robin: request counts differ by at most one.
-    violating("uneven", { backends: 2 }, "evenly", 2, { events: [], window: "itself" }),
-    violating("same-for-ever", { backends: 2 }, "nobodyStarves", 2, livenessScenario),
-    // A random byte modulo the backend count favours the first backends.
-    violating("sabotage-remainder", { backends: 3 }, "asLikelyAsWeighted", 0, {
-      change: {
-        chances: (_, { candidates }) =>
-          candidates.map(({ name }, index) => ({
-            choice: name,
-            probability: { numerator: Math.ceil((256 - index) / candidates.length), denominator: 256 },
-          })),
+    violating("uneven", "The same server is picked twice", {
+      constants: { backends: 2 }, scenario: { events: [], window: "itself" }, violates: "evenly", steps: 2,
+    }),
+    violating("same-for-ever", "The random choice never varies", {
+      constants: { backends: 2 }, scenario: livenessScenario, violates: "nobodyStarves", steps: 2,
+    }),
+    violating("sabotage-remainder", "A random byte modulo the backend count favours the first backends", {
+      constants: { backends: 3 }, violates: "asLikelyAsWeighted", steps: 0,
+      scenario: {
+        change: {
+          chances: (_, { candidates }) =>
+            candidates.map(({ name }, index) => ({
+              choice: name,
+              probability: { numerator: Math.ceil((256 - index) / candidates.length), denominator: 256 },
+            })),
+        },
       },
     }),
-    // The choice is made among all members, including unhealthy ones.
-    violating("sabotage-blind", { backends: 2 }, "onlyHealthy", 2, {
-      change: {
-        chances: ({ members }, request) =>
-          uniformRandom.chances({ members }, {
-            ...request,
-            candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))),
-          }),
-        choose: (state, _, backend) => ({ state, backend }),
+    violating("sabotage-blind", "The choice is made among all members, including unhealthy ones", {
+      constants: { backends: 2 }, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        change: {
+          chances: ({ members }, request) =>
+            uniformRandom.chances({ members }, {
+              ...request,
+              candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))),
+            }),
+          choose: (state, _, backend) => ({ state, backend }),
+        },
       },
     }),
-    // The choice is made among all members, and the request is rejected if it hits an unhealthy one.
-    violating("sabotage-refusing", { backends: 2 }, "served", 2, {
-      change: {
-        chances: ({ members }, request) =>
-          uniformRandom.chances({ members }, {
-            ...request,
-            candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))),
-          }),
-        choose: (state, { candidates }, choice) => ({
-          state,
-          backend: candidates.some(({ name }) => name === choice) ? choice : null,
-        }),
+    violating(
+      "sabotage-refusing",
+      "The choice is made among all members, and the request is rejected if it hits an unhealthy one",
+      {
+        constants: { backends: 2 }, violates: "served", steps: 2,
+        scenario: {
+          change: {
+            chances: ({ members }, request) =>
+              uniformRandom.chances({ members }, {
+                ...request,
+                candidates: backends(Object.fromEntries(members.map((name) => [name, 1]))),
+              }),
+            choose: (state, { candidates }, choice) => ({
+              state,
+              backend: candidates.some(({ name }) => name === choice) ? choice : null,
+            }),
+          },
+        },
       },
-    }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", { backends: 2 }, "nobodyStarves", 2, {
-      ...livenessScenario,
-      fairRandom: true,
-      change: offByOne,
+    ),
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: { backends: 2 }, scenario: { ...livenessScenario, fairRandom: true, change: offByOne },
+      violates: "nobodyStarves", steps: 2,
     }),
   ],
 })

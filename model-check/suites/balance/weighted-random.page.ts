@@ -26,11 +26,7 @@ export const weightedRandomPage: ProtocolPage = {
     reaches: (s) => s.load.b1 === 1 && s.load.b3 === 1,
   },
   configurations: {
-    "anything-2-1-1": { fails: "Servers leave, rejoin, become unhealthy and crash" },
-    "drained-2-1-0": { fails: "Servers leave, rejoin, become unhealthy and crash; one has weight 0" },
-    "fair-dice-2-1-0": { fails: "No faults; the random choice is fair" },
     "far-off": {
-      fails: "The lighter server is picked three times",
       story: {
         id: "far-off",
         title: "The lighter server receives three consecutive requests",

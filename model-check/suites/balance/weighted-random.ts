@@ -8,8 +8,9 @@ import { probabilityMatchesWeight, samplingMatchesDistribution } from "../../../
 import { balancerProperties, noBackendStarves, proportionally } from "../../../spec/balance/fairness.ts"
 import { uniformRandom, weightedRandom } from "../../../src/balance/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
+import { holds } from "../rows.ts"
 import { backendEvents, balancing, needsAChoice, offByOne, weighted } from "./balancing.ts"
 import { weightedRandomPage } from "./weighted-random.page.ts"
 
@@ -49,48 +50,64 @@ export const weightedRandomSuite: Suite = suite({
   source: "Azar, Broder, Karlin and Upfal, Balanced allocations (1999)",
   constants,
   pairwise: backendEvents,
+  // dprint-ignore
   configurations: [
-    covering(holds("anything-2-1-1", { weights: [2, 1, 1] }, allEvents), "unhealthy + removed"),
-    holds("drained-2-1-0", { weights: [2, 1, 0] }, allEvents),
-    holds(
-      "fair-dice-2-1-0",
-      { weights: [2, 1, 0] },
-      modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
-    ),
-    // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
-    violating("far-off", { weights: [2, 1] }, "proportionally", 4, { events: [], window: "anybody" }),
-    violating("same-for-ever", { weights: [2, 1] }, "nobodyStarves", 2, livenessScenario),
-    // The weights are ignored.
-    violating("sabotage-unweighted", { weights: [2, 1] }, "asLikelyAsWeighted", 0, {
-      change: { chances: uniformRandom.chances },
+    holds("anything-2-1-1", "Servers leave, rejoin, become unhealthy and crash", {
+      constants: { weights: [2, 1, 1] }, model: allEvents, covers: ["unhealthy + removed"],
     }),
-    // The choice is made among all members, and an unhealthy pick passes the request to its successor.
-    violating("sabotage-next-in-line", { weights: [1, 1, 1] }, "asLikelyAsWeighted", 1, {
-      change: {
-        chances: ({ members }, request) => {
-          const all = members.map((name) => ({ name, weight: 1 }))
-          return weightedRandom.chances({ members }, { ...request, candidates: all })
-        },
-        choose: (state, { candidates }, choice) => {
-          const from = state.members.indexOf(choice)
-          const inLine = [...state.members.slice(from), ...state.members.slice(0, from)]
-          return { state, backend: inLine.find((member) => candidates.some(({ name }) => name === member)) ?? null }
+    holds("drained-2-1-0", "Servers leave, rejoin, become unhealthy and crash; one has weight 0", {
+      constants: { weights: [2, 1, 0] }, model: allEvents,
+    }),
+    holds("fair-dice-2-1-0", "No faults; the random choice is fair", {
+      constants: { weights: [2, 1, 0] },
+      model: modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+    }),
+    // The guarantee of smooth weighted round robin: every backend is close to its share in every window.
+    violating("far-off", "The lighter server is picked three times", {
+      constants: { weights: [2, 1] }, scenario: { events: [], window: "anybody" }, violates: "proportionally", steps: 4,
+    }),
+    violating("same-for-ever", "The random choice never varies", {
+      constants: { weights: [2, 1] }, scenario: livenessScenario, violates: "nobodyStarves", steps: 2,
+    }),
+    violating("sabotage-unweighted", "The weights are ignored", {
+      constants: { weights: [2, 1] }, scenario: { change: { chances: uniformRandom.chances } },
+      violates: "asLikelyAsWeighted", steps: 0,
+    }),
+    violating(
+      "sabotage-next-in-line",
+      "The choice is made among all members, and an unhealthy pick passes the request to its successor",
+      {
+        constants: { weights: [1, 1, 1] }, violates: "asLikelyAsWeighted", steps: 1,
+        scenario: {
+          change: {
+            chances: ({ members }, request) => {
+              const all = members.map((name) => ({ name, weight: 1 }))
+              return weightedRandom.chances({ members }, { ...request, candidates: all })
+            },
+            choose: (state, { candidates }, choice) => {
+              const from = state.members.indexOf(choice)
+              const inLine = [...state.members.slice(from), ...state.members.slice(0, from)]
+              return { state, backend: inLine.find((member) => candidates.some(({ name }) => name === member)) ?? null }
+            },
+          },
         },
       },
+    ),
+    violating("sabotage-needs-a-choice", "A request is rejected if only one backend is available", {
+      constants: { weights: [2, 1] }, scenario: { events: ["fail"], change: needsAChoice },
+      violates: "served", steps: 2,
     }),
-    // A request is rejected if only one backend is available.
-    violating("sabotage-needs-a-choice", { weights: [2, 1] }, "served", 2, { events: ["fail"], change: needsAChoice }),
-    // The last backend is never considered.
-    violating("sabotage-off-by-one", { weights: [2, 1] }, "nobodyStarves", 2, {
-      ...livenessScenario,
-      fairRandom: true,
-      change: offByOne,
+    violating("sabotage-off-by-one", "The last backend is never considered", {
+      constants: { weights: [2, 1] }, scenario: { ...livenessScenario, fairRandom: true, change: offByOne },
+      violates: "nobodyStarves", steps: 2,
     }),
-    // The choice is made among all members, including unhealthy ones.
-    violating("sabotage-blind", { weights: [2, 1] }, "onlyHealthy", 2, {
-      change: {
-        chances: (state, request) => weightedRandom.chances(state, { ...request, candidates: weighted([2, 1]) }),
-        choose: (state, _, backend) => ({ state, backend }),
+    violating("sabotage-blind", "The choice is made among all members, including unhealthy ones", {
+      constants: { weights: [2, 1] }, violates: "onlyHealthy", steps: 2,
+      scenario: {
+        change: {
+          chances: (state, request) => weightedRandom.chances(state, { ...request, candidates: weighted([2, 1]) }),
+          choose: (state, _, backend) => ({ state, backend }),
+        },
       },
     }),
   ],

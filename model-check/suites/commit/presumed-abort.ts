@@ -37,11 +37,12 @@ import {
 } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
-import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { becomes, somewhere } from "../progress.ts"
 import { countingOnRepeats } from "../repeats.ts"
 import { stepsWhen } from "../restriction.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { next, reply, send, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { allDecided, recoveringTo, RECOVERY_WALKS, withLateFaults } from "./fuzzing.ts"
@@ -256,188 +257,272 @@ export const presumedAbortSuite: Suite = suite({
       Object.keys(after.decision).some((p) => after.vote[p] === "yes" && before.decision[p] !== after.decision[p]),
     excluded: bothOutcomes,
   },
+  // dprint-ignore
   configurations: [
-    holds("nothing-fails-2", two, nothingFails),
-    holds("nothing-fails-3", three, nothingFails),
-    holds("impatient-2", two, prematureTimeouts),
-    holds("impatient-3", three, prematureTimeouts),
-    holds("all-recover-2", two, modelWith(retrying("unbounded"), safety)),
-    holds("no-crash-2", two, boundedCrashes(0)),
-    holds("no-crash-3", three, boundedCrashes(0)),
-    { ...holds("two-crashes-2", two, boundedCrashes(2)), long: true },
-    holds("crash-3", three, oneCrashWithRetransmission),
+    holds("nothing-fails-2", "No faults", { constants: two, model: nothingFails }),
+    holds("nothing-fails-3", "No faults", { constants: three, model: nothingFails }),
+    holds("impatient-2", "Premature timeouts", { constants: two, model: prematureTimeouts }),
+    holds("impatient-3", "Premature timeouts", { constants: three, model: prematureTimeouts }),
+    holds("all-recover-2", "Unbounded crashes; delayed and duplicated messages", {
+      constants: two, model: modelWith(retrying("unbounded"), safety),
+    }),
+    holds("no-crash-2", "Delayed and duplicated messages", { constants: two, model: boundedCrashes(0) }),
+    holds("no-crash-3", "Delayed and duplicated messages", { constants: three, model: boundedCrashes(0) }),
+    holds("two-crashes-2", "Two crashes; delayed and duplicated messages", {
+      constants: two, model: boundedCrashes(2), long: true,
+    }),
+    holds("crash-3", "One crash; delayed and duplicated messages", {
+      constants: three, model: oneCrashWithRetransmission,
+    }),
     // One process crashes and participants never send requests. Each participant still receives and acknowledges a
     // commit.
-    holds("nobody-asks-2", two, modelWith({ ...retrying(1), asks: 0 }, safety, { commitsAreForgotten })),
-    holds(
-      "loses-2",
-      two,
-      modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, {
+    holds("nobody-asks-2", "One crash; participants never request the decision", {
+      constants: two, model: modelWith({ ...retrying(1), asks: 0 }, safety, { commitsAreForgotten }),
+    }),
+    holds("loses-2", "A message is lost", {
+      constants: two,
+      model: modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: 0 } }, safety, {
         nobodyGivesUp: retriesUntilForgotten,
       }),
-    ),
+    }),
     // The coordinator never retransmits. A participant that requests the decision receives it.
-    holds("asks-2", two, modelWith(losesTwo(2, 0), atomicCommitment, { nonBlocking })),
+    holds("asks-2", "Two messages are lost; waiting participants retry", {
+      constants: two, model: modelWith(losesTwo(2, 0), atomicCommitment, { nonBlocking }),
+    }),
     // Participants never send requests. Each still receives and acknowledges a commit.
-    holds("announces-2", two, modelWith(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten })),
-    holds("ends-2", two, termination({ crashRecovery: { total: 1, of: ["coordinator"] } })),
-    holds("ends-lossy-1", one, termination({ crashRecovery: 1 }, "unbounded")),
-    covering(holds("fifo-2", two, fifoFails), "commit + readOnly + loss + crashRecovery"),
-    holds("participant-stops-2", two, modelWith(stopping("p1"), safety, { abortsForCause, nonBlocking })),
-    covering(holds("coordinator-stops-2", two, coordinatorStops), "readOnly + crashStop"),
-    {
-      ...holds("erases-2", two, erased.modelWith(retrying(1), atomicCommitment, erasing)),
-      long: true,
-    },
-    holds(
-      "erases-lossy-1",
-      one,
-      erased.modelWith(retryingUnder({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
-    ),
-    covering(
-      holds("all-faults-1", one, allFaults),
-      `commit + erasure + ${FAULTS}`,
-      `abort + erasure + ${FAULTS}`,
-    ),
-    fuzzed("stabilizes-2", two, stabilizes, RECOVERY_WALKS),
-    fuzzed("erases-stabilizes-2", two, erasesAndStabilizes, RECOVERY_WALKS),
-    fuzzed(
-      "all-faults-4",
-      { participants: 4 },
-      omitting(allFaults, "mayCommit"),
-      { walks: 200, depth: 80 },
-      "readOnly + erasure",
-      "abort + readOnly",
-    ),
-    fuzzed("late-faults-4", { participants: 4 }, withLateFaults(allFaults), { walks: 400, depth: 80 }),
-    covering(holds("erases-duplicates-2", two, erasesUnderDuplication), "readOnly + duplication"),
+    holds("announces-2", "Two messages are lost; the coordinator retransmits the commit", {
+      constants: two, model: modelWith(losesTwo(0, 2), atomicCommitment, { commitsAreForgotten }),
+    }),
+    holds("ends-2", "The coordinator crashes and recovers", {
+      constants: two, model: termination({ crashRecovery: { total: 1, of: ["coordinator"] } }),
+    }),
+    holds("ends-lossy-1", "Crashes with recovery; unbounded message loss", {
+      constants: one, model: termination({ crashRecovery: 1 }, "unbounded"),
+    }),
+    holds("fifo-2", "One crash and one lost message on FIFO channels", {
+      constants: two, model: fifoFails, covers: ["commit + readOnly + loss + crashRecovery"],
+    }),
+    holds("participant-stops-2", "A participant crashes permanently", {
+      constants: two, model: modelWith(stopping("p1"), safety, { abortsForCause, nonBlocking }),
+    }),
+    holds("coordinator-stops-2", "The coordinator crashes permanently", {
+      constants: two, model: coordinatorStops, covers: ["readOnly + crashStop"],
+    }),
+    holds("erases-2", "One crash; messages arrive after the records are erased", {
+      constants: two, model: erased.modelWith(retrying(1), atomicCommitment, erasing), long: true,
+    }),
+    holds("erases-lossy-1", "Records are erased; two crashes and unbounded message loss", {
+      constants: one,
+      model: erased.modelWith(retryingUnder({ crashRecovery: 2 }, "unbounded"), atomicCommitment, erasing),
+    }),
+    holds("all-faults-1", "One participant under every kind of fault", {
+      constants: one, model: allFaults, covers: [`commit + erasure + ${FAULTS}`, `abort + erasure + ${FAULTS}`],
+    }),
+    fuzzed("stabilizes-2", "Crashes, loss and duplication, until the faults end", {
+      constants: two, model: stabilizes, fuzz: RECOVERY_WALKS,
+    }),
+    fuzzed("erases-stabilizes-2", "Crashes, loss and duplication, until the faults end; records are erased", {
+      constants: two, model: erasesAndStabilizes, fuzz: RECOVERY_WALKS,
+    }),
+    fuzzed("all-faults-4", "Four participants under every kind of fault", {
+      constants: { participants: 4 }, model: omitting(allFaults, "mayCommit"), fuzz: { walks: 200, depth: 80 },
+      covers: ["readOnly + erasure", "abort + readOnly"],
+    }),
+    fuzzed("late-faults-4", "Four participants; every kind of fault after all have voted", {
+      constants: { participants: 4 }, model: withLateFaults(allFaults), fuzz: { walks: 400, depth: 80 },
+    }),
+    holds("erases-duplicates-2", "Records are erased, and a message is duplicated", {
+      constants: two, model: erasesUnderDuplication, covers: ["readOnly + duplication"],
+    }),
     // The coordinator crashes permanently, which blocks the participants.
-    violated("blocked-2", two, modelWith(stopping("coordinator"), { nonBlocking }), "nonBlocking", 7),
-    violated("blocked-forever-2", two, undecided({ crashStop: { total: 1, of: ["coordinator"] } }), "terminates", 4),
-    violated("never-heard-1", one, undecided(crashLoop, "unbounded"), "terminates", 8),
+    violated("blocked-2", "The coordinator crashes permanently", {
+      constants: two, model: modelWith(stopping("coordinator"), { nonBlocking }), violates: "nonBlocking", steps: 7,
+    }),
+    violated("blocked-forever-2", "The coordinator crashes permanently, and participants keep retrying", {
+      constants: two, model: undecided({ crashStop: { total: 1, of: ["coordinator"] } }),
+      violates: "terminates", steps: 4,
+    }),
+    violated("never-heard-1", "The coordinator is down whenever a request arrives", {
+      constants: one, model: undecided(crashLoop, "unbounded"), violates: "terminates", steps: 8,
+    }),
     // The coordinator retransmits a commit only once.
-    violated(
-      "too-few-announcements-2",
-      two,
-      modelWith(losesTwo(0, 1), { commitsAreForgotten }),
-      "commitsAreForgotten",
-      11,
-    ),
-    // A participant requests the decision once and never retries.
-    broken("sabotage-asked-once", one, "terminates", 5, "everybody", tryingOnce, retryingUnder({}, "unbounded")),
-    // A committing coordinator ignores decision requests.
-    broken("sabotage-silent-coordinator", two, "nonBlocking", 13, "coordinator", {
-      receive: { DecisionRequest: (original, state) => state.phase === "committing" ? next(state) : original() },
-    }, losesTwo(2, 0)),
-    // The coordinator announces a commit before its commit record is forced.
-    broken("sabotage-unforced-commit", two, "agreement", 13, "coordinator", unforcing("commitRecord")),
-    // A participant votes yes before its prepare record is forced.
-    broken("sabotage-unforced-prepare", two, "agreement", 10, "p", unforcing("prepareRecord")),
-    // A participant acknowledges before its commit record is forced.
-    broken("sabotage-unforced-acknowledgement", two, "nobodyCanAsk", 8, "p", unforcing("commitRecord")),
-    // With the same bug, a participant that has committed requests the decision again, and aborts.
-    broken("sabotage-committed-then-aborted", two, "stability", 13, "p", unforcing("commitRecord")),
-    // The coordinator forgets a commit after the first acknowledgement.
-    broken("sabotage-one-ack-missing", two, "nobodyCanAsk", 8, "coordinator", {
-      receive: { Ack: (original, state, _, { from }) => original({ ...state, awaited: [from] }) },
-    }, retrying(0)),
-    // The coordinator writes its end record with its commit, and remembers the commit only in memory.
-    broken("sabotage-hasty-end", two, "nobodyCanAsk", 7, "coordinator", {
-      receive: {
-        Yes: (original) =>
-          andThen(original(), (state) => next(state.commitRecord === null ? state : { ...state, endRecord: true })),
+    violated("too-few-announcements-2", "The commit and its only retransmission are lost", {
+      constants: two, model: modelWith(losesTwo(0, 1), { commitsAreForgotten }),
+      violates: "commitsAreForgotten", steps: 11,
+    }),
+    broken("sabotage-asked-once", "A participant requests the decision once and never retries", {
+      constants: one, scenario: retryingUnder({}, "unbounded"), violates: "terminates", steps: 5,
+      target: "everybody", bug: tryingOnce,
+    }),
+    broken("sabotage-silent-coordinator", "A committing coordinator ignores decision requests", {
+      constants: two, scenario: losesTwo(2, 0), violates: "nonBlocking", steps: 13, target: "coordinator",
+      bug: {
+        receive: { DecisionRequest: (original, state) => state.phase === "committing" ? next(state) : original() },
       },
     }),
-    // A participant does not acknowledge a commit.
-    broken("sabotage-no-acknowledgement", two, "allForget", 7, "p", {
-      receive: { Commit: (original) => without(original(), ({ _tag }) => _tag === "Send") },
-    }, retrying(0)),
-    // A participant that has forgotten a commit does not acknowledge its retransmission.
-    broken("sabotage-only-once", two, "allForget", 8, "p", {
-      receive: { Commit: (original, state) => state.phase === "forgotten" ? next(state) : original() },
+    broken("sabotage-unforced-commit", "The coordinator announces a commit before its commit record is forced", {
+      constants: two, violates: "agreement", steps: 13, target: "coordinator", bug: unforcing("commitRecord"),
     }),
-    // A coordinator that recovers with a commit record waits for acknowledgements without announcing the commit.
-    broken("sabotage-silent-recovery", two, "nobodyGivesUp", 10, "coordinator", {
-      restart: (original) => without(original(), () => true),
-    }, { faults: { crashRecovery: 1 } }),
-    // The coordinator sends the commit to read-only participants, and waits for their acknowledgements.
-    broken("sabotage-readers-commit", two, "onlyUpdatesCommit", 6, "coordinator", {
-      receive: { ReadOnly: (original, state) => original(state, { _tag: "Yes" }) },
-    }, retrying(0)),
-    // The coordinator treats a yes vote as read-only, and sends that participant no decision.
-    broken("sabotage-forgotten-update", two, "nobodyCanAsk", 8, "coordinator", {
-      receive: {
-        Yes: (original, state) => state.prepared.length > 0 ? original(state, { _tag: "ReadOnly" }) : original(),
-      },
-    }, retrying(0)),
-    // A coordinator with no record answers decision requests with a commit.
-    broken("sabotage-presumed-commit", two, "validity", 6, "coordinator", {
-      receive: {
-        DecisionRequest: (original, state, _, { from }) =>
-          state.phase === "forgotten" ? next(state, send(from, { _tag: "Commit" })) : original(),
-      },
+    broken("sabotage-unforced-prepare", "A participant votes yes before its prepare record is forced", {
+      constants: two, violates: "agreement", steps: 10, target: "p", bug: unforcing("prepareRecord"),
     }),
-    // A coordinator with no record ignores decision requests.
-    broken("sabotage-no-presumption", two, "nonBlocking", 6, "coordinator", {
-      receive: { DecisionRequest: (original, state) => state.phase === "forgotten" ? next(state) : original() },
+    broken("sabotage-unforced-acknowledgement", "A participant acknowledges before its commit record is forced", {
+      constants: two, violates: "nobodyCanAsk", steps: 8, target: "p", bug: unforcing("commitRecord"),
     }),
-    // A coordinator that is still collecting votes answers decision requests with an abort.
-    broken("sabotage-hasty-presumption", two, "agreement", 10, "coordinator", {
-      receive: {
-        DecisionRequest: (original, state, _, { from }) =>
-          state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : original(),
-      },
-    }, retrying(0)),
-    // A prepared participant aborts when the coordinator does not respond.
-    broken("sabotage-impatient-abort", two, "agreement", 8, "p", {
-      timers: { coordinator: (original, state) => original({ ...state, phase: "working" }) },
-    }, retrying(0)),
-    // A participant votes before it is asked.
-    broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (original, state) => original(state.phase === "working" ? { ...state, phase: "asked" } : state) },
-    }, retrying(0)),
-    // The coordinator treats the last yes vote as a no, although nothing has failed.
-    broken("sabotage-misheard-vote", two, "abortsForCause", 7, "coordinator", {
-      receive: { Yes: (original, state) => state.awaited.length === 1 ? original(state, { _tag: "No" }) : original() },
-    }, faultFree),
-    // The coordinator reports an aborted transaction to the client as committed.
-    broken("sabotage-wrong-answer", two, "truthful", 2, "coordinator", {
-      receive: {
-        No: (original) =>
-          andThen(without(original(), ({ _tag }) => _tag === "SendReply"), (state) => next(state, reply("committed"))),
-      },
-    }, retrying(0)),
-    // The coordinator erases a commit without waiting for the acknowledgements.
-    erased.broken("sabotage-erased-early", two, "agreement", 14, "coordinator", {
-      inputs: {
-        forget: (original, state) => original(state.phase === "committing" ? { ...state, phase: "forgotten" } : state),
-      },
-    }),
-    // A participant erases a transaction that it has prepared.
-    erased.broken("sabotage-erased-in-doubt", one, "erasesOnlyDecided", 5, "p", {
-      inputs: {
-        forget: (original, state) => original(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
-      },
-    }),
-    // A participant that has erased a commit ignores its retransmission, as after `end` in the runtime.
-    erased.broken("sabotage-erased-silent", one, "allErase", 8, "p", {
-      receive: (original, state) => state.life === "forgotten" ? next(state) : original(),
-    }, retryingUnder({}, "unbounded")),
-    // The application reuses the name of a transaction.
-    erased.broken("sabotage-name-reused", one, "truthful", 8, "coordinator", {
-      inputs: {
-        open: (original, state) => original(state.life === "forgotten" ? { ...state, life: "unopened" } : state),
-      },
-    }),
-    // The coordinator ignores acknowledgements, so it never forgets a commit.
     broken(
-      "sabotage-ack-ignored",
-      one,
-      "forgets",
-      5,
-      "coordinator",
-      { receive: { Ack: (_, state) => next(state) } },
-      retryingUnder({}),
+      "sabotage-committed-then-aborted",
+      "With the same bug, a participant that has committed requests the decision again, and aborts",
+      { constants: two, violates: "stability", steps: 13, target: "p", bug: unforcing("commitRecord") },
     ),
+    broken("sabotage-one-ack-missing", "The coordinator forgets a commit after the first acknowledgement", {
+      constants: two, scenario: retrying(0), violates: "nobodyCanAsk", steps: 8, target: "coordinator",
+      bug: { receive: { Ack: (original, state, _, { from }) => original({ ...state, awaited: [from] }) } },
+    }),
+    broken(
+      "sabotage-hasty-end",
+      "The coordinator writes its end record with its commit, and remembers the commit only in memory",
+      {
+        constants: two, violates: "nobodyCanAsk", steps: 7, target: "coordinator",
+        bug: {
+          receive: {
+            Yes: (original) =>
+              andThen(original(), (state) => next(state.commitRecord === null ? state : { ...state, endRecord: true })),
+          },
+        },
+      },
+    ),
+    broken("sabotage-no-acknowledgement", "A participant does not acknowledge a commit", {
+      constants: two, scenario: retrying(0), violates: "allForget", steps: 7,
+      target: "p", bug: { receive: { Commit: (original) => without(original(), ({ _tag }) => _tag === "Send") } },
+    }),
+    broken("sabotage-only-once", "A participant that has forgotten a commit does not acknowledge its retransmission", {
+      constants: two, violates: "allForget", steps: 8, target: "p",
+      bug: { receive: { Commit: (original, state) => state.phase === "forgotten" ? next(state) : original() } },
+    }),
+    broken(
+      "sabotage-silent-recovery",
+      "A coordinator that recovers with a commit record waits for acknowledgements without announcing the commit",
+      {
+        constants: two, scenario: { faults: { crashRecovery: 1 } }, violates: "nobodyGivesUp", steps: 10,
+        target: "coordinator", bug: { restart: (original) => without(original(), () => true) },
+      },
+    ),
+    broken(
+      "sabotage-readers-commit",
+      "The coordinator sends the commit to read-only participants, and waits for their acknowledgements",
+      {
+        constants: two, scenario: retrying(0), violates: "onlyUpdatesCommit", steps: 6,
+        target: "coordinator", bug: { receive: { ReadOnly: (original, state) => original(state, { _tag: "Yes" }) } },
+      },
+    ),
+    broken(
+      "sabotage-forgotten-update",
+      "The coordinator treats a yes vote as read-only, and sends that participant no decision",
+      {
+        constants: two, scenario: retrying(0), violates: "nobodyCanAsk", steps: 8, target: "coordinator",
+        bug: {
+          receive: {
+            Yes: (original, state) => state.prepared.length > 0 ? original(state, { _tag: "ReadOnly" }) : original(),
+          },
+        },
+      },
+    ),
+    broken("sabotage-presumed-commit", "A coordinator with no record answers decision requests with a commit", {
+      constants: two, violates: "validity", steps: 6, target: "coordinator",
+      bug: {
+        receive: {
+          DecisionRequest: (original, state, _, { from }) =>
+            state.phase === "forgotten" ? next(state, send(from, { _tag: "Commit" })) : original(),
+        },
+      },
+    }),
+    broken("sabotage-no-presumption", "A coordinator with no record ignores decision requests", {
+      constants: two, violates: "nonBlocking", steps: 6, target: "coordinator",
+      bug: {
+        receive: { DecisionRequest: (original, state) => state.phase === "forgotten" ? next(state) : original() },
+      },
+    }),
+    broken(
+      "sabotage-hasty-presumption",
+      "A coordinator that is still collecting votes answers decision requests with an abort",
+      {
+        constants: two, scenario: retrying(0), violates: "agreement", steps: 10, target: "coordinator",
+        bug: {
+          receive: {
+            DecisionRequest: (original, state, _, { from }) =>
+              state.phase === "voting" ? next(state, send(from, { _tag: "Abort" })) : original(),
+          },
+        },
+      },
+    ),
+    broken("sabotage-impatient-abort", "A prepared participant aborts when the coordinator does not respond", {
+      constants: two, scenario: retrying(0), violates: "agreement", steps: 8,
+      target: "p", bug: { timers: { coordinator: (original, state) => original({ ...state, phase: "working" }) } },
+    }),
+    broken("sabotage-unasked-vote", "A participant votes before it is asked", {
+      constants: two, scenario: retrying(0), violates: "votedWhenAsked", steps: 1, target: "p",
+      bug: {
+        inputs: {
+          vote: (original, state) => original(state.phase === "working" ? { ...state, phase: "asked" } : state),
+        },
+      },
+    }),
+    broken("sabotage-misheard-vote", "The coordinator treats the last yes vote as a no, although nothing has failed", {
+      constants: two, scenario: faultFree, violates: "abortsForCause", steps: 7, target: "coordinator",
+      bug: {
+        receive: {
+          Yes: (original, state) => state.awaited.length === 1 ? original(state, { _tag: "No" }) : original(),
+        },
+      },
+    }),
+    broken("sabotage-wrong-answer", "The coordinator reports an aborted transaction to the client as committed", {
+      constants: two, scenario: retrying(0), violates: "truthful", steps: 2, target: "coordinator",
+      bug: {
+        receive: {
+          No: (original) =>
+            andThen(
+              without(original(), ({ _tag }) => _tag === "SendReply"),
+              (state) => next(state, reply("committed")),
+            ),
+        },
+      },
+    }),
+    erased.broken("sabotage-erased-early", "The coordinator erases a commit without waiting for the acknowledgements", {
+      constants: two, violates: "agreement", steps: 14, target: "coordinator",
+      bug: {
+        inputs: {
+          forget: (original, state) =>
+            original(state.phase === "committing" ? { ...state, phase: "forgotten" } : state),
+        },
+      },
+    }),
+    erased.broken("sabotage-erased-in-doubt", "A participant erases a transaction that it has prepared", {
+      constants: one, violates: "erasesOnlyDecided", steps: 5, target: "p",
+      bug: {
+        inputs: {
+          forget: (original, state) => original(state.phase === "prepared" ? { ...state, phase: "forgotten" } : state),
+        },
+      },
+    }),
+    erased.broken(
+      "sabotage-erased-silent",
+      "A participant that has erased a commit ignores its retransmission, as after `end` in the runtime",
+      {
+        constants: one, scenario: retryingUnder({}, "unbounded"), violates: "allErase", steps: 8,
+        target: "p", bug: { receive: (original, state) => state.life === "forgotten" ? next(state) : original() },
+      },
+    ),
+    erased.broken("sabotage-name-reused", "The application reuses the name of a transaction", {
+      constants: one, violates: "truthful", steps: 8, target: "coordinator",
+      bug: {
+        inputs: {
+          open: (original, state) => original(state.life === "forgotten" ? { ...state, life: "unopened" } : state),
+        },
+      },
+    }),
+    broken("sabotage-ack-ignored", "The coordinator ignores acknowledgements, so it never forgets a commit", {
+      constants: one, scenario: retryingUnder({}), violates: "forgets", steps: 5,
+      target: "coordinator", bug: { receive: { Ack: (_, state) => next(state) } },
+    }),
   ],
 })

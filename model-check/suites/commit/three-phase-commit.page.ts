@@ -90,35 +90,7 @@ export const threePhaseCommitPage: ProtocolPage = {
     nonBlocking: "every live participant decides",
   },
   configurations: {
-    "all-faults-2": { fails: "Two participants; crashes, recoveries and duplicated messages" },
-    "all-faults-1": { fails: "One participant; crashes, recoveries and duplicated messages" },
-    "two-recover-4": { fails: "Four participants; two processes crash and recover" },
-    "all-faults-4": { fails: "Four participants; crashes, recoveries and duplicated messages" },
-    "failed-once-asking-again-3": { fails: "One process crashes, recovers and requests the decision twice" },
-    "failed-never-asking-1": { fails: "One process crashes, recovers and sends no request" },
-    "failed-once-fifo-2": { fails: "One process crashes and recovers; FIFO channels" },
-    "failed-twice-2": { fails: "Two processes crash and recover" },
-    "total-failure-1": { fails: "All processes crash and recover" },
-    "total-failure-2": { fails: "All processes crash and recover" },
-    "ends-2": { fails: "Two processes crash permanently; the others eventually decide" },
-    "ends-after-recovery-2": { fails: "One process crashes and recovers; all eventually decide" },
-    "partition-fifo-2": { fails: "A network partition on FIFO channels" },
-    "all-failed-1": { fails: "All processes have crashed and recovered" },
-    "nothing-fails-2": { fails: "No faults" },
-    "nothing-fails-3": { fails: "No faults" },
-    "one-stops-2": { fails: "One process crashes permanently" },
-    "one-stops-3": { fails: "One process crashes permanently" },
-    "one-stops-fifo-3": { fails: "One process crashes permanently; FIFO channels" },
-    "one-stops-duplicated-2": { fails: "One process crashes permanently; one message is duplicated" },
-    "two-stop-2": { fails: "Two processes crash permanently" },
-    "two-stop-3": { fails: "Two processes crash permanently" },
-    "three-stop-3": { fails: "Three processes crash permanently" },
-    "failed-once-2": { fails: "One process crashes and recovers" },
-    "failed-once-3": { fails: "One process crashes and recovers" },
-    "recover-2": { fails: "Any process crashes and recovers" },
-    "recover-3": { fails: "Any process crashes and recovers" },
     "partition-2": {
-      fails: "A network partition",
       story: {
         id: "split-brain",
         title: "A network partition breaks atomicity",
@@ -130,7 +102,6 @@ export const threePhaseCommitPage: ProtocolPage = {
       },
     },
     "impatient-2": {
-      fails: "A slow process is wrongly suspected",
       story: {
         id: "only-slow",
         title: "A false suspicion breaks atomicity",
@@ -141,7 +112,6 @@ export const threePhaseCommitPage: ProtocolPage = {
       },
     },
     "message-lost-2": {
-      fails: "One message is lost",
       story: {
         id: "message-lost",
         title: "One lost message blocks the transaction",

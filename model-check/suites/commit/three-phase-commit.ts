@@ -23,10 +23,11 @@ import {
 import { boundedDecisionRequests, threePhaseCommitTimers } from "../../../spec/commit/timer-discipline.ts"
 import { threePhaseCommit, threePhaseParticipant } from "../../../src/commit/index.ts"
 import { andThen, type Budget, fifo, ignore, names, type Network, unordered } from "../../../src/index.ts"
-import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { whenQuiet } from "../consensus/timers.ts"
 import { somewhere } from "../progress.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { type HandlerOverride, next, reply, setTimer, tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { RECOVERY_WALKS } from "./fuzzing.ts"
@@ -178,139 +179,194 @@ export const threePhaseCommitSuite: Suite = suite({
     progress: resolvesDoubt,
     excluded: { ...bothOutcomes, loss: { violated: "message-lost-2" }, partitions: { violated: "partition-2" } },
   },
+  // dprint-ignore
   configurations: [
-    holds("nothing-fails-2", two, stopping(0)),
-    holds("nothing-fails-3", three, stopping(0)),
-    holds("one-stops-2", two, stopping(1)),
-    holds("one-stops-3", three, stopping(1)),
-    holds("one-stops-fifo-3", three, stopping(1, fifo())),
-    holds("two-stop-2", two, stopping(2)),
-    holds("two-stop-3", three, stopping(2)),
-    holds("recover-2", two, recovering(2)),
-    holds("recover-3", three, recovering(1)),
-    holds("three-stop-3", three, stopping(3)),
-    holds("one-stops-duplicated-2", two, stopping(1, unordered({ duplication: 1 }))),
-    holds("failed-once-2", two, failed(1, 2)),
-    holds("failed-once-3", three, failed(1)),
-    holds("failed-once-asking-again-3", three, failed(1, 2)),
+    holds("nothing-fails-2", "No faults", { constants: two, model: stopping(0) }),
+    holds("nothing-fails-3", "No faults", { constants: three, model: stopping(0) }),
+    holds("one-stops-2", "One process crashes permanently", { constants: two, model: stopping(1) }),
+    holds("one-stops-3", "One process crashes permanently", { constants: three, model: stopping(1) }),
+    holds("one-stops-fifo-3", "One process crashes permanently; FIFO channels", {
+      constants: three, model: stopping(1, fifo()),
+    }),
+    holds("two-stop-2", "Two processes crash permanently", { constants: two, model: stopping(2) }),
+    holds("two-stop-3", "Two processes crash permanently", { constants: three, model: stopping(2) }),
+    holds("recover-2", "Any process crashes and recovers", { constants: two, model: recovering(2) }),
+    holds("recover-3", "Any process crashes and recovers", { constants: three, model: recovering(1) }),
+    holds("three-stop-3", "Three processes crash permanently", { constants: three, model: stopping(3) }),
+    holds("one-stops-duplicated-2", "One process crashes permanently; one message is duplicated", {
+      constants: two, model: stopping(1, unordered({ duplication: 1 })),
+    }),
+    holds("failed-once-2", "One process crashes and recovers", { constants: two, model: failed(1, 2) }),
+    holds("failed-once-3", "One process crashes and recovers", { constants: three, model: failed(1) }),
+    holds("failed-once-asking-again-3", "One process crashes, recovers and requests the decision twice", {
+      constants: three, model: failed(1, 2),
+    }),
     // A recovered process sends no decision requests, so the coordinator may never reply to the client.
-    holds("failed-never-asking-1", one, modelWith(fails(1, 0), safety, requestBudget)),
-    holds("failed-once-fifo-2", two, failedFifo),
-    holds("failed-twice-2", two, failed(2)),
-    holds("total-failure-1", one, totalFailure),
-    holds("total-failure-2", two, totalFailure),
+    holds("failed-never-asking-1", "One process crashes, recovers and sends no request", {
+      constants: one, model: modelWith(fails(1, 0), safety, requestBudget),
+    }),
+    holds("failed-once-fifo-2", "One process crashes and recovers; FIFO channels", {
+      constants: two, model: failedFifo,
+    }),
+    holds("failed-twice-2", "Two processes crash and recover", { constants: two, model: failed(2) }),
+    holds("total-failure-1", "All processes crash and recover", { constants: one, model: totalFailure }),
+    holds("total-failure-2", "All processes crash and recover", { constants: two, model: totalFailure }),
     // Termination depends on which processes fail, and on the guarantees of the network and the failure detector.
-    holds("ends-2", two, modelWith(stops(2), { terminates })),
-    holds("ends-after-recovery-2", two, modelWith(fails(1), { terminates })),
-    covering(
-      holds("all-faults-1", one, allFaults),
-      `commit + ${ALL_FEATURES}`,
-      `abort + ${ALL_FEATURES}`,
+    holds("ends-2", "Two processes crash permanently; the others eventually decide", {
+      constants: two, model: modelWith(stops(2), { terminates }),
+    }),
+    holds("ends-after-recovery-2", "One process crashes and recovers; all eventually decide", {
+      constants: two, model: modelWith(fails(1), { terminates }),
+    }),
+    holds("all-faults-1", "One participant; crashes, recoveries and duplicated messages", {
+      constants: one, model: allFaults, covers: [`commit + ${ALL_FEATURES}`, `abort + ${ALL_FEATURES}`],
+    }),
+    holds("all-faults-2", "Two participants; crashes, recoveries and duplicated messages", {
+      constants: two, model: allFaults,
+    }),
+    fuzzed("two-recover-4", "Four participants; two processes crash and recover", {
+      constants: { participants: 4 }, model: modelWith(fails(2), safety, limitedBlocking), fuzz: RECOVERY_WALKS,
+    }),
+    fuzzed("all-faults-4", "Four participants; crashes, recoveries and duplicated messages", {
+      constants: { participants: 4 }, model: allFaults, fuzz: { walks: 200, depth: 70 },
+      covers: ["abort + crashStop + crashRecovery"],
+    }),
+    violated(
+      "recovered-unnoticed-2",
+      "The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks",
+      { constants: two, model: unnoticed, violates: "blocksOnlyAfterTotalFailure", steps: 4 },
     ),
-    holds("all-faults-2", two, allFaults),
-    fuzzed("two-recover-4", { participants: 4 }, modelWith(fails(2), safety, limitedBlocking), RECOVERY_WALKS),
-    fuzzed(
-      "all-faults-4",
-      { participants: 4 },
-      allFaults,
-      { walks: 200, depth: 70 },
-      "abort + crashStop + crashRecovery",
-    ),
-    // The detector reports only which processes are down, so a process that waits for a quickly recovered one blocks.
-    violated("recovered-unnoticed-2", two, unnoticed, "blocksOnlyAfterTotalFailure", 4),
-    violated("message-lost-2", two, modelWith(stops(0, unordered({ loss: 1 })), { terminates }), "terminates", 4),
-    // After one timeout, a participant sets no timer for the next leader.
-    broken("sabotage-unwatched-leader", two, "terminates", 5, "everybody", tryingOnce),
+    violated("message-lost-2", "One message is lost", {
+      constants: two, model: modelWith(stops(0, unordered({ loss: 1 })), { terminates }),
+      violates: "terminates", steps: 4,
+    }),
+    broken("sabotage-unwatched-leader", "After one timeout, a participant sets no timer for the next leader", {
+      constants: two, violates: "terminates", steps: 5, target: "everybody", bug: tryingOnce,
+    }),
     // The network is partitioned, and each side suspects the processes on the other.
-    violated("partition-2", two, partitioned(unordered({ partitions: 1 })), "agreement", 13),
-    violated("partition-fifo-2", two, partitioned(fifo({ partitions: 1 })), "agreement", 13),
+    violated("partition-2", "A network partition", {
+      constants: two, model: partitioned(unordered({ partitions: 1 })), violates: "agreement", steps: 13,
+    }),
+    violated("partition-fifo-2", "A network partition on FIFO channels", {
+      constants: two, model: partitioned(fifo({ partitions: 1 })), violates: "agreement", steps: 13,
+    }),
     // Nothing fails, but timers may fire at any time.
-    violated("impatient-2", two, modelWith({}, agreement), "agreement", 11),
-    // The coordinator skips the pre-commit phase, and commits as soon as it has all votes.
-    broken("sabotage-no-pre-commit", two, "agreement", 12, "coordinator", ({ receive, restart }) => ({
-      receive: {
-        ...receive,
-        Yes: (state, message, context) =>
-          state.phase === "voting" && state.awaited.length === 1
-            ? restart({ ...state, decision: "committed" }, context)
-            : receive["Yes"](state, message, context),
+    violated("impatient-2", "A slow process is wrongly suspected", {
+      constants: two, model: modelWith({}, agreement), violates: "agreement", steps: 11,
+    }),
+    broken(
+      "sabotage-no-pre-commit",
+      "The coordinator skips the pre-commit phase, and commits as soon as it has all votes",
+      {
+        constants: two, violates: "agreement", steps: 12, target: "coordinator",
+        bug: ({ receive, restart }) => ({
+          receive: {
+            ...receive,
+            Yes: (state, message, context) =>
+              state.phase === "voting" && state.awaited.length === 1
+                ? restart({ ...state, decision: "committed" }, context)
+                : receive["Yes"](state, message, context),
+          },
+        }),
       },
-    })),
-    // The coordinator commits after the first acknowledgement.
-    broken("sabotage-one-ack-missing", two, "agreement", 15, "coordinator", {
-      receive: {
-        Ack: (original, state, _, { from }) =>
-          state.awaited.length === 2 ? original({ ...state, awaited: [from] }) : original(),
+    ),
+    broken("sabotage-one-ack-missing", "The coordinator commits after the first acknowledgement", {
+      constants: two, violates: "agreement", steps: 15, target: "coordinator",
+      bug: {
+        receive: {
+          Ack: (original, state, _, { from }) =>
+            state.awaited.length === 2 ? original({ ...state, awaited: [from] }) : original(),
+        },
       },
     }),
-    // A backup decides immediately, without first moving its successors to its own state.
     broken(
       "sabotage-hasty-backup",
-      two,
-      "agreement",
-      11,
-      "p1",
-      () => threePhaseParticipant("coordinator", names("p", 1), "p1"),
+      "A backup decides immediately, without first moving its successors to its own state",
+      {
+        constants: two, violates: "agreement", steps: 11,
+        target: "p1", bug: () => threePhaseParticipant("coordinator", names("p", 1), "p1"),
+      },
     ),
-    // A participant acknowledges `FallBack` but stays pre-committed.
-    broken("sabotage-no-fall-back", two, "agreement", 13, "p", {
-      receive: {
-        FallBack: (original, state) => state.preCommitted ? original(state, { _tag: "PreCommit" }) : original(),
+    broken("sabotage-no-fall-back", "A participant acknowledges `FallBack` but stays pre-committed", {
+      constants: two, violates: "agreement", steps: 13, target: "p",
+      bug: {
+        receive: {
+          FallBack: (original, state) => state.preCommitted ? original(state, { _tag: "PreCommit" }) : original(),
+        },
       },
     }),
-    // A backup commits even if it is not pre-committed.
-    broken("sabotage-optimist", two, "validity", 6, "p", {
-      timers: (original, state) => original({ ...state, preCommitted: true }),
+    broken("sabotage-optimist", "A backup commits even if it is not pre-committed", {
+      constants: two, violates: "validity", steps: 6,
+      target: "p", bug: { timers: (original, state) => original({ ...state, preCommitted: true }) },
     }),
-    // A participant votes before it is asked.
-    broken("sabotage-unasked-vote", two, "votedWhenAsked", 1, "p", {
-      inputs: { vote: (original, state) => original({ ...state, asked: true }) },
-    }, { detector: "failStop" }),
-    // The coordinator reports a commit to the client as soon as it has all votes.
-    broken("sabotage-hasty-answer", two, "truthful", 11, "coordinator", {
-      receive: {
-        Yes: (original) =>
-          andThen(original(), (state) => state.phase === "preCommitted" ? next(state, reply("committed")) : ignore),
+    broken("sabotage-unasked-vote", "A participant votes before it is asked", {
+      constants: two, scenario: { detector: "failStop" }, violates: "votedWhenAsked", steps: 1,
+      target: "p", bug: { inputs: { vote: (original, state) => original({ ...state, asked: true }) } },
+    }),
+    broken("sabotage-hasty-answer", "The coordinator reports a commit to the client as soon as it has all votes", {
+      constants: two, violates: "truthful", steps: 11, target: "coordinator",
+      bug: {
+        receive: {
+          Yes: (original) =>
+            andThen(original(), (state) => state.phase === "preCommitted" ? next(state, reply("committed")) : ignore),
+        },
       },
     }),
-    // A recovered coordinator that learns the decision does not reply to the client.
-    broken("sabotage-mute-coordinator", two, "clientIsTold", 5, "coordinator", {
-      receive: { Commit: mute, Abort: mute },
-      restart: (original) => without(original(), ({ _tag }) => _tag === "SendReply"),
-    }, fails(1)),
-    // The coordinator does not persist its decision. After a total failure, no process knows what the client received.
     broken(
-      "sabotage-forgetful-coordinator",
-      two,
-      "allDecideOnceBack",
-      11,
-      "coordinator",
-      { forgets: ["decision"] },
-      allFail,
-    ),
-    // A process that decided and then crashed does not announce the decision on recovery.
-    broken("sabotage-silent-restart", two, "blocksOnlyAfterTotalFailure", 10, "everybody", {
-      restart: (original, state) => state.decision === "none" ? original() : next(state),
-    }, fails(3)),
-    // A recovered process aborts when its request times out.
-    broken("sabotage-impatient-inquiry", two, "agreement", 13, "p", {
-      timers: {
-        inquiry: (original, state) => state.decision === "none" ? next({ ...state, decision: "aborted" }) : original(),
+      "sabotage-mute-coordinator",
+      "A recovered coordinator that learns the decision does not reply to the client",
+      {
+        constants: two, scenario: fails(1), violates: "clientIsTold", steps: 5, target: "coordinator",
+        bug: {
+          receive: { Commit: mute, Abort: mute },
+          restart: (original) => without(original(), ({ _tag }) => _tag === "SendReply"),
+        },
       },
-    }, fails(1, 2)),
-    // A recovered participant rejoins the protocol as if it had not crashed.
-    broken("sabotage-unaware-of-crash", two, "agreement", 15, "p", {
-      restart: (_, state) =>
-        next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),
-    }, { faults: { crashRecovery: 2 }, detector: "failStop" }),
-    violated("all-failed-1", one, modelWith(allRetry, { terminates }), "terminates", 5),
-    // A participant forgets its decision in a crash.
-    broken("sabotage-forgotten-decision", one, "stability", 3, "p", { forgets: ["decision"] }, fails(1)),
-    // No process watches a new leader, so a second crash blocks the survivor.
-    again("sabotage-unwatched-leader-blocks", "sabotage-unwatched-leader", {}, "nonBlocking", 5),
-    // The coordinator treats a yes vote as a no, although nothing has failed.
-    broken("sabotage-misheard-vote", two, "abortsForCause", 4, "coordinator", {
-      receive: { Yes: (original, state) => original(state, { _tag: "No" }) },
-    }, stops(0)),
+    ),
+    broken("sabotage-forgetful-coordinator", "The coordinator does not persist its decision", {
+      // After a total failure, no process knows what the client received.
+      constants: two, scenario: allFail, violates: "allDecideOnceBack", steps: 11,
+      target: "coordinator", bug: { forgets: ["decision"] },
+    }),
+    broken(
+      "sabotage-silent-restart",
+      "A process that decided and then crashed does not announce the decision on recovery",
+      {
+        constants: two, scenario: fails(3), violates: "blocksOnlyAfterTotalFailure", steps: 10, target: "everybody",
+        bug: { restart: (original, state) => state.decision === "none" ? original() : next(state) },
+      },
+    ),
+    broken("sabotage-impatient-inquiry", "A recovered process aborts when its request times out", {
+      constants: two, scenario: fails(1, 2), violates: "agreement", steps: 13, target: "p",
+      bug: {
+        timers: {
+          inquiry: (original, state) =>
+            state.decision === "none" ? next({ ...state, decision: "aborted" }) : original(),
+        },
+      },
+    }),
+    broken("sabotage-unaware-of-crash", "A recovered participant rejoins the protocol as if it had not crashed", {
+      constants: two, scenario: { faults: { crashRecovery: 2 }, detector: "failStop" },
+      violates: "agreement", steps: 15, target: "p",
+      bug: {
+        restart: (_, state) =>
+          next(state, state.vote === "yes" && state.decision === "none" ? [setTimer("coordinator")] : []),
+      },
+    }),
+    violated("all-failed-1", "All processes have crashed and recovered", {
+      constants: one, model: modelWith(allRetry, { terminates }), violates: "terminates", steps: 5,
+    }),
+    broken("sabotage-forgotten-decision", "A participant forgets its decision in a crash", {
+      constants: one, scenario: fails(1), violates: "stability", steps: 3, target: "p", bug: { forgets: ["decision"] },
+    }),
+    again(
+      "sabotage-unwatched-leader-blocks",
+      "No process watches a new leader, so a second crash blocks the survivor",
+      { repeats: "sabotage-unwatched-leader", violates: "nonBlocking", steps: 5 },
+    ),
+    broken("sabotage-misheard-vote", "The coordinator treats a yes vote as a no, although nothing has failed", {
+      constants: two, scenario: stops(0), violates: "abortsForCause", steps: 4,
+      target: "coordinator", bug: { receive: { Yes: (original, state) => original(state, { _tag: "No" }) } },
+    }),
   ],
 })

@@ -22,8 +22,9 @@ import { slotVotes } from "../../../spec/consensus/slot-votes.ts"
 import { majority } from "../../../src/consensus/index.ts"
 import { ignore } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { becomes } from "../progress.ts"
+import { holds, violated } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { multiPaxosPage } from "./multi-paxos.page.ts"
 import { earlyTimeouts } from "./multi-paxos/early-timeouts.ts"
@@ -99,94 +100,121 @@ export const multiPaxosSuite: Suite = suite({
     },
     progress: becomes(({ log }) => log?.length > 0),
   },
+  // dprint-ignore
   configurations: [
-    holds("one-leader", stable, answered),
-    holds("leader-change", changing, answered),
-    holds("three-leaders", { ...base, leaders: 3 }, answered),
-    holds("two-entries", rivals, agreed),
-    {
-      ...holds("two-entries-asked-of-all", { ...rivals, contacts: "all" }, agreed),
-      long: true,
-    },
-    holds("two-operations", { ...stable, decrements: true }, answered),
+    holds("one-leader", "One leader; delayed and duplicated messages", { constants: stable, model: answered }),
+    holds("leader-change", "Another server takes over", { constants: changing, model: answered }),
+    holds("three-leaders", "All three servers compete to lead", {
+      constants: { ...base, leaders: 3 }, model: answered,
+    }),
+    holds("two-entries", "Two requests compete for one slot", { constants: rivals, model: agreed }),
+    holds("two-entries-asked-of-all", "Two requests compete for one slot, and reach all servers", {
+      constants: { ...rivals, contacts: "all" }, model: agreed, long: true,
+    }),
+    holds("two-operations", "Increments and decrements", {
+      constants: { ...stable, decrements: true }, model: answered,
+    }),
     // A phase 1 quorum is a single server here, which promises and votes in one step, so the votes do not refine
     // Voting.
-    holds("gaps", { ...stable, servers: 2, leaders: 2 }, serve(onePromiseElects, answering)),
+    holds("gaps", "A gap in the log", {
+      constants: { ...stable, servers: 2, leaders: 2 }, model: serve(onePromiseElects, answering),
+    }),
     // Both servers lead, and receive different requests. One vote chooses an entry, so the next leader must re-propose
     // it.
-    holds("one-vote-chooses", { ...pair, candidacies: 2 }, serve(oneVoteChooses, slotVotes, ownContacts)),
+    holds("one-vote-chooses", "One vote chooses, and all servers must promise", {
+      constants: { ...pair, candidacies: 2 }, model: serve(oneVoteChooses, slotVotes, ownContacts),
+    }),
     // A server that cast the only vote must remember it after a crash.
-    holds("one-vote-remembered", { ...pair, ...oneCrash }, serve(oneVoteChooses, slotVotes)),
+    holds("one-vote-remembered", "One vote chooses, and a server crashes", {
+      constants: { ...pair, ...oneCrash }, model: serve(oneVoteChooses, slotVotes),
+    }),
     inTurn(
-      holds("request-twice", twice, serve(onePromiseElects, answering, leaderProgress, repeating)),
+      holds("request-twice", "A request appears twice in the log", {
+        constants: twice, model: serve(onePromiseElects, answering, leaderProgress, repeating),
+      }),
     ),
-    holds("crash", { ...base, leaders: 2, crashes: 1 }, learnt),
-    { ...holds("two-entries-crash", { ...rivals, ...oneCrash }, agreed), long: true },
-    holds("stop", { ...base, leaders: 2, stops: 1 }, answered),
-    // Two of the five servers crash permanently.
-    holds("five-servers", fiveServers, answered),
-    {
-      ...holds("five-servers-leader-change", { ...base, servers: 5, leaders: 2 }, unannounced(agreed)),
-      long: true,
-    },
+    holds("crash", "A server crashes and recovers", { constants: { ...base, leaders: 2, crashes: 1 }, model: learnt }),
+    holds("two-entries-crash", "Two requests compete for one slot, and a server crashes", {
+      constants: { ...rivals, ...oneCrash }, model: agreed, long: true,
+    }),
+    holds("stop", "A server crashes permanently", { constants: { ...base, leaders: 2, stops: 1 }, model: answered }),
+    holds("five-servers", "Two of five servers crash permanently", { constants: fiveServers, model: answered }),
+    holds("five-servers-leader-change", "Two of five servers lead in turn", {
+      constants: { ...base, servers: 5, leaders: 2 }, model: unannounced(agreed), long: true,
+    }),
     // Two entries compete. If the leaders also reach each other, there are more than 16 million states.
-    holds("five-servers-two-leaders", { ...rivals, servers: 5 }, leadersApart(unannounced(agreed))),
-    holds("leader-stops", { ...base, leaders: 2, stops: 1, stopping: "all" }, learnt),
+    holds("five-servers-two-leaders", "Two of five servers lead, and cannot reach each other", {
+      constants: { ...rivals, servers: 5 }, model: leadersApart(unannounced(agreed)),
+    }),
+    holds("leader-stops", "The leader crashes permanently", {
+      constants: { ...base, leaders: 2, stops: 1, stopping: "all" }, model: learnt,
+    }),
     // A server that has crashed can lead again.
-    holds("leads-again", leadingAgain, learnt),
-    holds("client-crashes", clientCrashing, serve(majority, slotVotes, answering, leaderProgress, consistentRetries)),
-    holds("dropped", { ...oneLoss, losses: 2 }, answeredAndLearnt),
-    holds("fifo", { ...oneLoss, requests: 2, network: "fifo" }, answeredAndLearnt),
-    holds("fifo-leader-change", { ...oneLoss, leaders: 2, network: "fifo" }, serve(majority, slotVotes, lemmas)),
+    holds("leads-again", "The leader crashes, and leads again", { constants: leadingAgain, model: learnt }),
+    holds("client-crashes", "A client crashes and retries", {
+      constants: clientCrashing, model: serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
+    }),
+    holds("dropped", "Two messages are lost", { constants: { ...oneLoss, losses: 2 }, model: answeredAndLearnt }),
+    holds("fifo", "One lost message on FIFO channels", {
+      constants: { ...oneLoss, requests: 2, network: "fifo" }, model: answeredAndLearnt,
+    }),
+    holds("fifo-leader-change", "Another server takes over, and a message is lost", {
+      constants: { ...oneLoss, leaders: 2, network: "fifo" }, model: serve(majority, slotVotes, lemmas),
+    }),
     // On this network, only a loss permits a heartbeat, so the progress after a server's restart is not checked.
-    holds("fifo-crash", { ...pair, ...oneCrash, ...deployedOnFifo }, serve(oneVoteChooses, slotVotes)),
-    holds("fifo-stop", { ...base, leaders: 2, stops: 1, ...deployedOnFifo }, answered),
-    holds(
-      "fifo-client-crashes",
-      { ...clientCrashing, ...deployedOnFifo },
-      serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
-    ),
-    holds("outbid", { ...withNacks, leaders: 2 }, serve(majority, slotVotes, answering, acceptorsRespond)),
-    holds("outbid-crash-loss", { ...withNacks, servers: 2, leaders: 2, crashes: 1, crashing: 2, losses: 1 }, nacked),
+    holds("fifo-crash", "Two entries compete, and the server that cast the only vote restarts", {
+      constants: { ...pair, ...oneCrash, ...deployedOnFifo }, model: serve(oneVoteChooses, slotVotes),
+    }),
+    holds("fifo-stop", "Another server takes over, and a follower crashes permanently", {
+      constants: { ...base, leaders: 2, stops: 1, ...deployedOnFifo }, model: answered,
+    }),
+    holds("fifo-client-crashes", "A client restarts, on FIFO channels", {
+      constants: { ...clientCrashing, ...deployedOnFifo },
+      model: serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
+    }),
+    holds("outbid", "Two candidates, with nacks", {
+      constants: { ...withNacks, leaders: 2 }, model: serve(majority, slotVotes, answering, acceptorsRespond),
+    }),
+    holds("outbid-crash-loss", "Two servers that both lead, with nacks, one crash and one lost message", {
+      constants: { ...withNacks, servers: 2, leaders: 2, crashes: 1, crashing: 2, losses: 1 }, model: nacked,
+    }),
     // All servers can lead and there are no requests, so only the ballots are exercised.
-    holds("outbid-ballots", { ...withNacks, leaders: 3, requests: 0 }, serve(majority, acceptorsRespond)),
-    { ...holds("outbid-entries", { ...rivals, negativeAnswers: true }, nacked), long: true },
-    holds("outbid-crash", { ...withNacks, leaders: 2, ...oneCrash }, nacked),
-    holds(
-      "outbid-unaided",
-      { ...withNacks, servers: 2, leaders: 2 },
-      serve(majority, acceptorsRespond, withoutRedelivery),
-    ),
+    holds("outbid-ballots", "Three candidates, with nacks", {
+      constants: { ...withNacks, leaders: 3, requests: 0 }, model: serve(majority, acceptorsRespond),
+    }),
+    holds("outbid-entries", "Two requests, two leaders", {
+      constants: { ...rivals, negativeAnswers: true }, model: nacked, long: true,
+    }),
+    holds("outbid-crash", "Two candidates, and a server crashes", {
+      constants: { ...withNacks, leaders: 2, ...oneCrash }, model: nacked,
+    }),
+    holds("outbid-unaided", "Two candidates, without relying on redelivery", {
+      constants: { ...withNacks, servers: 2, leaders: 2 }, model: serve(majority, acceptorsRespond, withoutRedelivery),
+    }),
     // A lost response is sent again when the request is repeated.
-    holds("outbid-loss", { ...withNacks, losses: 2 }, nacked),
+    holds("outbid-loss", "Two messages are lost during an election", {
+      constants: { ...withNacks, losses: 2 }, model: nacked,
+    }),
     // One server leads. Messages are lost without bound, and are retransmitted until they arrive.
-    holds("answered-in-the-end", { ...base, servers: 2 }, lossy()),
+    holds("answered-in-the-end", "Unbounded message loss", { constants: { ...base, servers: 2 }, model: lossy() }),
     ...fuzzedServices(),
-    violated("outbid-forever", { ...base, servers: 2, leaders: 2 }, duellingLeaders, "everybodyIsAnswered", 12),
+    violated("outbid-forever", "Two servers repeatedly become candidates", {
+      constants: { ...base, servers: 2, leaders: 2 }, model: duellingLeaders,
+      violates: "everybodyIsAnswered", steps: 12,
+    }),
     // Nacks and acknowledged heartbeats do not end the duel.
-    violated(
-      "outbid-forever-deployed",
-      { ...deployed, servers: 2, leaders: 2 },
-      duellingLeaders,
-      "everybodyIsAnswered",
-      12,
-    ),
-    // A client never retries.
-    violated(
-      "sabotage-request-not-repeated",
-      { ...base, servers: 2 },
-      lossy({ target: "c", change: { timers: { retry: () => ignore } } }),
-      "everybodyIsAnswered",
-      5,
-    ),
-    // A leader never retransmits.
-    violated(
-      "sabotage-heartbeat-forgotten",
-      { ...base, servers: 2 },
-      lossy({ target: "s", change: { timers: { heartbeat: () => ignore } } }),
-      "everybodyIsAnswered",
-      4,
-    ),
+    violated("outbid-forever-deployed", "Two servers repeatedly become candidates, despite nacks", {
+      constants: { ...deployed, servers: 2, leaders: 2 }, model: duellingLeaders,
+      violates: "everybodyIsAnswered", steps: 12,
+    }),
+    violated("sabotage-request-not-repeated", "A client never retries", {
+      constants: { ...base, servers: 2 }, model: lossy({ target: "c", change: { timers: { retry: () => ignore } } }),
+      violates: "everybodyIsAnswered", steps: 5,
+    }),
+    violated("sabotage-heartbeat-forgotten", "A leader never retransmits", {
+      constants: { ...base, servers: 2 }, violates: "everybodyIsAnswered", steps: 4,
+      model: lossy({ target: "s", change: { timers: { heartbeat: () => ignore } } }),
+    }),
     ...earlyTimeouts,
     ...flowControl,
     ...seededBugs,

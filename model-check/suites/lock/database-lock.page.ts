@@ -75,18 +75,7 @@ export const databaseLockPage: ProtocolPage = {
     starvationFree: "every waiting client eventually gets the lock",
   },
   configurations: {
-    "row-all-faults-5": { fails: "Five clients use a row lock under every kind of fault" },
-    "unique-row-all-faults-5": { fails: "Five clients use a unique row under every kind of fault" },
-    "row-3": { fails: "No faults" },
-    "row-dies-2": { fails: "Connections drop, and a client crashes permanently" },
-    "row-dies-3": { fails: "A connection drops" },
-    "row-crashes-2": { fails: "A connection drops, and the database restarts" },
-    "unique-row-dies-2": { fails: "A unique row as the lock; connections drop, and a client crashes permanently" },
-    "unique-row-crashes-2": {
-      fails: "A unique row as the lock; a connection drops, and the database restarts",
-    },
     "connection-dies": {
-      fails: "A connection drops",
       story: {
         id: "connection-dies",
         title: "A dropped connection leaves two lock holders",
@@ -97,7 +86,6 @@ export const databaseLockPage: ProtocolPage = {
       },
     },
     "read-unlocked": {
-      fails: "SELECT without FOR UPDATE",
       story: {
         id: "select-locks-nothing",
         title: "A plain SELECT takes no lock, and loses an update",
@@ -108,7 +96,6 @@ export const databaseLockPage: ProtocolPage = {
       },
     },
     "unique-row-owner-stops": {
-      fails: "A unique row as the lock, whose owner crashes permanently",
       story: {
         id: "row-stays",
         title: "The owner crashes, and its lock row remains",

@@ -8,9 +8,10 @@ import { mutualExclusion, noDeadlock, starvationFree } from "../../../spec/lock/
 import { andThen, connections, names } from "../../../src/index.ts"
 import { DatabaseLock, databaseLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { databaseLockPage } from "./database-lock.page.ts"
@@ -83,72 +84,99 @@ export const databaseLockSuite: Suite = suite({
     progress: (before, after) => after.state.database.value > before.state.database.value,
     excluded: { "rowLock + uniqueRow": "They are alternative ways to store the lock." },
   },
+  // dprint-ignore
   configurations: [
-    holds("row-3", { ...row, clients: 3 }, modelWith({}, allProperties, { starvationFree })),
-    holds("row-crashes-2", { ...row, disconnects: 1, crashes: 1 }, rowLockUnderFaults),
-    holds("unique-row-crashes-2", { ...uniqueRow, disconnects: 1, crashes: 1 }, uniqueRowUnderFaults),
-    holds("row-dies-2", { ...row, entries: 2, disconnects: 2, stops: 1 }, rowLockUnderFaults),
-    holds("row-dies-3", { ...row, clients: 3, disconnects: 1 }, rowLockUnderFaults),
-    holds("unique-row-dies-2", { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 }, uniqueRowUnderFaults),
-    fuzzed(
-      "row-all-faults-5",
-      { ...row, ...allFaults },
-      omitting(rowLockUnderFaults, "mayCommit"),
-      WALKS,
-      `rowLock + ${FAULTS}`,
-    ),
-    fuzzed(
-      "unique-row-all-faults-5",
-      { ...uniqueRow, ...allFaults },
-      omitting(uniqueRowUnderFaults, "mayCommit"),
-      { ...WALKS, walks: 600 },
-      `uniqueRow + ${FAULTS}`,
-    ),
+    holds("row-3", "No faults", {
+      constants: { ...row, clients: 3 }, model: modelWith({}, allProperties, { starvationFree }),
+    }),
+    holds("row-crashes-2", "A connection drops, and the database restarts", {
+      constants: { ...row, disconnects: 1, crashes: 1 }, model: rowLockUnderFaults,
+    }),
+    holds("unique-row-crashes-2", "A unique row as the lock; a connection drops, and the database restarts", {
+      constants: { ...uniqueRow, disconnects: 1, crashes: 1 }, model: uniqueRowUnderFaults,
+    }),
+    holds("row-dies-2", "Connections drop, and a client crashes permanently", {
+      constants: { ...row, entries: 2, disconnects: 2, stops: 1 }, model: rowLockUnderFaults,
+    }),
+    holds("row-dies-3", "A connection drops", {
+      constants: { ...row, clients: 3, disconnects: 1 }, model: rowLockUnderFaults,
+    }),
+    holds("unique-row-dies-2", "A unique row as the lock; connections drop, and a client crashes permanently", {
+      constants: { ...uniqueRow, entries: 2, disconnects: 2, stops: 1 }, model: uniqueRowUnderFaults,
+    }),
+    fuzzed("row-all-faults-5", "Five clients use a row lock under every kind of fault", {
+      constants: { ...row, ...allFaults }, model: omitting(rowLockUnderFaults, "mayCommit"), fuzz: WALKS,
+      covers: [`rowLock + ${FAULTS}`],
+    }),
+    fuzzed("unique-row-all-faults-5", "Five clients use a unique row under every kind of fault", {
+      constants: { ...uniqueRow, ...allFaults }, model: omitting(uniqueRowUnderFaults, "mayCommit"),
+      fuzz: { ...WALKS, walks: 600 }, covers: [`uniqueRow + ${FAULTS}`],
+    }),
     // The database notices a dropped connection first, and grants the lock to the next client.
-    violating("connection-dies", { ...row, disconnects: 1 }, "exclusive", 8, {}),
+    violating("connection-dies", "A connection drops", {
+      constants: { ...row, disconnects: 1 }, scenario: {}, violates: "exclusive", steps: 8,
+    }),
     // A client reads without a lock, and another one writes before it does.
-    violating("read-unlocked", { ...row, lock: "none" }, "noUpdateLost", 12, {}),
-    // The connection of the client that inserted the row drops, so the client does not know whether it committed.
-    violating("unique-row-connection-dies", { ...uniqueRow, disconnects: 1 }, "noDeadlock", 7, {}),
+    violating("read-unlocked", "SELECT without FOR UPDATE", {
+      constants: { ...row, lock: "none" }, scenario: {}, violates: "noUpdateLost", steps: 12,
+    }),
+    violating(
+      "unique-row-connection-dies",
+      "The connection of the client that inserted the row drops, so the client does not know whether it committed",
+      { constants: { ...uniqueRow, disconnects: 1 }, scenario: {}, violates: "noDeadlock", steps: 7 },
+    ),
     // The client that inserted the row crashes, and the row is never deleted.
-    violating("unique-row-owner-stops", { ...uniqueRow, stops: 1 }, "starvationFree", 7, {}),
-    // The database does not notice dropped connections.
-    broken("sabotage-unnoticed", { ...row, stops: 1 }, "noDeadlock", 7, "database", {
-      closed: (_, state) => next(state),
+    violating("unique-row-owner-stops", "A unique row as the lock, whose owner crashes permanently", {
+      constants: { ...uniqueRow, stops: 1 }, scenario: {}, violates: "starvationFree", steps: 7,
     }),
-    // When a connection drops, the database releases another client's lock.
-    broken("sabotage-wrong-session", { ...row, clients: 3, disconnects: 1 }, "noUpdateLost", 14, "database", {
-      closed: (original, state, { from }) => original({ ...state, owner: from }),
+    broken("sabotage-unnoticed", "The database does not notice dropped connections", {
+      constants: { ...row, stops: 1 }, violates: "noDeadlock", steps: 7,
+      target: "database", bug: { closed: (_, state) => next(state) },
     }),
-    // The database grants the lock to the next client without notifying it.
-    broken("sabotage-silent-grant", row, "noDeadlock", 8, "database", {
-      receive: { WriteAndRelease: (original) => mapCommands(original(), ([committed]) => [committed]) },
+    broken("sabotage-wrong-session", "When a connection drops, the database releases another client's lock", {
+      constants: { ...row, clients: 3, disconnects: 1 }, violates: "noUpdateLost", steps: 14,
+      target: "database", bug: { closed: (original, state, { from }) => original({ ...state, owner: from }) },
     }),
-    // The database returns the value that it read when the client started waiting.
-    broken("sabotage-stale-read", row, "noUpdateLost", 12, "database", {
-      receive: {
-        WriteAndRelease: (original, { value }) =>
-          mapCommands(
-            original(),
-            (commands) =>
-              commands.map((command) =>
-                command._tag === "Send" && command.message._tag === "Locked"
-                  ? { ...command, message: { _tag: "Locked", value } }
-                  : command
-              ),
-          ),
+    broken("sabotage-silent-grant", "The database grants the lock to the next client without notifying it", {
+      constants: row, violates: "noDeadlock", steps: 8, target: "database",
+      bug: { receive: { WriteAndRelease: (original) => mapCommands(original(), ([committed]) => [committed]) } },
+    }),
+    broken("sabotage-stale-read", "The database returns the value that it read when the client started waiting", {
+      constants: row, violates: "noUpdateLost", steps: 12, target: "database",
+      bug: {
+        receive: {
+          WriteAndRelease: (original, { value }) =>
+            mapCommands(
+              original(),
+              (commands) =>
+                commands.map((command) =>
+                  command._tag === "Send" && command.message._tag === "Locked"
+                    ? { ...command, message: { _tag: "Locked", value } }
+                    : command
+                ),
+            ),
+        },
       },
     }),
-    // The database grants the lock to a client whose connection dropped while it waited.
-    broken("sabotage-grants-the-dead", { ...row, disconnects: 1 }, "holdsWhoWaits", 11, "database", {
-      closed: (original, { owner, queue }, { from }) =>
-        owner === from ? original() : andThen(original(), (after) => next({ ...after, queue })),
+    broken(
+      "sabotage-grants-the-dead",
+      "The database grants the lock to a client whose connection dropped while it waited",
+      {
+        constants: { ...row, disconnects: 1 }, violates: "holdsWhoWaits", steps: 11, target: "database",
+        bug: {
+          closed: (original, { owner, queue }, { from }) =>
+            owner === from ? original() : andThen(original(), (after) => next({ ...after, queue })),
+        },
+      },
+    ),
+    broken("sabotage-write-dropped", "The database acknowledges a write that it has not applied", {
+      constants: { ...row, clients: 1 }, violates: "noUpdateLost", steps: 6, target: "database",
+      bug: {
+        receive: { WriteAndRelease: (original, state, message) => original(state, { ...message, value: state.value }) },
+      },
     }),
-    // The database acknowledges a write that it has not applied.
-    broken("sabotage-write-dropped", { ...row, clients: 1 }, "noUpdateLost", 6, "database", {
-      receive: { WriteAndRelease: (original, state, message) => original(state, { ...message, value: state.value }) },
+    again("sabotage-silent-grant-starves", "The next client is not told that it has the lock, so it starves", {
+      repeats: "sabotage-silent-grant", violates: "starvationFree", steps: 8,
     }),
-    // The next client is not told that it has the lock, so it starves.
-    again("sabotage-silent-grant-starves", "sabotage-silent-grant", {}, "starvationFree", 8),
   ],
 })

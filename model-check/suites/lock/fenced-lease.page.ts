@@ -80,18 +80,7 @@ export const fencedLeasePage: ProtocolPage = {
     holdersOwn: "a client that believes that it holds the lock is its owner",
   },
   configurations: {
-    "all-faults-5": { fails: "Five clients under every kind of fault" },
-    "asks-again-1": { fails: "One client makes two requests" },
-    "slow-2": { fails: "Delayed messages" },
-    "loses-2": { fails: "A message is lost" },
-    "crashes-2": { fails: "Any process crashes and recovers" },
-    "paused-2": { fails: "A client is paused" },
-    "paused-prompt-2": { fails: "A client is paused; bounded message delay" },
-    "nobody-paused-2": { fails: "No faults; the resource checks no tokens" },
-    "nobody-paused-writes-2": { fails: "No faults; the resource checks only writes" },
-    "too-short-2": { fails: "The lease is far too short" },
     "lost-update-2": {
-      fails: "A client is paused, and the resource checks no tokens",
       story: {
         id: "lost-update",
         title: "A paused client causes a lost update",
@@ -102,7 +91,6 @@ export const fencedLeasePage: ProtocolPage = {
       },
     },
     "two-holders-2": {
-      fails: "A client is paused while it holds the lock",
       story: {
         id: "two-holders",
         title: "Two clients hold the lock concurrently",
@@ -113,7 +101,6 @@ export const fencedLeasePage: ProtocolPage = {
       },
     },
     "reads-unfenced-2": {
-      fails: "Only writes are checked",
       story: {
         id: "reads-unchecked",
         title: "Unfenced reads cause a lost update",

@@ -23,9 +23,10 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { type Faults, names, type Properties, type Ticks, unordered } from "../../../src/index.ts"
 import { fencedLease, type Fencing, minLease } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { mute, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { fencedLeasePage } from "./fenced-lease.page.ts"
@@ -156,72 +157,96 @@ export const fencedLeaseSuite: Suite = suite({
     "c2 receives Released": "a client ignores the response to its release",
   },
   pairwise: { progress: (before, after) => after.value.resource > before.value.resource },
+  // dprint-ignore
   configurations: [
-    holds("asks-again-1", { ...base, clients: 1, requests: 2 }, slow),
-    holds("slow-2", base, slow),
-    holds("loses-2", base, modelWith({ fencing: "all", loss: 1 }, all)),
-    // A client, the server or the resource crashes and recovers.
-    holds("crashes-2", base, modelWith({ fencing: "all", faults: { crashRecovery: 1 } }, all)),
-    holds("paused-2", base, modelWith(pause, resourceProperties)),
+    holds("asks-again-1", "One client makes two requests", {
+      constants: { ...base, clients: 1, requests: 2 }, model: slow,
+    }),
+    holds("slow-2", "Delayed messages", { constants: base, model: slow }),
+    holds("loses-2", "A message is lost", { constants: base, model: modelWith({ fencing: "all", loss: 1 }, all) }),
+    holds("crashes-2", "Any process crashes and recovers", {
+      constants: base, model: modelWith({ fencing: "all", faults: { crashRecovery: 1 } }, all),
+    }),
+    holds("paused-2", "A client is paused", { constants: base, model: modelWith(pause, resourceProperties) }),
     // The resource checks no tokens, or only those of writes. That is safe here, because no client is paused and the
     // lease covers every message delay.
-    holds("nobody-paused-2", base, modelWith(bounded("none"), all, answered)),
-    holds("nobody-paused-writes-2", base, modelWith(bounded("writes"), all, answered)),
-    // With a pause added, only the token keeps the resource safe.
-    holds("paused-prompt-2", base, modelWith(pauseOnly("all"), resourceProperties)),
-    // The lease is far too short. Safety does not depend on knowing when it ends.
-    holds("too-short-2", { ...base, term: 2 }, modelWith({ fencing: "all", lease: 1 }, resourceProperties)),
-    fuzzed("all-faults-5", { ...base, clients: 5, term: 2 }, omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"), {
-      walks: 100,
-      depth: 120,
-    }, "loss + crashRecovery + pause"),
-    // A paused client still believes that it holds the lock, so there are two holders, with or without fencing.
-    violating("two-holders-2", base, "exclusive", 10, pause),
-    // The resource checks no tokens, so a client writes stale data after a pause.
-    violating("stale-write-2", base, "exclusiveAtResource", 16, pauseOnly("none")),
-    // The resource checks no tokens, and the paused client overwrites the other client's update.
-    violating("lost-update-2", base, "noLostUpdate", 18, pauseOnly("none")),
-    // No client is paused and all stop in time, but a delayed write arrives after the lease has expired.
-    violating("slow-write-2", { ...base, requests: 2 }, "exclusiveAtResource", 14, {
-      fencing: "none",
-      delay: WITHIN_A_TICK,
+    holds("nobody-paused-2", "No faults; the resource checks no tokens", {
+      constants: base, model: modelWith(bounded("none"), all, answered),
     }),
+    holds("nobody-paused-writes-2", "No faults; the resource checks only writes", {
+      constants: base, model: modelWith(bounded("writes"), all, answered),
+    }),
+    // With a pause added, only the token keeps the resource safe.
+    holds("paused-prompt-2", "A client is paused; bounded message delay", {
+      constants: base, model: modelWith(pauseOnly("all"), resourceProperties),
+    }),
+    holds("too-short-2", "The lease is far too short", {
+      // Safety does not depend on knowing when it ends.
+      constants: { ...base, term: 2 }, model: modelWith({ fencing: "all", lease: 1 }, resourceProperties),
+    }),
+    fuzzed("all-faults-5", "Five clients under every kind of fault", {
+      constants: { ...base, clients: 5, term: 2 }, model: omitting(allFaults, "mayBeWrittenByAll", "mayGrantAll"),
+      fuzz: { walks: 100, depth: 120 }, covers: ["loss + crashRecovery + pause"],
+    }),
+    // A paused client still believes that it holds the lock, so there are two holders, with or without fencing.
+    violating("two-holders-2", "A client is paused while it holds the lock", {
+      constants: base, scenario: pause, violates: "exclusive", steps: 10,
+    }),
+    violating("stale-write-2", "The resource checks no tokens, so a client writes stale data after a pause", {
+      constants: base, scenario: pauseOnly("none"), violates: "exclusiveAtResource", steps: 16,
+    }),
+    // The resource checks no tokens, and the paused client overwrites the other client's update.
+    violating("lost-update-2", "A client is paused, and the resource checks no tokens", {
+      constants: base, scenario: pauseOnly("none"), violates: "noLostUpdate", steps: 18,
+    }),
+    violating(
+      "slow-write-2",
+      "No client is paused and all stop in time, but a delayed write arrives after the lease has expired",
+      {
+        constants: { ...base, requests: 2 }, scenario: { fencing: "none", delay: WITHIN_A_TICK },
+        violates: "exclusiveAtResource", steps: 14,
+      },
+    ),
     // The resource checks only the tokens of writes. It accepts a stale write after the next holder has read, and that
     // holder overwrites it.
-    violating("reads-unfenced-2", base, "noLostUpdate", 18, pauseOnly("writes")),
-    // The server does not persist the last token that it issued.
-    broken("sabotage-server-forgets", base, "tokensIncrease", 2, "server", { forgets: ["token"] }, recovers("server")),
-    // The resource does not persist the highest token that it has seen.
-    broken(
-      "sabotage-resource-forgets",
-      base,
-      "tokensAreRemembered",
-      5,
-      "resource",
-      { forgets: ["token"] },
-      recovers("resource"),
-    ),
-    // The resource stores the latest token instead of the highest.
-    broken("sabotage-last-token", { ...base, requests: 2 }, "exclusiveAtResource", 14, "resource", {
-      receive: { Write: (original, state) => original({ ...state, token: 0 }) },
-    }, { fencing: "all", delay: WITHIN_A_TICK }),
-    // The server accepts a release with an outdated token.
-    broken("sabotage-released-by-anybody", base, "onlyTheOwnerReleases", 13, "server", {
-      receive: { Release: (original, state, { token }, { from }) => original({ ...state, owner: from, token }) },
+    violating("reads-unfenced-2", "Only writes are checked", {
+      constants: base, scenario: pauseOnly("writes"), violates: "noLostUpdate", steps: 18,
     }),
-    // The lock never expires, so a crashed client keeps it.
-    broken("sabotage-no-lease", base, "becomesFree", 9, "server", {
-      timers: { expire: (_, state) => next(state) },
-    }, recovers("c1")),
-    // A client's term never ends, so it waits forever after a lost message.
-    broken("sabotage-deaf", base, "noDeadlock", 10, "c", {
-      timers: { end: (_, state) => next(state) },
-    }, { fencing: "all", loss: 1 }),
-    // Any client can release the lock, so its holder no longer owns it.
-    again("sabotage-released-by-anybody-disowns", "sabotage-released-by-anybody", {}, "holdersOwn", 14),
-    // A client ignores a response, and never finishes.
-    again("sabotage-deaf-unfinished", "sabotage-deaf", {}, "clientsEnd", 10),
-    // The server handles requests, but does not respond.
-    broken("sabotage-mute-server", base, "answered", 2, "server", mute),
+    broken("sabotage-server-forgets", "The server does not persist the last token that it issued", {
+      constants: base, scenario: recovers("server"), violates: "tokensIncrease", steps: 2,
+      target: "server", bug: { forgets: ["token"] },
+    }),
+    broken("sabotage-resource-forgets", "The resource does not persist the highest token that it has seen", {
+      constants: base, scenario: recovers("resource"), violates: "tokensAreRemembered", steps: 5,
+      target: "resource", bug: { forgets: ["token"] },
+    }),
+    broken("sabotage-last-token", "The resource stores the latest token instead of the highest", {
+      constants: { ...base, requests: 2 }, scenario: { fencing: "all", delay: WITHIN_A_TICK },
+      violates: "exclusiveAtResource", steps: 14,
+      target: "resource", bug: { receive: { Write: (original, state) => original({ ...state, token: 0 }) } },
+    }),
+    broken("sabotage-released-by-anybody", "The server accepts a release with an outdated token", {
+      constants: base, violates: "onlyTheOwnerReleases", steps: 13, target: "server",
+      bug: {
+        receive: { Release: (original, state, { token }, { from }) => original({ ...state, owner: from, token }) },
+      },
+    }),
+    broken("sabotage-no-lease", "The lock never expires, so a crashed client keeps it", {
+      constants: base, scenario: recovers("c1"), violates: "becomesFree", steps: 9,
+      target: "server", bug: { timers: { expire: (_, state) => next(state) } },
+    }),
+    broken("sabotage-deaf", "A client's term never ends, so it waits forever after a lost message", {
+      constants: base, scenario: { fencing: "all", loss: 1 }, violates: "noDeadlock", steps: 10,
+      target: "c", bug: { timers: { end: (_, state) => next(state) } },
+    }),
+    again("sabotage-released-by-anybody-disowns", "Any client can release the lock, so its holder no longer owns it", {
+      repeats: "sabotage-released-by-anybody", violates: "holdersOwn", steps: 14,
+    }),
+    again("sabotage-deaf-unfinished", "A client ignores a response, and never finishes", {
+      repeats: "sabotage-deaf", violates: "clientsEnd", steps: 10,
+    }),
+    broken("sabotage-mute-server", "The server handles requests, but does not respond", {
+      constants: base, violates: "answered", steps: 2, target: "server", bug: mute,
+    }),
   ],
 })

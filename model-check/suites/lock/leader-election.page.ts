@@ -69,22 +69,7 @@ export const leaderElectionPage: ProtocolPage = {
     electsAgain: "another candidate takes over when the leader fails",
   },
   configurations: {
-    "restarts-after-timeout-2": { fails: "A candidate restarts with several responses in flight" },
-    "partitioned-2": { fails: "A partition delays messages beyond their bound" },
-    "renewal-too-slow-1": { fails: "The renew deadline is no longer than a renewal" },
-    "timeout-too-short-1": { fails: "The timeout is no longer than a round trip" },
-    "partition-and-crashes-3": { fails: "A partition, a candidate that stops, and a store that restarts" },
-    "all-faults-5": { fails: "Five candidates; crashes and recoveries" },
-    "in-time-2": { fails: "No faults" },
-    "leader-stops-2": { fails: "The leader crashes permanently" },
-    "elected-again-2": { fails: "The leader crashes permanently, and another eventually takes over" },
-    "crashes-2": { fails: "A candidate crashes and recovers" },
-    "anybody-crashes-1": { fails: "One candidate; any process crashes" },
-    "store-crashes-2": { fails: "The store crashes and recovers" },
-    "stamp-without-skew-2": { fails: "Expiry by timestamp, with synchronised clocks" },
-    "healthy-1": { fails: "No faults, with one candidate" },
     "paused-2": {
-      fails: "The leader is paused",
       story: {
         id: "split-brain",
         title: "A paused leader causes split brain",
@@ -95,7 +80,6 @@ export const leaderElectionPage: ProtocolPage = {
       },
     },
     "no-margin-2": {
-      fails: "The lease leaves no margin beyond the renewal",
       story: {
         id: "no-margin",
         title: "A lease that is too short gives two leaders",

@@ -15,10 +15,11 @@ import { type AnyModel, type Clock, type Faults, ignore, names, unordered } from
 import { type ElectionLease, leaderElection, minDuration } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { next, sabotaged } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { leaderElectionPage } from "./leader-election.page.ts"
@@ -200,100 +201,121 @@ export const leaderElectionSuite: Suite = suite({
     progress: (before, after) => after.state.store.version > before.state.store.version,
     excluded: { pause: { violated: "paused-2" } },
   },
+  // dprint-ignore
   configurations: [
     // The lease of `stamp-without-skew`, with a clock skew of one tick. A candidate that trusts the timestamp sees the
     // lease as expired while the leader still holds it.
-    {
-      ...violating("stamp-with-skew-2", base, "exclusive", 16, {
-        clock: { horizon: 3, skew: 1 },
-        expiryBy: "stamp",
-        missing: 4,
-        ...SHORT,
-      }),
-      long: true,
-    },
-    holds("in-time-2", { ...base, updates: 2 }, modelWith({}, allProperties())),
-    holds("leader-stops-2", base, leaderStops),
-    holds("elected-again-2", base, reelection(() => ({}))),
-    { ...holds("crashes-2", base, crashes), long: true },
-    holds(
-      "restarts-after-timeout-2",
-      { ...base, updates: 2 },
-      modelWith(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
-    ),
-    holds("partitioned-2", base, modelWith(partitioned, allProperties())),
-    holds("anybody-crashes-1", { candidates: 1, updates: 2 }, anyProcessCrashes),
-    holds("store-crashes-2", base, modelWith(storeCrashes(4), allProperties())),
-    holds("stamp-without-skew-2", base, stampWithoutSkew),
+    violating("stamp-with-skew-2", "Expiry by timestamp, with skewed clocks", {
+      constants: base, scenario: { clock: { horizon: 3, skew: 1 }, expiryBy: "stamp", missing: 4, ...SHORT },
+      violates: "exclusive", steps: 16, long: true,
+    }),
+    holds("in-time-2", "No faults", { constants: { ...base, updates: 2 }, model: modelWith({}, allProperties()) }),
+    holds("leader-stops-2", "The leader crashes permanently", { constants: base, model: leaderStops }),
+    holds("elected-again-2", "The leader crashes permanently, and another eventually takes over", {
+      constants: base, model: reelection(() => ({})),
+    }),
+    holds("crashes-2", "A candidate crashes and recovers", { constants: base, model: crashes, long: true }),
+    holds("restarts-after-timeout-2", "A candidate restarts with several responses in flight", {
+      constants: { ...base, updates: 2 }, model: modelWith(restartsAfterTimeout, mutualExclusion, leaderElectionWaits),
+    }),
+    holds("partitioned-2", "A partition delays messages beyond their bound", {
+      constants: base, model: modelWith(partitioned, allProperties()),
+    }),
+    holds("anybody-crashes-1", "One candidate; any process crashes", {
+      constants: { candidates: 1, updates: 2 }, model: anyProcessCrashes,
+    }),
+    holds("store-crashes-2", "The store crashes and recovers", {
+      constants: base, model: modelWith(storeCrashes(4), allProperties()),
+    }),
+    holds("stamp-without-skew-2", "Expiry by timestamp, with synchronised clocks", {
+      constants: base, model: stampWithoutSkew,
+    }),
     // The deadline leaves time for the four messages of a renewal.
-    holds("healthy-1", { candidates: 1, updates: 3 }, modelWith({ renewDeadline: 5 }, allProperties(), leading)),
-    holds("lost-message-1", { candidates: 1, updates: 5 }, modelWith(lossy, leaderElectionWaits, leading)),
-    fuzzed(
-      "all-faults-5",
-      { candidates: 5, updates: 3 },
-      allFaults,
-      { walks: 40, depth: 200 },
-      "renewal + crashStop + crashRecovery",
+    holds("healthy-1", "No faults, with one candidate", {
+      constants: { candidates: 1, updates: 3 }, model: modelWith({ renewDeadline: 5 }, allProperties(), leading),
+    }),
+    holds("lost-message-1", "One candidate; a message is lost", {
+      constants: { candidates: 1, updates: 5 }, model: modelWith(lossy, leaderElectionWaits, leading),
+    }),
+    fuzzed("all-faults-5", "Five candidates; crashes and recoveries", {
+      constants: { candidates: 5, updates: 3 }, model: allFaults, fuzz: { walks: 40, depth: 200 },
+      covers: ["renewal + crashStop + crashRecovery"],
+    }),
+    fuzzed("partition-and-crashes-3", "A partition, a candidate that stops, and a store that restarts", {
+      constants: { candidates: 3, updates: 3 }, model: partitionAndCrashes(0), fuzz: { walks: 40, depth: 200 },
+      covers: ["renewal + partitions + crashStop + crashRecovery"],
+    }),
+    fuzzed("loss-and-crashes-3", "Three candidates; lost messages, a partition and crashes", {
+      constants: { candidates: 3, updates: 3 }, model: partitionAndCrashes(2), fuzz: { walks: 40, depth: 200 },
+      covers: ["renewal + loss + partitions + crashStop + crashRecovery"],
+    }),
+    violating(
+      "wait-forgotten-2",
+      "The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing",
+      { constants: base, scenario: { renewDeadline: 3, retryPeriod: 2, missing: 2 }, violates: "exclusive", steps: 22 },
     ),
-    fuzzed(
-      "partition-and-crashes-3",
-      { candidates: 3, updates: 3 },
-      partitionAndCrashes(0),
-      { walks: 40, depth: 200 },
-      "renewal + partitions + crashStop + crashRecovery",
-    ),
-    fuzzed(
-      "loss-and-crashes-3",
-      { candidates: 3, updates: 3 },
-      partitionAndCrashes(2),
-      { walks: 40, depth: 200 },
-      "renewal + loss + partitions + crashStop + crashRecovery",
-    ),
-    // The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing.
-    violating("wait-forgotten-2", base, "exclusive", 22, { renewDeadline: 3, retryPeriod: 2, missing: 2 }),
     // There is no margin: the lease expires for other candidates in the same tick in which the leader steps down.
-    violating("no-margin-2", base, "exclusive", 21, { missing: 1 }),
-    // There is no time to renew, so a leader steps down although nothing fails. client-go rejects such settings.
-    violating("too-short-to-renew-1", { candidates: 1, updates: 2 }, "leadsOn", 8, { renewDeadline: 1 }),
+    violating("no-margin-2", "The lease leaves no margin beyond the renewal", {
+      constants: base, scenario: { missing: 1 }, violates: "exclusive", steps: 21,
+    }),
+    violating("too-short-to-renew-1", "There is no time to renew, so a leader steps down although nothing fails", {
+      // client-go rejects such settings.
+      constants: { candidates: 1, updates: 2 }, scenario: { renewDeadline: 1 }, violates: "leadsOn", steps: 8,
+    }),
     // client-go accepts this deadline, but the four messages of a renewal can take as long.
-    violating("renewal-too-slow-1", { candidates: 1, updates: 3 }, "leadsOn", 14, { renewDeadline: 4 }),
+    violating("renewal-too-slow-1", "The renew deadline is no longer than a renewal", {
+      constants: { candidates: 1, updates: 3 }, scenario: { renewDeadline: 4 }, violates: "leadsOn", steps: 14,
+    }),
     // A leader polls again too early, and each new record overtakes the confirmation of the last renewal.
-    violating("timeout-too-short-1", { candidates: 1, updates: 4 }, "leadsOn", 19, { renewDeadline: 5, timeout: 2 }),
-    // A restarted candidate accepts the confirmation of a lease that expired while it was down.
-    violating("sabotage-accepts-old-response", { ...base, updates: 2 }, "exclusive", 38, {
-      ...restartsAfterTimeout,
-      drainsAfterRestart: false,
+    violating("timeout-too-short-1", "The timeout is no longer than a round trip", {
+      constants: { candidates: 1, updates: 4 }, scenario: { renewDeadline: 5, timeout: 2 },
+      violates: "leadsOn", steps: 19,
     }),
-    // A candidate accepts the confirmation of a lease that expired during a partition.
-    violating("sabotage-accepts-late-confirmation", base, "exclusive", 19, {
-      ...partitioned,
-      ignoresLateConfirmation: false,
+    violating(
+      "sabotage-accepts-old-response",
+      "A restarted candidate accepts the confirmation of a lease that expired while it was down",
+      {
+        constants: { ...base, updates: 2 }, scenario: { ...restartsAfterTimeout, drainsAfterRestart: false },
+        violates: "exclusive", steps: 38,
+      },
+    ),
+    violating(
+      "sabotage-accepts-late-confirmation",
+      "A candidate accepts the confirmation of a lease that expired during a partition",
+      {
+        constants: base, scenario: { ...partitioned, ignoresLateConfirmation: false }, violates: "exclusive", steps: 19,
+      },
+    ),
+    broken(
+      "sabotage-waits-after-late-confirmation",
+      "The confirmation of a repeated update is late, and the leader then waits for another timeout",
+      {
+        constants: { candidates: 1, updates: 5 }, scenario: lossy, violates: "leadsOn", steps: 34,
+        target: "c", bug: { receive: { Updated: (original, { isLate }) => isLate ? ignore : original() } },
+      },
+    ),
+    violating("paused-2", "The leader is paused", {
+      constants: base, scenario: { faults: { pause: { total: 1, of: ["c1"] } } }, violates: "exclusive", steps: 21,
     }),
-    // The confirmation of a repeated update is late, and the leader then waits for another timeout.
-    broken("sabotage-waits-after-late-confirmation", { candidates: 1, updates: 5 }, "leadsOn", 34, "c", {
-      receive: { Updated: (original, { isLate }) => isLate ? ignore : original() },
-    }, lossy),
-    // A leader is paused, and still acts as the leader when it resumes.
-    violating("paused-2", base, "exclusive", 21, { faults: { pause: { total: 1, of: ["c1"] } } }),
-    // An update waits while the store is down, so its timestamp is stale. Other candidates see the lease as expired as
-    // soon as it starts, so its confirmation must be ignored.
-    violating("stamp-store-crashes-2", base, "exclusive", 17, {
-      ...storeCrashes(6),
-      expiryBy: "stamp",
-      ignoresLateConfirmation: false,
+    violating("stamp-store-crashes-2", "An update waits while the store is down, so its timestamp is stale", {
+      // Other candidates see the lease as expired as soon as it starts, so its confirmation must be ignored.
+      constants: base, scenario: { ...storeCrashes(6), expiryBy: "stamp", ignoresLateConfirmation: false },
+      violates: "exclusive", steps: 17,
     }),
-    // A leader does not step down.
-    broken("sabotage-never-steps-down", base, "exclusive", 24, "c", {
-      timers: { deadline: (_, state) => next(state) },
+    broken("sabotage-never-steps-down", "A leader does not step down", {
+      constants: base, violates: "exclusive", steps: 24,
+      target: "c", bug: { timers: { deadline: (_, state) => next(state) } },
     }),
-    violated("sabotage-never-over", base, neverExpires, "electsAgain", 18),
-    // The store updates the record regardless of its version.
-    broken("sabotage-overwrites", base, "exclusive", 8, "store", {
-      receive: { Update: (original, state, { version }) => original({ ...state, version }) },
+    violated("sabotage-never-over", "Seeded bug: a candidate never considers another's lease expired", {
+      constants: base, model: neverExpires, violates: "electsAgain", steps: 18,
     }),
-    // A candidate takes the record without waiting for the lease to expire.
-    broken("sabotage-impatient", base, "exclusive", 8, "c", {
-      receive: { Record: (original, state, message) => original(state, { ...message, leader: null }) },
+    broken("sabotage-overwrites", "The store updates the record regardless of its version", {
+      constants: base, violates: "exclusive", steps: 8,
+      target: "store", bug: { receive: { Update: (original, state, { version }) => original({ ...state, version }) } },
+    }),
+    broken("sabotage-impatient", "A candidate takes the record without waiting for the lease to expire", {
+      constants: base, violates: "exclusive", steps: 8, target: "c",
+      bug: { receive: { Record: (original, state, message) => original(state, { ...message, leader: null }) } },
     }),
   ],
 })

@@ -74,12 +74,7 @@ export const maekawaPage: ProtocolPage = {
     nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
-    "all-compete-7": { fails: "Seven nodes compete; no faults" },
-    "all-compete-3": { fails: "All three nodes compete" },
-    "two-compete-twice-3": { fails: "Two nodes make two requests each" },
-    "all-ask-two-3": { fails: "All three nodes have the same request set" },
     "plain-form-deadlocks": {
-      fails: "Votes are never reclaimed",
       story: {
         id: "circle",
         title: "Three nodes deadlock in a circular wait",
@@ -90,7 +85,6 @@ export const maekawaPage: ProtocolPage = {
       },
     },
     "published-form-deadlocks": {
-      fails: "As published: an overtaken node is not notified",
       story: {
         id: "published-form",
         title: "The published algorithm still deadlocks",
@@ -102,7 +96,6 @@ export const maekawaPage: ProtocolPage = {
       },
     },
     "leave-forgotten": {
-      fails: "A node crashes, and forgets its vote",
       story: {
         id: "forgotten",
         title: "A forgotten vote gives two lock holders",
@@ -112,7 +105,6 @@ export const maekawaPage: ProtocolPage = {
         troubles: ["Two clients hold the lock"],
       },
     },
-    "one-stops-all": { fails: "A node crashes permanently" },
   },
   next: {
     "lock/ricart-agrawala": "asks all other nodes, and never deadlocks",

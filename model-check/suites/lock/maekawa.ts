@@ -11,9 +11,10 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, fifo, names } from "../../../src/index.ts"
 import { lines, maekawa } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { acquires, somewhere } from "../progress.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { type Change, neverReleasing, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { maekawaPage } from "./maekawa.page.ts"
@@ -92,66 +93,75 @@ export const maekawaSuite: Suite = suite({
     progress: acquires,
     excluded: { crashStop: { violated: "one-stops-all" }, crashRecovery: { violated: "leave-forgotten" } },
   },
+  // dprint-ignore
   configurations: [
-    holds("all-compete-3", all, withRelinquish),
-    holds("two-compete-twice-3", { ...all, entries: [2, 2] }, modelWith({}, allProperties, { starvationFree })),
-    holds("all-ask-two-3", sharedRequestSet, withRelinquish),
-    fuzzed("all-compete-7", { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, withRelinquish, {
-      walks: 40,
-      depth: 250,
-    }, "inquiry"),
+    holds("all-compete-3", "All three nodes compete", { constants: all, model: withRelinquish }),
+    holds("two-compete-twice-3", "Two nodes make two requests each", {
+      constants: { ...all, entries: [2, 2] }, model: modelWith({}, allProperties, { starvationFree }),
+    }),
+    holds("all-ask-two-3", "All three nodes have the same request set", {
+      constants: sharedRequestSet, model: withRelinquish,
+    }),
+    fuzzed("all-compete-7", "Seven nodes compete; no faults", {
+      constants: { requestSets: "plane of 7", entries: [1, 1, 1, 1, 1, 1, 1] }, model: withRelinquish,
+      fuzz: { walks: 40, depth: 250 }, covers: ["inquiry"],
+    }),
     // A member grants its permission to the first requester, and queues all others.
-    broken(
-      "plain-form-deadlocks",
-      all,
-      "noDeadlock",
-      12,
-      "p",
-      withoutSending((tag) => tag === "Inquire" || tag === "Failed"),
-    ),
+    broken("plain-form-deadlocks", "Votes are never reclaimed", {
+      constants: all, violates: "noDeadlock", steps: 12,
+      target: "p", bug: withoutSending((tag) => tag === "Inquire" || tag === "Failed"),
+    }),
     // As published: a member sends `Failed` only to the request that it has just received.
-    broken(
-      "published-form-deadlocks",
-      sharedRequestSet,
-      "noDeadlock",
-      16,
-      "p",
-      withoutSending((tag, to, from) => tag === "Failed" && to !== from),
-    ),
-    // A holder need not release the lock.
-    broken("never-released", two, "starvationFree", 10, "p", neverReleasing),
-    violating("one-stops-all", { ...all, entries: [1] }, "noDeadlock", 4, { faults: { crashStop: 1 } }),
-    // A node crashes, and forgets which node has its permission.
-    violating("leave-forgotten", two, "exclusive", 12, { faults: { crashRecovery: 1 } }),
-    // A member asks for its permission back, but never sends `Failed`.
-    broken("sabotage-nobody-fails", all, "noDeadlock", 13, "p", withoutSending((tag) => tag === "Failed")),
-    // No node ever returns a permission.
-    broken("sabotage-stubborn", all, "noDeadlock", 15, "p", { receive: { Inquire: (_, state) => next(state) } }),
-    // A node returns a permission while it holds the lock.
-    broken("sabotage-obliging", all, "exclusive", 12, "p", {
-      receive: {
-        Inquire: (_original, state, _message, { from }) =>
-          state.locked.includes(from)
-            ? next(
-              { ...state, locked: state.locked.filter((name: string) => name !== from) },
-              send(from, { _tag: "Relinquish" }),
-            )
-            : next(state),
+    broken("published-form-deadlocks", "As published: an overtaken node is not notified", {
+      constants: sharedRequestSet, violates: "noDeadlock", steps: 16,
+      target: "p", bug: withoutSending((tag, to, from) => tag === "Failed" && to !== from),
+    }),
+    broken("never-released", "A holder need not release the lock", {
+      constants: two, violates: "starvationFree", steps: 10, target: "p", bug: neverReleasing,
+    }),
+    violating("one-stops-all", "A node crashes permanently", {
+      constants: { ...all, entries: [1] }, scenario: { faults: { crashStop: 1 } }, violates: "noDeadlock", steps: 4,
+    }),
+    violating("leave-forgotten", "A node crashes, and forgets its vote", {
+      constants: two, scenario: { faults: { crashRecovery: 1 } }, violates: "exclusive", steps: 12,
+    }),
+    broken("sabotage-nobody-fails", "A member asks for its permission back, but never sends `Failed`", {
+      constants: all, violates: "noDeadlock", steps: 13, target: "p", bug: withoutSending((tag) => tag === "Failed"),
+    }),
+    broken("sabotage-stubborn", "No node ever returns a permission", {
+      constants: all, violates: "noDeadlock", steps: 15,
+      target: "p", bug: { receive: { Inquire: (_, state) => next(state) } },
+    }),
+    broken("sabotage-obliging", "A node returns a permission while it holds the lock", {
+      constants: all, violates: "exclusive", steps: 12, target: "p",
+      bug: {
+        receive: {
+          Inquire: (_original, state, _message, { from }) =>
+            state.locked.includes(from)
+              ? next(
+                { ...state, locked: state.locked.filter((name: string) => name !== from) },
+                send(from, { _tag: "Relinquish" }),
+              )
+              : next(state),
+        },
       },
     }),
-    // A node enters with a single permission.
-    broken("sabotage-one-is-enough", two, "leaveOfAll", 3, "p", {
-      receive: { Locked: (original) => andThen(original(), (after) => next({ ...after, phase: "holding" })) },
+    broken("sabotage-one-is-enough", "A node enters with a single permission", {
+      constants: two, violates: "leaveOfAll", steps: 3, target: "p",
+      bug: {
+        receive: { Locked: (original) => andThen(original(), (after) => next({ ...after, phase: "holding" })) },
+      },
     }),
-    // A member grants its permission to every requester.
-    broken("sabotage-leave-for-all", two, "exclusive", 10, "p", {
-      receive: { Request: (original, state) => original({ ...state, lockedFor: null }) },
+    broken("sabotage-leave-for-all", "A member grants its permission to every requester", {
+      constants: two, violates: "exclusive", steps: 10,
+      target: "p", bug: { receive: { Request: (original, state) => original({ ...state, lockedFor: null }) } },
     }),
-    // A node releases the lock without notifying its request set.
-    broken("sabotage-silent-release", two, "noDeadlock", 11, "p", {
-      inputs: { release: (original) => without(original(), () => true) },
+    broken("sabotage-silent-release", "A node releases the lock without notifying its request set", {
+      constants: two, violates: "noDeadlock", steps: 11,
+      target: "p", bug: { inputs: { release: (original) => without(original(), () => true) } },
     }),
-    // A release is not announced, so another node never finishes.
-    again("sabotage-silent-release-unfinished", "sabotage-silent-release", {}, "nodesEnd", 11),
+    again("sabotage-silent-release-unfinished", "A release is not announced, so another node never finishes", {
+      repeats: "sabotage-silent-release", violates: "nodesEnd", steps: 11,
+    }),
   ],
 })

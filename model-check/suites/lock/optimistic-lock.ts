@@ -10,10 +10,11 @@ import { andThen, type AnyModel, type Faults, fifo, type Network, unordered } fr
 import { type OptimisticComparison, optimisticLock } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { afterEachStep, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock.page.ts"
@@ -99,96 +100,116 @@ export const optimisticLockSuite: Suite = suite({
       "duplication + crashRecovery": { violated: "crash-before-acknowledgement" },
     },
   },
+  // dprint-ignore
   configurations: [
     // All messages arrive. Every client gets a response, and one may starve.
-    holds("conflict-3", { ...twice, updates: [1, 2, 4] }, modelWith({}, safety, conflicting, termination)),
-    holds("loses-and-crashes-2", twice, failing),
-    covering(
-      holds(
-        "message-repeated-3",
-        { ...twice, updates: [1, -1, 4] },
-        modelWith({ network: duplicating }, safety, termination),
-      ),
-      "retry + duplication",
-    ),
-    holds("undisturbed-in-the-end-2", { ...twice, updates: [1, 1] }, competing(false)),
+    holds("conflict-3", "Three clients write concurrently", {
+      constants: { ...twice, updates: [1, 2, 4] }, model: modelWith({}, safety, conflicting, termination),
+    }),
+    holds("loses-and-crashes-2", "A message is lost, and any process crashes", { constants: twice, model: failing }),
+    holds("message-repeated-3", "Duplicated messages", {
+      constants: { ...twice, updates: [1, -1, 4] }, model: modelWith({ network: duplicating }, safety, termination),
+      covers: ["retry + duplication"],
+    }),
+    holds("undisturbed-in-the-end-2", "Contention eventually ends", {
+      constants: { ...twice, updates: [1, 1] }, model: competing(false),
+    }),
     // The store compares values and no message is duplicated, so a restored value is harmless.
-    holds(
-      "value-compared-3",
-      { updates: [1, -1, 1], maxAttempts: 3 },
-      modelWith({ compares: "value" }, safety, termination),
-    ),
-    fuzzed(
-      "loses-and-crashes-5",
-      { updates: [1, 2, 4, 8, 16], maxAttempts: 3 },
-      failing,
-      { walks: 60, depth: 80 },
-      "retry + loss + crashRecovery",
-    ),
-    violated("starves", { ...twice, updates: [1, 1] }, competing(true), "updated", 19),
-    // Clients read, compute and write, and the store compares nothing.
-    violating("lost-update", two, "noLostUpdate", 7, { compares: "nothing" }),
+    holds("value-compared-3", "Values are compared, and no write is duplicated", {
+      constants: { updates: [1, -1, 1], maxAttempts: 3 }, model: modelWith({ compares: "value" }, safety, termination),
+    }),
+    fuzzed("loses-and-crashes-5", "Five clients; lost messages, crashes and recoveries", {
+      constants: { updates: [1, 2, 4, 8, 16], maxAttempts: 3 }, model: failing, fuzz: { walks: 60, depth: 80 },
+      covers: ["retry + loss + crashRecovery"],
+    }),
+    violated("starves", "One client conflicts repeatedly", {
+      constants: { ...twice, updates: [1, 1] }, model: competing(true), violates: "updated", steps: 19,
+    }),
+    violating("lost-update", "The store compares nothing", {
+      constants: two, scenario: { compares: "nothing" }, violates: "noLostUpdate", steps: 7,
+    }),
     // A write is duplicated, and another client restores the old value in between. The store compares values, so it
     // applies the write again.
-    violating("aba", { ...two, updates: [1, -1] }, "noLostUpdate", 8, { compares: "value", network: duplicating }),
-    // A write is duplicated, and the rejection of the copy overtakes the acknowledgement of the original, so the client
-    // writes again.
-    violating("refusal-overtakes", twice, "noLostUpdate", 6, { network: unordered({ duplication: 1 }) }),
+    violating("aba", "The store compares values, and a write is duplicated", {
+      constants: { ...two, updates: [1, -1] }, scenario: { compares: "value", network: duplicating },
+      violates: "noLostUpdate", steps: 8,
+    }),
+    violating(
+      "refusal-overtakes",
+      "A write is duplicated, and the rejection of the copy overtakes the acknowledgement of the original, " +
+        "so the client writes again",
+      { constants: twice, scenario: { network: unordered({ duplication: 1 }) }, violates: "noLostUpdate", steps: 6 },
+    ),
     // A write is duplicated and its acknowledgement is lost. The client sees only the rejection of the copy, and retries.
-    violating("acknowledgement-lost", twice, "noLostUpdate", 7, { network: fifo({ loss: 1, duplication: 1 }) }),
+    violating("acknowledgement-lost", "A write is duplicated, and its acknowledgement is lost", {
+      constants: twice, scenario: { network: fifo({ loss: 1, duplication: 1 }) }, violates: "noLostUpdate", steps: 7,
+    }),
     // The same happens if the store crashes between the write and its acknowledgement.
-    violating("crash-before-acknowledgement", twice, "noLostUpdate", 7, {
-      network: duplicating,
-      faults: { crashRecovery: 1 },
+    violating("crash-before-acknowledgement", "A write is duplicated, and the store crashes before acknowledging it", {
+      constants: twice, scenario: { network: duplicating, faults: { crashRecovery: 1 } },
+      violates: "noLostUpdate", steps: 7,
     }),
-    // After a rejection, a client resends its stale result with the new version.
-    broken("sabotage-stale-retry", twice, "noLostUpdate", 9, "c", {
-      receive: {
-        Refused: (original, _, { value }) =>
-          mapCommands(original(), (commands) =>
-            commands.map((command) =>
-              command._tag === "Send"
-                ? { ...command, message: { ...command.message, value: command.message.value - value } }
-                : command
-            )),
-      },
-    }),
-    // The store writes without incrementing the version.
-    broken("sabotage-same-version", two, "noLostUpdate", 7, "store", {
-      receive: {
-        CompareAndSet: (original, { version }) => andThen(original(), (after) => next({ ...after, version })),
-      },
-    }),
-    // The store keeps its record in memory only.
-    broken("sabotage-volatile-record", two, "noLostUpdate", 5, "store", { forgets: ["value", "version"] }, {
-      faults: { crashRecovery: { total: 1, of: ["store"] } },
-    }),
-    // The store rejects valid writes.
-    broken("sabotage-refusing", two, "refusedForCause", 4, "store", {
-      receive: {
-        CompareAndSet: (_, state, { attempt }, { from }) =>
-          next(state, send(from, { _tag: "Refused", attempt, ...state })),
-      },
-    }),
-    // The store rejects all writes, so every client gives up.
-    broken("sabotage-nobody-succeeds", two, "oneSucceeds", 4, "store", {
-      receive: {
-        CompareAndSet: (_, state, { attempt }, { from }) =>
-          next({ ...state, version: state.version + 1 }, send(from, { _tag: "Refused", attempt, ...state })),
-      },
-    }),
-    // The store does not respond to a rejected write.
-    broken("sabotage-silent-refusal", two, "updatesEnd", 7, "store", {
-      receive: {
-        CompareAndSet: (original, { version }) => {
-          const reaction = original()
-          return without(reaction, () => reaction._tag === "Next" && reaction.state.version === version)
+    broken("sabotage-stale-retry", "After a rejection, a client resends its stale result with the new version", {
+      constants: twice, violates: "noLostUpdate", steps: 9, target: "c",
+      bug: {
+        receive: {
+          Refused: (original, _, { value }) =>
+            mapCommands(original(), (commands) =>
+              commands.map((command) =>
+                command._tag === "Send"
+                  ? { ...command, message: { ...command.message, value: command.message.value - value } }
+                  : command
+              )),
         },
       },
     }),
-    // A client treats every rejection as that of its latest attempt.
-    broken("sabotage-any-refusal", { ...two, maxAttempts: 3 }, "noLostUpdate", 12, "c", {
-      receive: { Refused: (original, state, message) => original(state, { ...message, attempt: state.refusals }) },
-    }, { network: duplicating }),
+    broken("sabotage-same-version", "The store writes without incrementing the version", {
+      constants: two, violates: "noLostUpdate", steps: 7, target: "store",
+      bug: {
+        receive: {
+          CompareAndSet: (original, { version }) => andThen(original(), (after) => next({ ...after, version })),
+        },
+      },
+    }),
+    broken("sabotage-volatile-record", "The store keeps its record in memory only", {
+      constants: two, scenario: { faults: { crashRecovery: { total: 1, of: ["store"] } } },
+      violates: "noLostUpdate", steps: 5, target: "store", bug: { forgets: ["value", "version"] },
+    }),
+    broken("sabotage-refusing", "The store rejects valid writes", {
+      constants: two, violates: "refusedForCause", steps: 4, target: "store",
+      bug: {
+        receive: {
+          CompareAndSet: (_, state, { attempt }, { from }) =>
+            next(state, send(from, { _tag: "Refused", attempt, ...state })),
+        },
+      },
+    }),
+    broken("sabotage-nobody-succeeds", "The store rejects all writes, so every client gives up", {
+      constants: two, violates: "oneSucceeds", steps: 4, target: "store",
+      bug: {
+        receive: {
+          CompareAndSet: (_, state, { attempt }, { from }) =>
+            next({ ...state, version: state.version + 1 }, send(from, { _tag: "Refused", attempt, ...state })),
+        },
+      },
+    }),
+    broken("sabotage-silent-refusal", "The store does not respond to a rejected write", {
+      constants: two, violates: "updatesEnd", steps: 7, target: "store",
+      bug: {
+        receive: {
+          CompareAndSet: (original, { version }) => {
+            const reaction = original()
+            return without(reaction, () => reaction._tag === "Next" && reaction.state.version === version)
+          },
+        },
+      },
+    }),
+    broken("sabotage-any-refusal", "A client treats every rejection as that of its latest attempt", {
+      constants: { ...two, maxAttempts: 3 }, scenario: { network: duplicating }, violates: "noLostUpdate", steps: 12,
+      target: "c",
+      bug: {
+        receive: { Refused: (original, state, message) => original(state, { ...message, attempt: state.refusals }) },
+      },
+    }),
   ],
 })

@@ -69,28 +69,7 @@ export const pessimisticLockPage: ProtocolPage = {
     serverEnds: "in a terminal state, the server has no lease left",
   },
   configurations: {
-    "extension-lost-1": { fails: "A message is lost while the holder extends periodically" },
-    "all-faults-5": { fails: "Five clients under every kind of fault except pauses" },
-    "asks-again-1": { fails: "Delayed messages, with one client" },
-    "slow-2": { fails: "Delayed messages" },
-    "extended-2": { fails: "Delayed messages, with lease extensions" },
-    "extended-twice-2": { fails: "Delayed messages, with lease extensions" },
-    "paused-client-2": { fails: "A client is paused; the server's invariants still hold" },
-    "loses-2": { fails: "A message is lost" },
-    "duplicates-2": { fails: "A message is duplicated" },
-    "client-crashes-2": { fails: "A client crashes and recovers" },
-    "client-crashes-extending-2": { fails: "A client crashes and recovers" },
-    "client-stops-2": { fails: "A client crashes permanently" },
-    "server-crashes-2": { fails: "The server crashes and recovers" },
-    "clocks-run-apart-2": { fails: "Clock drift" },
-    "paused-before-check-2": {
-      fails: "A client is paused before it holds the lock",
-      constraint: "no client is paused while it holds the lock",
-    },
-    "starves-2": { fails: "The other client always gets the lock first" },
-    "margin-too-small-2": { fails: "Clock drift, with a lease one tick too short" },
     "paused-2": {
-      fails: "A client is paused while it holds the lock",
       story: {
         id: "asleep",
         title: "A process pause leaves two lock holders",
@@ -102,7 +81,6 @@ export const pessimisticLockPage: ProtocolPage = {
       },
     },
     "no-margin-2": {
-      fails: "The lease is one tick too short",
       story: {
         id: "no-margin",
         title: "A lease without a margin leaves two lock holders",

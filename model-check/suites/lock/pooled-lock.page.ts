@@ -64,15 +64,7 @@ export const pooledLockPage: ProtocolPage = {
     databaseEnds: "in a terminal state, no session holds the lock",
   },
   configurations: {
-    "pinned-5": { fails: "Five clients share three sessions" },
-    "pinned-3": { fails: "Session pooling, with a session-level lock" },
-    "pinned-twice-2": { fails: "Session pooling, with a session-level lock" },
-    "transaction-3": { fails: "Transaction pooling, with a transaction-level lock" },
-    "transaction-pinned-2": { fails: "Session pooling, with a transaction-level lock" },
-    "lone-tester": { fails: "A single client, with the wrong pooling mode" },
-    "taken-twice": { fails: "A session acquires the lock twice" },
     "unlocked-in-another-session": {
-      fails: "Statement pooling, with a session-level lock",
       story: {
         id: "never-free",
         title: "An unlock in another session leaks the lock",
@@ -83,7 +75,6 @@ export const pooledLockPage: ProtocolPage = {
       },
     },
     "two-testers": {
-      fails: "Transaction pooling, with a session-level lock and two clients",
       story: {
         id: "same-session",
         title: "Two clients share a session, and the lock",
@@ -94,11 +85,6 @@ export const pooledLockPage: ProtocolPage = {
         troubles: ["Two clients hold the lock"],
       },
     },
-    "unlocked-in-another-transaction": { fails: "Transaction pooling, with a session-level lock" },
-    "others-wait-forever": { fails: "Transaction pooling, with a session-level lock and a waiting client" },
-    "given-the-owner": { fails: "One session for two clients" },
-    "ends-with-statement": { fails: "The lock ends with the statement" },
-    "ends-with-statement-for-two": { fails: "The lock ends with the statement; two clients" },
   },
   next: {
     "lock/database-lock": "what happens when the connection drops",

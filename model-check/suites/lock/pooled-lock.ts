@@ -9,10 +9,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, names, unordered } from "../../../src/index.ts"
 import { AdvisoryLock, pooledLock, Pooling, type PoolReuse } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { mapCommands, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { pooledLockPage } from "./pooled-lock.page.ts"
@@ -84,59 +85,89 @@ export const pooledLockSuite: Suite = suite({
     },
     progress: acquires,
   },
+  // dprint-ignore
   configurations: [
-    holds("pinned-3", { ...session, clients: 3, sessions: 3 }, pinned),
-    holds("pinned-twice-2", { ...session, entries: 2 }, pinned),
-    holds("transaction-3", { ...transaction, lock: "transaction", clients: 3 }, pinned),
-    holds("lone-tester", { ...transaction, clients: 1, sessions: 3, entries: 2 }, singleClient),
-    holds("taken-twice", { ...transaction, sessions: 1 }, takenTwice),
-    holds("transaction-pinned-2", { ...session, lock: "transaction", entries: 2 }, pinned),
-    fuzzed(
-      "pinned-5",
-      { ...session, clients: 5, sessions: 3, entries: 2 },
-      pinned,
-      { walks: 50, depth: 120 },
-      "lockWait + exhaustedPool",
-    ),
+    holds("pinned-3", "Session pooling, with a session-level lock", {
+      constants: { ...session, clients: 3, sessions: 3 }, model: pinned,
+    }),
+    holds("pinned-twice-2", "Session pooling, with a session-level lock", {
+      constants: { ...session, entries: 2 }, model: pinned,
+    }),
+    holds("transaction-3", "Transaction pooling, with a transaction-level lock", {
+      constants: { ...transaction, lock: "transaction", clients: 3 }, model: pinned,
+    }),
+    holds("lone-tester", "A single client, with the wrong pooling mode", {
+      constants: { ...transaction, clients: 1, sessions: 3, entries: 2 }, model: singleClient,
+    }),
+    holds("taken-twice", "A session acquires the lock twice", {
+      constants: { ...transaction, sessions: 1 }, model: takenTwice,
+    }),
+    holds("transaction-pinned-2", "Session pooling, with a transaction-level lock", {
+      constants: { ...session, lock: "transaction", entries: 2 }, model: pinned,
+    }),
+    fuzzed("pinned-5", "Five clients share three sessions", {
+      constants: { ...session, clients: 5, sessions: 3, entries: 2 }, model: pinned, fuzz: { walks: 50, depth: 120 },
+      covers: ["lockWait + exhaustedPool"],
+    }),
     // A client unlocks in a different session from the one in which it locked, so the lock is never released.
-    violating("unlocked-in-another-session", { ...session, pooling: "statement", clients: 1 }, "poolIsFree", 6, {}),
-    violating("unlocked-in-another-transaction", { ...transaction, clients: 1 }, "poolIsFree", 6, {}),
-    violating("others-wait-forever", { ...transaction, sessions: 3 }, "starvationFree", 8, {}),
+    violating("unlocked-in-another-session", "Statement pooling, with a session-level lock", {
+      constants: { ...session, pooling: "statement", clients: 1 }, scenario: {}, violates: "poolIsFree", steps: 6,
+    }),
+    violating("unlocked-in-another-transaction", "Transaction pooling, with a session-level lock", {
+      constants: { ...transaction, clients: 1 }, scenario: {}, violates: "poolIsFree", steps: 6,
+    }),
+    violating("others-wait-forever", "Transaction pooling, with a session-level lock and a waiting client", {
+      constants: { ...transaction, sessions: 3 }, scenario: {}, violates: "starvationFree", steps: 8,
+    }),
     // A client is assigned the session in which another client locked, and is granted the lock.
-    violating("given-the-owner", { ...transaction, sessions: 1 }, "exclusive", 6, {}),
+    violating("given-the-owner", "One session for two clients", {
+      constants: { ...transaction, sessions: 1 }, scenario: {}, violates: "exclusive", steps: 6,
+    }),
     // The pool of `lone-tester`, with a second client.
-    violating("two-testers", { ...transaction, sessions: 3 }, "exclusive", 6, { reuse: "last" }),
-    violating("ends-with-statement", { ...statement, clients: 1, sessions: 1 }, "heldBySession", 3, {}),
-    violating("ends-with-statement-for-two", statement, "exclusive", 6, {}),
-    // The database grants the lock to every requester.
-    broken("sabotage-given-to-all", session, "exclusive", 6, "database", {
-      receive: { Lock: (original, state) => original({ ...state, owner: null }) },
+    violating("two-testers", "Transaction pooling, with a session-level lock and two clients", {
+      constants: { ...transaction, sessions: 3 }, scenario: { reuse: "last" }, violates: "exclusive", steps: 6,
     }),
-    // One unlock frees the lock, however often it was acquired.
-    broken("sabotage-freed-by-one-unlock", { ...transaction, sessions: 1 }, "freedByAsManyUnlocks", 7, "database", {
-      receive: { Unlock: (original, state) => original({ ...state, holds: Math.min(state.holds, 1) }) },
+    violating("ends-with-statement", "The lock ends with the statement", {
+      constants: { ...statement, clients: 1, sessions: 1 }, scenario: {}, violates: "heldBySession", steps: 3,
     }),
-    // An unlock does not notify the next waiting client.
-    broken("sabotage-silent-unlock", session, "noDeadlock", 8, "database", {
-      receive: { Unlock: (original) => mapCommands(original(), ([answer]) => [answer]) },
+    violating("ends-with-statement-for-two", "The lock ends with the statement; two clients", {
+      constants: statement, scenario: {}, violates: "exclusive", steps: 6,
     }),
-    // A client that unlocks keeps its session.
-    broken("sabotage-session-left", { ...session, clients: 1, sessions: 1 }, "poolIsFree", 6, "database", {
-      receive: { Unlock: (original, { kept }) => andThen(original(), (after) => next({ ...after, kept })) },
+    broken("sabotage-given-to-all", "The database grants the lock to every requester", {
+      constants: session, violates: "exclusive", steps: 6,
+      target: "database", bug: { receive: { Lock: (original, state) => original({ ...state, owner: null }) } },
     }),
-    // A client returns its session to the pool while it holds the lock.
-    broken("sabotage-session-given-back", { ...session, clients: 1 }, "heldBySession", 3, "database", {
-      receive: {
-        Lock: (original) =>
-          andThen(original(), ({ free, kept, ...after }) => {
-            const sessions = kept.map(({ session }: { readonly session: string }) => session)
-            return next({ ...after, kept: [], free: [...free, ...sessions] })
-          }),
+    broken("sabotage-freed-by-one-unlock", "One unlock frees the lock, however often it was acquired", {
+      constants: { ...transaction, sessions: 1 }, violates: "freedByAsManyUnlocks", steps: 7, target: "database",
+      bug: { receive: { Unlock: (original, state) => original({ ...state, holds: Math.min(state.holds, 1) }) } },
+    }),
+    broken("sabotage-silent-unlock", "An unlock does not notify the next waiting client", {
+      constants: session, violates: "noDeadlock", steps: 8,
+      target: "database", bug: { receive: { Unlock: (original) => mapCommands(original(), ([answer]) => [answer]) } },
+    }),
+    broken("sabotage-session-left", "A client that unlocks keeps its session", {
+      constants: { ...session, clients: 1, sessions: 1 }, violates: "poolIsFree", steps: 6, target: "database",
+      bug: {
+        receive: { Unlock: (original, { kept }) => andThen(original(), (after) => next({ ...after, kept })) },
       },
     }),
-    // A session returns to the pool with its lock, which stays held.
-    again("sabotage-session-given-back-stays-held", "sabotage-session-given-back", {}, "databaseEnds", 6),
-    // An unlock is not announced, so a client never finishes.
-    again("sabotage-silent-unlock-unfinished", "sabotage-silent-unlock", {}, "clientsEnd", 8),
+    broken("sabotage-session-given-back", "A client returns its session to the pool while it holds the lock", {
+      constants: { ...session, clients: 1 }, violates: "heldBySession", steps: 3, target: "database",
+      bug: {
+        receive: {
+          Lock: (original) =>
+            andThen(original(), ({ free, kept, ...after }) => {
+              const sessions = kept.map(({ session }: { readonly session: string }) => session)
+              return next({ ...after, kept: [], free: [...free, ...sessions] })
+            }),
+        },
+      },
+    }),
+    again("sabotage-session-given-back-stays-held", "A session returns to the pool with its lock, which stays held", {
+      repeats: "sabotage-session-given-back", violates: "databaseEnds", steps: 6,
+    }),
+    again("sabotage-silent-unlock-unfinished", "An unlock is not announced, so a client never finishes", {
+      repeats: "sabotage-silent-unlock", violates: "clientsEnd", steps: 8,
+    }),
   ],
 })

@@ -91,19 +91,7 @@ export const queueLockPage: ProtocolPage = {
     ensembleEnds: "in a terminal state, no node or watch is left",
   },
   configurations: {
-    "client-restarts-2": { fails: "A client restarts, and a connection breaks" },
-    "all-faults-5": { fails: "Five clients under every kind of fault" },
-    "ask-twice-2": { fails: "No faults" },
-    "served-2": { fails: "No faults" },
-    "served-although-one-stops-2": { fails: "A client crashes permanently" },
-    "one-stops-3": { fails: "A client crashes permanently" },
-    "one-expires-3": { fails: "A live client's session expires, so two clients can hold the lock" },
-    "disconnected-3": { fails: "A connection breaks" },
-    "disconnected-2": { fails: "Connections break" },
-    "disconnected-and-stops-2": { fails: "A connection breaks, and a client crashes permanently" },
-    "ensemble-restarts-2": { fails: "The ensemble restarts, and a client crashes permanently" },
     "answer-lost-no-identifier": {
-      fails: "A response is lost, and the client retries",
       story: {
         id: "waits-for-itself",
         title: "A client waits forever for its own node",
@@ -114,7 +102,6 @@ export const queueLockPage: ProtocolPage = {
       },
     },
     "expired-too-early": {
-      fails: "A live client's session expires",
       story: {
         id: "session-ends",
         title: "A session expiry leaves two lock holders",

@@ -12,10 +12,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, connections, type Faults, names } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { mapCommands, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { queueLockPage } from "./queue-lock.page.ts"
@@ -108,106 +109,144 @@ export const queueLockSuite: Suite = suite({
     features: { watch: somewhere(({ watches }) => watches === true) },
     progress: acquires,
   },
+  // dprint-ignore
   configurations: [
-    holds("ask-twice-2", { ...base, entries: 2 }, queued),
-    holds("served-2", { ...base, entries: 2 }, served),
-    holds("served-although-one-stops-2", { ...base, stops: 1 }, served),
-    holds("one-stops-3", { ...base, clients: 3, stops: 1 }, queued),
-    holds("one-expires-3", { ...base, clients: 3 }, expiring),
-    holds("disconnected-3", { ...base, clients: 3, disconnects: 1 }, queued),
-    holds("disconnected-2", { ...base, disconnects: 2 }, queued),
-    holds("disconnected-and-stops-2", { ...base, disconnects: 1, stops: 1 }, queued),
-    holds("ensemble-restarts-2", { ...base, stops: 1 }, restarting),
-    holds(
-      "client-restarts-2",
-      { ...base, disconnects: 1 },
-      modelWith(clientRestarts, allProperties, { starvationFree }),
-    ),
-    fuzzed("all-faults-5", { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, allFaults, {
-      walks: 50,
-      depth: 160,
-    }, "watch + disconnects + crashStop + crashRecovery + wrongSuspicions"),
-    // A create succeeds but its response is lost, so the client creates a second node and waits for its first.
-    violating("answer-lost-no-identifier", { ...alone, identifies: false }, "noDeadlock", 11, {}),
-    // A live client's session expires, and the client holds the lock until it is notified.
-    violating("expired-too-early", base, "exclusive", 11, expires),
-    // A session never expires.
-    broken("never-expires", { ...base, stops: 1 }, "starvationFree", 13, "ensemble", {
-      timers: (_, state) => next(state),
+    holds("ask-twice-2", "No faults", { constants: { ...base, entries: 2 }, model: queued }),
+    holds("served-2", "No faults", { constants: { ...base, entries: 2 }, model: served }),
+    holds("served-although-one-stops-2", "A client crashes permanently", {
+      constants: { ...base, stops: 1 }, model: served,
     }),
-    // A holder need not release the lock.
-    broken("never-released", base, "starvationFree", 12, "c", neverReleasing),
-    // Every waiting client watches the first node, which causes a herd effect.
-    broken("sabotage-herd", { ...base, clients: 3 }, "noHerd", 14, "c", {
-      receive: {
-        Children: (original, _, { nodes: [first] }) =>
-          mapCommands(
-            original(),
-            (commands) =>
-              commands.map((command) =>
-                command._tag === "Send" && command.message._tag === "Exists"
-                  ? { ...command, message: { _tag: "Exists", number: first.number } }
-                  : command
-              ),
-          ),
+    holds("one-stops-3", "A client crashes permanently", {
+      constants: { ...base, clients: 3, stops: 1 }, model: queued,
+    }),
+    holds("one-expires-3", "A live client's session expires, so two clients can hold the lock", {
+      constants: { ...base, clients: 3 }, model: expiring,
+    }),
+    holds("disconnected-3", "A connection breaks", {
+      constants: { ...base, clients: 3, disconnects: 1 }, model: queued,
+    }),
+    holds("disconnected-2", "Connections break", { constants: { ...base, disconnects: 2 }, model: queued }),
+    holds("disconnected-and-stops-2", "A connection breaks, and a client crashes permanently", {
+      constants: { ...base, disconnects: 1, stops: 1 }, model: queued,
+    }),
+    holds("ensemble-restarts-2", "The ensemble restarts, and a client crashes permanently", {
+      constants: { ...base, stops: 1 }, model: restarting,
+    }),
+    holds("client-restarts-2", "A client restarts, and a connection breaks", {
+      constants: { ...base, disconnects: 1 }, model: modelWith(clientRestarts, allProperties, { starvationFree }),
+    }),
+    fuzzed("all-faults-5", "Five clients under every kind of fault", {
+      constants: { ...base, clients: 5, entries: 2, disconnects: 1, stops: 1 }, model: allFaults,
+      fuzz: { walks: 50, depth: 160 }, covers: ["watch + disconnects + crashStop + crashRecovery + wrongSuspicions"],
+    }),
+    // A create succeeds but its response is lost, so the client creates a second node and waits for its first.
+    violating("answer-lost-no-identifier", "A response is lost, and the client retries", {
+      constants: { ...alone, identifies: false }, scenario: {}, violates: "noDeadlock", steps: 11,
+    }),
+    // A live client's session expires, and the client holds the lock until it is notified.
+    violating("expired-too-early", "A live client's session expires", {
+      constants: base, scenario: expires, violates: "exclusive", steps: 11,
+    }),
+    broken("never-expires", "A session never expires", {
+      constants: { ...base, stops: 1 }, violates: "starvationFree", steps: 13,
+      target: "ensemble", bug: { timers: (_, state) => next(state) },
+    }),
+    broken("never-released", "A holder need not release the lock", {
+      constants: base, violates: "starvationFree", steps: 12, target: "c", bug: neverReleasing,
+    }),
+    broken("sabotage-herd", "Every waiting client watches the first node, which causes a herd effect", {
+      constants: { ...base, clients: 3 }, violates: "noHerd", steps: 14, target: "c",
+      bug: {
+        receive: {
+          Children: (original, _, { nodes: [first] }) =>
+            mapCommands(
+              original(),
+              (commands) =>
+                commands.map((command) =>
+                  command._tag === "Send" && command.message._tag === "Exists"
+                    ? { ...command, message: { _tag: "Exists", number: first.number } }
+                    : command
+                ),
+            ),
+        },
       },
     }),
-    // A client takes the lock when its predecessor is deleted, without checking for other predecessors.
-    broken("sabotage-unlooked", { ...base, clients: 3, stops: 1 }, "lowestHolds", 14, "c", {
-      receive: { NodeDeleted: (_, state) => next({ ...state, phase: "holding", watches: false }) },
+    broken(
+      "sabotage-unlooked",
+      "A client takes the lock when its predecessor is deleted, without checking for other predecessors",
+      {
+        constants: { ...base, clients: 3, stops: 1 }, violates: "lowestHolds", steps: 14, target: "c",
+        bug: { receive: { NodeDeleted: (_, state) => next({ ...state, phase: "holding", watches: false }) } },
+      },
+    ),
+    broken("sabotage-impatient", "A client takes the lock as soon as its node is created", {
+      constants: base, violates: "exclusive", steps: 10, target: "c",
+      bug: { receive: { Children: (original, state, message) => original(state, { ...message, nodes: [] }) } },
     }),
-    // A client takes the lock as soon as its node is created.
-    broken("sabotage-impatient", base, "exclusive", 10, "c", {
-      receive: { Children: (original, state, message) => original(state, { ...message, nodes: [] }) },
+    broken(
+      "sabotage-missed",
+      "A waiting client does not list the children after a disconnect, although it may have missed its turn",
+      {
+        constants: { ...base, disconnects: 1 }, violates: "noDeadlock", steps: 18, target: "c",
+        bug: {
+          closed: (original, state, { from }) => from === "ensemble" && state.watches ? next(state) : original(),
+        },
+      },
+    ),
+    broken("sabotage-released-once", "A client does not retry a release that a disconnect interrupted", {
+      constants: alone, violates: "noDeadlock", steps: 9, target: "c",
+      bug: {
+        closed: (original, state, { from }) =>
+          from === "ensemble" && state.phase === "releasing" ? next(state) : original(),
+      },
     }),
-    // A waiting client does not list the children after a disconnect, although it may have missed its turn.
-    broken("sabotage-missed", { ...base, disconnects: 1 }, "noDeadlock", 18, "c", {
-      closed: (original, state, { from }) => from === "ensemble" && state.watches ? next(state) : original(),
+    broken("sabotage-silent-expiry", "The ensemble deletes a crashed client's nodes without notifying the watchers", {
+      constants: { ...base, stops: 1 }, violates: "noDeadlock", steps: 13,
+      target: "ensemble", bug: { timers: (original) => without(original(), () => true) },
     }),
-    // A client does not retry a release that a disconnect interrupted.
-    broken("sabotage-released-once", alone, "noDeadlock", 9, "c", {
-      closed: (original, state, { from }) =>
-        from === "ensemble" && state.phase === "releasing" ? next(state) : original(),
-    }),
-    // The ensemble deletes a crashed client's nodes without notifying the watchers.
-    broken("sabotage-silent-expiry", { ...base, stops: 1 }, "noDeadlock", 13, "ensemble", {
-      timers: (original) => without(original(), () => true),
-    }),
-    // A restarted client keeps its old session alive, and with it a node that it has forgotten.
     broken(
       "sabotage-session-inherited",
-      base,
-      "noDeadlock",
-      20,
-      "c",
-      { restart: (_, state) => next(state) },
-      clientRestarts,
+      "A restarted client keeps its old session alive, and with it a node that it has forgotten",
+      {
+        constants: base, scenario: clientRestarts, violates: "noDeadlock", steps: 20,
+        target: "c", bug: { restart: (_, state) => next(state) },
+      },
     ),
-    // A client creates a second node although it finds its own.
-    broken("sabotage-two-nodes", alone, "oneNodeEach", 8, "c", {
-      receive: {
-        Children: (original, state, message) =>
-          state.number === null ? original(state, { ...message, nodes: [] }) : original(),
+    broken("sabotage-two-nodes", "A client creates a second node although it finds its own", {
+      constants: alone, violates: "oneNodeEach", steps: 8, target: "c",
+      bug: {
+        receive: {
+          Children: (original, state, message) =>
+            state.number === null ? original(state, { ...message, nodes: [] }) : original(),
+        },
       },
     }),
-    // A client keeps holding the lock when its connection breaks.
-    broken("sabotage-goes-on", alone, "suspends", 7, "c", {
-      closed: (original, state) => state.phase === "holding" ? next(state) : original(),
+    broken("sabotage-goes-on", "A client keeps holding the lock when its connection breaks", {
+      constants: alone, violates: "suspends", steps: 7,
+      target: "c", bug: { closed: (original, state) => state.phase === "holding" ? next(state) : original() },
     }),
-    // A client keeps holding the lock after learning that its session has expired.
-    broken("sabotage-deaf-to-expiry", { ...base, clients: 1 }, "certain", 7, "c", {
-      receive: { Expired: (_, state) => next(state) },
-    }, expires),
-    // The ensemble omits the newest node from a listing, like a lagging server without `sync`.
-    broken("sabotage-stale-list", alone, "oneNodeEach", 8, "ensemble", {
-      receive: {
-        GetChildren: (original, state) =>
-          andThen(original({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),
+    broken("sabotage-deaf-to-expiry", "A client keeps holding the lock after learning that its session has expired", {
+      constants: { ...base, clients: 1 }, scenario: expires, violates: "certain", steps: 7,
+      target: "c", bug: { receive: { Expired: (_, state) => next(state) } },
+    }),
+    broken(
+      "sabotage-stale-list",
+      "The ensemble omits the newest node from a listing, like a lagging server without `sync`",
+      {
+        constants: alone, violates: "oneNodeEach", steps: 8, target: "ensemble",
+        bug: {
+          receive: {
+            GetChildren: (original, state) =>
+              andThen(original({ ...state, nodes: state.nodes.slice(0, -1) }), () => next(state)),
+          },
+        },
       },
+    ),
+    again("sabotage-deaf-to-expiry-unfinished", "A client ignores the expiry of its session, and never finishes", {
+      repeats: "sabotage-deaf-to-expiry", violates: "clientsEnd", steps: 5,
     }),
-    // A client ignores the expiry of its session, and never finishes.
-    again("sabotage-deaf-to-expiry-unfinished", "sabotage-deaf-to-expiry", {}, "clientsEnd", 5),
-    // A client creates a second node, and the first one remains.
-    again("sabotage-two-nodes-remains", "sabotage-two-nodes", {}, "ensembleEnds", 13),
+    again("sabotage-two-nodes-remains", "A client creates a second node, and the first one remains", {
+      repeats: "sabotage-two-nodes", violates: "ensembleEnds", steps: 13,
+    }),
   ],
 })

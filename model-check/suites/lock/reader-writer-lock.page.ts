@@ -41,15 +41,7 @@ export const readerWriterLockPage: ProtocolPage = {
     serverEnds: "in a terminal state, the server has no lease left",
   },
   configurations: {
-    "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },
-    "two-readers": { fails: "No faults; two readers and one writer" },
-    "two-writers": { fails: "No faults; one reader and two writers" },
-    "nobody-starves": { fails: "No faults; both clients request repeatedly" },
-    "uneven-clocks": { fails: "One clock runs twice as fast" },
-    crashes: { fails: "Any process crashes and recovers" },
-    stops: { fails: "A client crashes permanently" },
     "writers-starve": {
-      fails: "Readers have priority, and request repeatedly",
       story: {
         id: "writer-starves",
         title: "Reader priority starves the writer",
@@ -60,7 +52,6 @@ export const readerWriterLockPage: ProtocolPage = {
       },
     },
     paused: {
-      fails: "A writer is paused",
       story: {
         id: "asleep",
         title: "A reader enters while a paused writer holds the lock",
@@ -71,8 +62,6 @@ export const readerWriterLockPage: ProtocolPage = {
         troubles: ["Two clients hold the lock", "A paused process acts on stale state"],
       },
     },
-    "readers-first": { fails: "Readers have priority" },
-    "lease-too-short": { fails: "The lease is one tick too short" },
   },
   next: {
     "lock/semaphore": "admits at most N clients of any kind",

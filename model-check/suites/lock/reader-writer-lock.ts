@@ -12,9 +12,10 @@ import { andThen, type AnyModel } from "../../../src/index.ts"
 import { type Admission, readerWriterLock, sharedLockServer } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { type Change, next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { readerWriterLockPage } from "./reader-writer-lock.page.ts"
@@ -93,54 +94,63 @@ export const readerWriterLockSuite: Suite = suite({
     "Courtois, Heymans and Parnas, Concurrent control with “readers” and “writers” (1971), and Gray and Cheriton, Leases (1989)",
   constants,
   pairwise,
+  // dprint-ignore
   configurations: [
-    holds("two-readers", { ...base, readers: 2 }, modelWith({}, allProperties, { mayReadTogether })),
-    holds("two-writers", { ...base, writers: 2 }, modelWith({}, allProperties)),
-    holds("uneven-clocks", base, modelWith({ clock: DRIFTING }, allProperties)),
-    holds("crashes", { ...base, requests: 2 }, crashing),
-    holds("nobody-starves", base, unboundedRequests({})),
+    holds("two-readers", "No faults; two readers and one writer", {
+      constants: { ...base, readers: 2 }, model: modelWith({}, allProperties, { mayReadTogether }),
+    }),
+    holds("two-writers", "No faults; one reader and two writers", {
+      constants: { ...base, writers: 2 }, model: modelWith({}, allProperties),
+    }),
+    holds("uneven-clocks", "One clock runs twice as fast", {
+      constants: base, model: modelWith({ clock: DRIFTING }, allProperties),
+    }),
+    holds("crashes", "Any process crashes and recovers", { constants: { ...base, requests: 2 }, model: crashing }),
+    holds("nobody-starves", "No faults; both clients request repeatedly", {
+      constants: base, model: unboundedRequests({}),
+    }),
     // The leases of crashed clients expire.
-    holds("stops", base, modelWith({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties)),
-    fuzzed(
-      "all-faults-5",
-      { readers: 3, writers: 2, requests: 2 },
-      allFaults,
-      { walks: 100, depth: 120 },
-      "queue + sharing + crashStop + crashRecovery",
-    ),
+    holds("stops", "A client crashes permanently", {
+      constants: base, model: modelWith({ faults: { crashStop: { total: 1, of: ["r1", "w1"] } } }, allProperties),
+    }),
+    fuzzed("all-faults-5", "Five clients; crashes, recoveries and drifting clocks", {
+      constants: { readers: 3, writers: 2, requests: 2 }, model: allFaults, fuzz: { walks: 100, depth: 120 },
+      covers: ["queue + sharing + crashStop + crashRecovery"],
+    }),
     // A client is paused, and still believes that it holds the lock when it resumes.
-    violating("paused", base, "noReaderWithWriter", 11, { faults: { pause: 1 } }),
-    violating("lease-too-short", twoWriters, "oneWriter", 10, { clock: DRIFTING, missing: 1 }),
-    broken("readers-first", { ...base, readers: 2 }, "notOvertaken", 6, "server", readersFirst),
-    violated("writers-starve", base, unboundedRequests(readersFirst), "starvationFree", 9),
-    broken(
-      "sabotage-writer-beside-readers",
-      base,
-      "noReaderWithWriter",
-      6,
-      "server",
-      admitting((held) => !held.includes("write")),
-    ),
-    broken(
-      "sabotage-reader-beside-writer",
-      base,
-      "noReaderWithWriter",
-      6,
-      "server",
-      admitting((held, mode) => mode === "read" || held.length === 0),
-    ),
-    broken(
-      "sabotage-writers-together",
-      twoWriters,
-      "oneWriter",
-      6,
-      "server",
-      admitting((held, mode) => mode === "read" ? !held.includes("write") : !held.includes("read")),
-    ),
-    broken("sabotage-nobody-admitted", { ...base, writers: 0 }, "noDeadlock", 2, "server", admitting(() => false)),
-    // The server admits no client, so none finishes.
-    again("sabotage-nobody-admitted-unfinished", "sabotage-nobody-admitted", {}, "clientsEnd", 2),
-    // The server admits no client, so its queue never empties.
-    again("sabotage-nobody-admitted-queued", "sabotage-nobody-admitted", {}, "serverEnds", 2),
+    violating("paused", "A writer is paused", {
+      constants: base, scenario: { faults: { pause: 1 } }, violates: "noReaderWithWriter", steps: 11,
+    }),
+    violating("lease-too-short", "The lease is one tick too short", {
+      constants: twoWriters, scenario: { clock: DRIFTING, missing: 1 }, violates: "oneWriter", steps: 10,
+    }),
+    broken("readers-first", "Readers have priority", {
+      constants: { ...base, readers: 2 }, violates: "notOvertaken", steps: 6, target: "server", bug: readersFirst,
+    }),
+    violated("writers-starve", "Readers have priority, and request repeatedly", {
+      constants: base, model: unboundedRequests(readersFirst), violates: "starvationFree", steps: 9,
+    }),
+    broken("sabotage-writer-beside-readers", "The server admits a writer while readers hold the lock", {
+      constants: base, violates: "noReaderWithWriter", steps: 6,
+      target: "server", bug: admitting((held) => !held.includes("write")),
+    }),
+    broken("sabotage-reader-beside-writer", "The server admits a reader while a writer holds the lock", {
+      constants: base, violates: "noReaderWithWriter", steps: 6,
+      target: "server", bug: admitting((held, mode) => mode === "read" || held.length === 0),
+    }),
+    broken("sabotage-writers-together", "The server admits a second writer", {
+      constants: twoWriters, violates: "oneWriter", steps: 6, target: "server",
+      bug: admitting((held, mode) => mode === "read" ? !held.includes("write") : !held.includes("read")),
+    }),
+    broken("sabotage-nobody-admitted", "The server admits no client", {
+      constants: { ...base, writers: 0 }, violates: "noDeadlock", steps: 2,
+      target: "server", bug: admitting(() => false),
+    }),
+    again("sabotage-nobody-admitted-unfinished", "The server admits no client, so none finishes", {
+      repeats: "sabotage-nobody-admitted", violates: "clientsEnd", steps: 2,
+    }),
+    again("sabotage-nobody-admitted-queued", "The server admits no client, so its queue never empties", {
+      repeats: "sabotage-nobody-admitted", violates: "serverEnds", steps: 2,
+    }),
   ],
 })

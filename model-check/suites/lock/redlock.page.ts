@@ -87,33 +87,7 @@ export const redlockPage: ProtocolPage = {
     nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
-    "restart-unnoticed-3": { fails: "A server takes a restart for its first start, and does not stay out" },
-    "stop-and-delayed-restart-5": { fails: "One of five nodes crashes permanently, and another restarts with a delay" },
-    "all-faults-5": { fails: "Five nodes; crashes, delayed restarts and drifting clocks" },
-    "paused-before-check-3": {
-      fails: "A client is paused before its clock check",
-      constraint: "no client is paused while it holds the lock",
-    },
-    "one-node-2": { fails: "Delayed messages, with one server" },
-    "one-node-on-disk-2": { fails: "The only server crashes, with the key on disk" },
-    "one-node-delayed-restart-2": { fails: "The only server crashes, and delays its restart" },
-    "one-node-client-crashes-2": { fails: "A client crashes and recovers, with one server" },
-    "one-node-paused-before-check-2": {
-      fails: "A client is paused before its clock check, with one server",
-      constraint: "no client is paused while it holds the lock",
-    },
-    "margin-too-small-3": { fails: "Clock drift, with a lease one tick too short" },
-    "alone-3": { fails: "One client makes two requests" },
-    "slow-3": { fails: "Delayed messages" },
-    "clocks-run-apart-3": { fails: "Clock drift" },
-    "client-stops-3": { fails: "A client crashes permanently" },
-    "on-disk-3": { fails: "A server crashes, with the key on disk" },
-    "delayed-restart-3": { fails: "A server crashes, and delays its restart" },
-    "one-down-3": { fails: "A server crashes permanently" },
-    "one-down-for-two-3": { fails: "A server crashes permanently, with two clients" },
-    "tried-again-at-different-times-3": { fails: "Both clients retry after different delays" },
     "paused-3": {
-      fails: "A client is paused while it holds the lock",
       story: {
         id: "asleep",
         title: "A process pause leaves two lock holders",
@@ -125,7 +99,6 @@ export const redlockPage: ProtocolPage = {
       },
     },
     "restarts-at-once-3": {
-      fails: "A server crashes, and restarts immediately",
       story: {
         id: "server-forgets",
         title: "A server restart leaves two lock holders",
@@ -136,7 +109,6 @@ export const redlockPage: ProtocolPage = {
       },
     },
     "split-for-ever-3": {
-      fails: "Both clients retry after the same delay",
       story: {
         id: "split-votes",
         title: "A split vote repeats forever",

@@ -29,10 +29,11 @@ import {
 import { minLease, redlock, type RedlockPersistence } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Row, Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, omitting, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { afterEachStep, mute, next, sabotaged, setTimer, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { redlockPage } from "./redlock.page.ts"
@@ -221,101 +222,133 @@ export const redlockSuite: Suite = suite({
       jumps: { violated: "clock-jumps-3" },
     },
   },
+  // dprint-ignore
   configurations: [
     {
-      ...pausedBeforeHolding(holds("paused-before-check-3", base, modelWith(pause, allProperties))),
+      ...pausedBeforeHolding(
+        holds("paused-before-check-3", "A client is paused before its clock check", {
+          constants: base, model: modelWith(pause, allProperties),
+          constraint: "no client is paused while it holds the lock",
+        }),
+      ),
       long: true,
     },
-    holds("one-node-2", { ...oneNode, requests: 2 }, slow),
-    holds("one-node-on-disk-2", oneNode, onDisk),
-    holds("one-node-delayed-restart-2", oneNode, delayedRestart),
+    holds("one-node-2", "Delayed messages, with one server", { constants: { ...oneNode, requests: 2 }, model: slow }),
+    holds("one-node-on-disk-2", "The only server crashes, with the key on disk", { constants: oneNode, model: onDisk }),
+    holds("one-node-delayed-restart-2", "The only server crashes, and delays its restart", {
+      constants: oneNode, model: delayedRestart,
+    }),
     // A client uses a new request number after a crash.
-    holds(
-      "one-node-client-crashes-2",
-      oneNode,
-      modelWith({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, allProperties),
-    ),
-    holds("alone-3", { ...base, clients: 1, requests: 2 }, slow),
-    fuzzed(
-      "stop-and-delayed-restart-5",
-      { nodes: 5, clients: 1, requests: 1 },
-      twoNodesFail,
-      { walks: 100, depth: 40 },
-      "delayedRestart + crashStop + crashRecovery",
-    ),
-    holds("slow-3", base, slow),
-    holds("clocks-run-apart-3", base, modelWith({ clock: RATE }, allProperties)),
-    holds("client-stops-3", base, modelWith(clientStops, allProperties)),
-    holds("on-disk-3", base, onDisk),
-    holds("delayed-restart-3", base, delayedRestart),
-    holds("one-down-3", { ...base, clients: 1, requests: 2 }, oneDown),
-    { ...holds("one-down-for-two-3", base, oneDown), long: true },
-    holds("tried-again-at-different-times-3", base, retryingAfter([1, 2])),
+    holds("one-node-client-crashes-2", "A client crashes and recovers, with one server", {
+      constants: oneNode, model: modelWith({ faults: { crashRecovery: { total: 1, of: ["c1"] } } }, allProperties),
+    }),
+    holds("alone-3", "One client makes two requests", { constants: { ...base, clients: 1, requests: 2 }, model: slow }),
+    fuzzed("stop-and-delayed-restart-5", "One of five nodes crashes permanently, and another restarts with a delay", {
+      constants: { nodes: 5, clients: 1, requests: 1 }, model: twoNodesFail, fuzz: { walks: 100, depth: 40 },
+      covers: ["delayedRestart + crashStop + crashRecovery"],
+    }),
+    holds("slow-3", "Delayed messages", { constants: base, model: slow }),
+    holds("clocks-run-apart-3", "Clock drift", { constants: base, model: modelWith({ clock: RATE }, allProperties) }),
+    holds("client-stops-3", "A client crashes permanently", {
+      constants: base, model: modelWith(clientStops, allProperties),
+    }),
+    holds("on-disk-3", "A server crashes, with the key on disk", { constants: base, model: onDisk }),
+    holds("delayed-restart-3", "A server crashes, and delays its restart", { constants: base, model: delayedRestart }),
+    holds("one-down-3", "A server crashes permanently", {
+      constants: { ...base, clients: 1, requests: 2 }, model: oneDown,
+    }),
+    holds("one-down-for-two-3", "A server crashes permanently, with two clients", {
+      constants: base, model: oneDown, long: true,
+    }),
+    holds("tried-again-at-different-times-3", "Both clients retry after different delays", {
+      constants: base, model: retryingAfter([1, 2]),
+    }),
     pausedBeforeHolding(
-      holds("one-node-paused-before-check-2", oneNode, modelWith(pause, allProperties)),
+      holds("one-node-paused-before-check-2", "A client is paused before its clock check, with one server", {
+        constants: oneNode, model: modelWith(pause, allProperties),
+        constraint: "no client is paused while it holds the lock",
+      }),
     ),
-    fuzzed(
-      "all-faults-5",
-      { nodes: 5, clients: 2, requests: 2 },
-      allFaults,
-      { walks: 80, depth: 120 },
-      "crashStop + crashRecovery",
-    ),
-    // A node crashes, loses its key, and serves again immediately.
-    violating("restarts-at-once-3", base, "exclusive", 14, nodeCrashes("memory")),
+    fuzzed("all-faults-5", "Five nodes; crashes, delayed restarts and drifting clocks", {
+      constants: { nodes: 5, clients: 2, requests: 2 }, model: allFaults, fuzz: { walks: 80, depth: 120 },
+      covers: ["crashStop + crashRecovery"],
+    }),
+    violating("restarts-at-once-3", "A server crashes, and restarts immediately", {
+      constants: base, scenario: nodeCrashes("memory"), violates: "exclusive", steps: 14,
+    }),
     // A node takes a restart in a new folder for its first start, and so does not stay out. The runtime prevents that.
-    violating("restart-unnoticed-3", base, "exclusive", 14, {
-      persistence: "delayedRestart",
-      faults: { replacement: { total: 1, of: ["n2"] } },
+    violating("restart-unnoticed-3", "A server takes a restart for its first start, and does not stay out", {
+      constants: base, scenario: { persistence: "delayedRestart", faults: { replacement: { total: 1, of: ["n2"] } } },
+      violates: "exclusive", steps: 14,
     }),
-    // A client is paused after its clock check, while it holds the lock.
-    violating("paused-3", base, "exclusive", 15, pause),
-    // A node's clock jumps forward, and its key expires early. The lease is long enough only for clocks that never
-    // jump.
-    violating("clock-jumps-3", base, "exclusive", 14, {
-      clock: { horizon: 2, jumps: { total: 1, by: [2] } },
-      missing: 2,
+    violating("paused-3", "A client is paused while it holds the lock", {
+      constants: base, scenario: pause, violates: "exclusive", steps: 15,
     }),
-    violating("margin-too-small-3", base, "exclusive", 13, { clock: RATE, missing: 1 }),
-    // The quorum is one node of three.
-    violating("disjoint-quorums-3", base, "exclusive", 8, { quorum: 1 }),
-    violated("split-for-ever-3", base, retryingAfter([1, 1]), "somebodyHolds", 28),
-    // A node deletes a key regardless of its value, so a client without a quorum removes the holder's key.
-    broken("sabotage-deletes-anothers", { ...oneNode, clients: 3 }, "exclusive", 10, "n", {
-      receive: { Del: (original, state, { request }, { from }) => original({ ...state, owner: from, request }) },
+    violating("clock-jumps-3", "A node's clock jumps forward, and its key expires early", {
+      // The lease is long enough only for clocks that never jump.
+      constants: base, scenario: { clock: { horizon: 2, jumps: { total: 1, by: [2] } }, missing: 2 },
+      violates: "exclusive", steps: 14,
     }),
-    // A node overwrites an existing key.
-    broken("sabotage-sets-anothers", base, "exclusive", 10, "n", {
-      receive: { Set: (original, state) => original({ ...state, owner: null }) },
+    violating("margin-too-small-3", "Clock drift, with a lease one tick too short", {
+      constants: base, scenario: { clock: RATE, missing: 1 }, violates: "exclusive", steps: 13,
     }),
-    // A node sets a key without an expiry.
-    broken("sabotage-no-expiry", oneNode, "becomesFree", 6, "n", {
-      receive: { Set: (original) => without(original(), ({ _tag }) => _tag === "SetTimer") },
-    }, clientStops),
-    // A client accepts the responses without checking its clock.
-    pausedBeforeHolding(broken("sabotage-no-check", oneNode, "exclusive", 11, "c", {
-      receive: { Ok: (original, state, message, { from }) => original(state, message, { from }) },
-    }, pause)),
-    // A client whose attempt fails leaves its keys to expire.
-    broken("sabotage-keeps-keys", base, "failuresGiveBack", 9, "c", {
-      receive: {
-        Nil: (original) => {
-          const reaction = original()
-          const hasFailed = reaction._tag === "Next" && reaction.state.phase === "idle"
-          return without(reaction, ({ _tag }) => hasFailed && _tag === "Send")
+    violating("disjoint-quorums-3", "The quorum is one node of three", {
+      constants: base, scenario: { quorum: 1 }, violates: "exclusive", steps: 8,
+    }),
+    violated("split-for-ever-3", "Both clients retry after the same delay", {
+      constants: base, model: retryingAfter([1, 1]), violates: "somebodyHolds", steps: 28,
+    }),
+    broken(
+      "sabotage-deletes-anothers",
+      "A node deletes a key regardless of its value, so a client without a quorum removes the holder's key",
+      {
+        constants: { ...oneNode, clients: 3 }, violates: "exclusive", steps: 10, target: "n",
+        bug: {
+          receive: { Del: (original, state, { request }, { from }) => original({ ...state, owner: from, request }) },
+        },
+      },
+    ),
+    broken("sabotage-sets-anothers", "A node overwrites an existing key", {
+      constants: base, violates: "exclusive", steps: 10,
+      target: "n", bug: { receive: { Set: (original, state) => original({ ...state, owner: null }) } },
+    }),
+    broken("sabotage-no-expiry", "A node sets a key without an expiry", {
+      constants: oneNode, scenario: clientStops, violates: "becomesFree", steps: 6,
+      target: "n", bug: { receive: { Set: (original) => without(original(), ({ _tag }) => _tag === "SetTimer") } },
+    }),
+    pausedBeforeHolding(
+      broken("sabotage-no-check", "A client accepts the responses without checking its clock", {
+        constants: oneNode, scenario: pause, violates: "exclusive", steps: 11, target: "c",
+        bug: { receive: { Ok: (original, state, message, { from }) => original(state, message, { from }) } },
+      }),
+    ),
+    broken("sabotage-keeps-keys", "A client whose attempt fails leaves its keys to expire", {
+      constants: base, violates: "failuresGiveBack", steps: 9, target: "c",
+      bug: {
+        receive: {
+          Nil: (original) => {
+            const reaction = original()
+            const hasFailed = reaction._tag === "Next" && reaction.state.phase === "idle"
+            return without(reaction, ({ _tag }) => hasFailed && _tag === "Send")
+          },
         },
       },
     }),
-    // Keys do not expire, so that of a crashed client remains.
-    again("sabotage-no-expiry-remains", "sabotage-no-expiry", {}, "nodesEnd", 6),
-    // A client ignores rejections and its timeout.
-    broken("sabotage-waits-for-ever", oneNode, "noDeadlock", 12, "c", {
-      receive: { Nil: () => ignore },
-      timers: (original, state) => state.phase === "holding" ? original() : next(state),
+    again("sabotage-no-expiry-remains", "Keys do not expire, so that of a crashed client remains", {
+      repeats: "sabotage-no-expiry", violates: "nodesEnd", steps: 6,
     }),
-    // A client ignores rejections and its timeout, and never finishes.
-    again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 12),
-    // A node handles requests, but does not respond.
-    broken("sabotage-mute-node", oneNode, "answersAreDue", 2, "n", mute),
+    broken("sabotage-waits-for-ever", "A client ignores rejections and its timeout", {
+      constants: oneNode, violates: "noDeadlock", steps: 12, target: "c",
+      bug: {
+        receive: { Nil: () => ignore },
+        timers: (original, state) => state.phase === "holding" ? original() : next(state),
+      },
+    }),
+    again("sabotage-waits-for-ever-unfinished", "A client ignores rejections and its timeout, and never finishes", {
+      repeats: "sabotage-waits-for-ever", violates: "clientsEnd", steps: 12,
+    }),
+    broken("sabotage-mute-node", "A node handles requests, but does not respond", {
+      constants: oneNode, violates: "answersAreDue", steps: 2, target: "n", bug: mute,
+    }),
   ],
 })

@@ -61,15 +61,7 @@ export const replicatedLockPage: ProtocolPage = {
     nobodyWaits: "in a terminal state, no live client waits",
   },
   configurations: {
-    "primary-replaced-2": { fails: "A blank server replaces the primary" },
-    "all-faults-5": { fails: "Five clients under crashes and wrong suspicions" },
-    "all-faults-replaced-5": { fails: "Five clients under every kind of fault, with a blank primary" },
-    "fails-over-2": { fails: "The primary crashes permanently" },
-    "wrongly-suspected-2": { fails: "The primary is slow, and wrongly suspected" },
-    "restarts-2": { fails: "The primary and the clients crash and recover" },
-    "replica-restarts-2": { fails: "The replica restarts after it has taken over from a slow primary" },
     "lost-in-failover-2": {
-      fails: "Asynchronous replication, and the primary crashes",
       story: {
         id: "lost-in-failover",
         title: "A failover leaves two lock holders",
@@ -80,7 +72,6 @@ export const replicatedLockPage: ProtocolPage = {
       },
     },
     "only-slow-2": {
-      fails: "Asynchronous replication, and the primary is slow",
       story: {
         id: "only-slow",
         title: "A false suspicion leaves two lock holders",

@@ -17,10 +17,11 @@ import {
 } from "../../../src/index.ts"
 import { replicatedLock, type ReplicatedLockAnswers } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires } from "../progress.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { replicatedLockPage } from "./replicated-lock.page.ts"
@@ -107,71 +108,104 @@ export const replicatedLockSuite: Suite = suite({
     features: { failover: (s) => s.state.replica.serves },
     progress: acquires,
   },
+  // dprint-ignore
   configurations: [
     // The primary grants the lock only after the replica knows the owner.
-    holds("fails-over-2", { ...base, requests: 2 }, modelWith({}, allProperties)),
-    holds("wrongly-suspected-2", { ...base, requests: 2 }, suspected),
-    holds("restarts-2", base, restarting),
-    holds("replica-restarts-2", base, modelWith(replicaRestarts, mutualExclusion, replicatedLockWaits)),
-    holds("primary-replaced-2", base, modelWith(replaced, mutualExclusion, replicatedLockWaits)),
-    fuzzed(
-      "all-faults-5",
-      { clients: 5, requests: 2 },
-      allFaults(),
-      { walks: 150, depth: 100 },
-      "failover + crashStop + crashRecovery + wrongSuspicions",
-    ),
-    fuzzed(
-      "all-faults-replaced-5",
-      { clients: 5, requests: 2 },
-      allFaults(replaced.faults),
-      { walks: 150, depth: 100, scheduler: "uniform" },
-      "replacement + failover",
-      "replacement + wrongSuspicions",
-      "replacement + crashStop",
-      "replacement + crashRecovery",
-    ),
-    // The primary responds immediately, and crashes before replicating the grant.
-    violating("lost-in-failover-2", base, "exclusive", 9, { answers: "atOnce" }),
-    // The primary responds immediately, and is wrongly suspected.
-    violating("only-slow-2", base, "exclusive", 8, {
-      answers: "atOnce",
-      detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 },
-      faults: {},
+    holds("fails-over-2", "The primary crashes permanently", {
+      constants: { ...base, requests: 2 }, model: modelWith({}, allProperties),
     }),
-    // The replica takes over from a slow primary, restarts, and acknowledges that primary's grant.
-    broken("sabotage-copies-after-restart", base, "exclusive", 12, "replica", {
-      restart: (_, state) => next(state),
-    }, replicaRestarts),
-    // The replica accepts replication messages after it has taken over.
-    broken("sabotage-late-copy", base, "exclusive", 12, "replica", {
-      receive: {
-        Copy: (original, state) =>
-          andThen(
-            original({ ...state, owner: null, serves: false }),
-            (after) => next({ ...after, serves: state.serves }),
-          ),
+    holds("wrongly-suspected-2", "The primary is slow, and wrongly suspected", {
+      constants: { ...base, requests: 2 }, model: suspected,
+    }),
+    holds("restarts-2", "The primary and the clients crash and recover", { constants: base, model: restarting }),
+    holds("replica-restarts-2", "The replica restarts after it has taken over from a slow primary", {
+      constants: base, model: modelWith(replicaRestarts, mutualExclusion, replicatedLockWaits),
+    }),
+    holds("primary-replaced-2", "A blank server replaces the primary", {
+      constants: base, model: modelWith(replaced, mutualExclusion, replicatedLockWaits),
+    }),
+    fuzzed("all-faults-5", "Five clients under crashes and wrong suspicions", {
+      constants: { clients: 5, requests: 2 }, model: allFaults(), fuzz: { walks: 150, depth: 100 },
+      covers: ["failover + crashStop + crashRecovery + wrongSuspicions"],
+    }),
+    fuzzed("all-faults-replaced-5", "Five clients under every kind of fault, with a blank primary", {
+      constants: { clients: 5, requests: 2 }, model: allFaults(replaced.faults),
+      fuzz: { walks: 150, depth: 100, scheduler: "uniform" },
+      covers: [
+        "replacement + failover",
+        "replacement + wrongSuspicions",
+        "replacement + crashStop",
+        "replacement + crashRecovery",
+      ],
+    }),
+    // The primary responds immediately, and crashes before replicating the grant.
+    violating("lost-in-failover-2", "Asynchronous replication, and the primary crashes", {
+      constants: base, scenario: { answers: "atOnce" }, violates: "exclusive", steps: 9,
+    }),
+    // The primary responds immediately, and is wrongly suspected.
+    violating("only-slow-2", "Asynchronous replication, and the primary is slow", {
+      constants: base, violates: "exclusive", steps: 8,
+      scenario: { answers: "atOnce", detector: { kind: "eventuallyPerfect", wrongSuspicions: 2 }, faults: {} },
+    }),
+    broken(
+      "sabotage-copies-after-restart",
+      "The replica takes over from a slow primary, restarts, and acknowledges that primary's grant",
+      {
+        constants: base, scenario: replicaRestarts, violates: "exclusive", steps: 12,
+        target: "replica", bug: { restart: (_, state) => next(state) },
+      },
+    ),
+    broken("sabotage-late-copy", "The replica accepts replication messages after it has taken over", {
+      constants: base, violates: "exclusive", steps: 12, target: "replica",
+      bug: {
+        receive: {
+          Copy: (original, state) =>
+            andThen(
+              original({ ...state, owner: null, serves: false }),
+              (after) => next({ ...after, serves: state.serves }),
+            ),
+        },
       },
     }),
-    // The replica stores a second grant from a primary that has forgotten the first.
-    broken("sabotage-copies-second-grant", base, "exclusive", 12, "replica", {
-      receive: { Copy: (original, state) => original({ ...state, owner: null }) },
-    }, replaced),
-    // A client that has failed over still accepts the primary's rejection, and so misses the replica's grant.
-    broken("sabotage-listens-to-both", base, "serversEnd", 14, "c", {
-      receive: { Refused: (_, state) => state.phase === "waiting" ? next({ ...state, phase: "idle" }) : ignore },
+    broken(
+      "sabotage-copies-second-grant",
+      "The replica stores a second grant from a primary that has forgotten the first",
+      {
+        constants: base, scenario: replaced, violates: "exclusive", steps: 12,
+        target: "replica", bug: { receive: { Copy: (original, state) => original({ ...state, owner: null }) } },
+      },
+    ),
+    broken(
+      "sabotage-listens-to-both",
+      "A client that has failed over still accepts the primary's rejection, and so misses the replica's grant",
+      {
+        constants: base, violates: "serversEnd", steps: 14, target: "c",
+        bug: {
+          receive: { Refused: (_, state) => state.phase === "waiting" ? next({ ...state, phase: "idle" }) : ignore },
+        },
+      },
+    ),
+    broken(
+      "sabotage-released-once",
+      "The primary crashes with a client's release, and the client does not repeat it to the replica",
+      {
+        constants: base, violates: "serversEnd", steps: 13, target: "c",
+        bug: { timers: { primary: (original, state) => without(original(), () => state.phase === "idle") } },
+      },
+    ),
+    broken("sabotage-waits-for-ever", "A waiting client does not repeat its request to the replica after a failover", {
+      constants: base, violates: "noDeadlock", steps: 6,
+      target: "c", bug: { timers: { primary: (original) => without(original(), () => true) } },
     }),
-    // The primary crashes with a client's release, and the client does not repeat it to the replica.
-    broken("sabotage-released-once", base, "serversEnd", 13, "c", {
-      timers: { primary: (original, state) => without(original(), () => state.phase === "idle") },
-    }),
-    // A waiting client does not repeat its request to the replica after a failover.
-    broken("sabotage-waits-for-ever", base, "noDeadlock", 6, "c", {
-      timers: { primary: (original) => without(original(), () => true) },
-    }),
-    // A client does not repeat its request after the failover, and never finishes.
-    again("sabotage-waits-for-ever-unfinished", "sabotage-waits-for-ever", {}, "clientsEnd", 6),
-    // A client does not repeat its request after the failover, and keeps waiting.
-    again("sabotage-waits-for-ever-waiting", "sabotage-waits-for-ever", {}, "nobodyWaits", 6),
+    again(
+      "sabotage-waits-for-ever-unfinished",
+      "A client does not repeat its request after the failover, and never finishes",
+      { repeats: "sabotage-waits-for-ever", violates: "clientsEnd", steps: 6 },
+    ),
+    again(
+      "sabotage-waits-for-ever-waiting",
+      "A client does not repeat its request after the failover, and keeps waiting",
+      { repeats: "sabotage-waits-for-ever", violates: "nobodyWaits", steps: 6 },
+    ),
   ],
 })

@@ -63,12 +63,7 @@ export const ricartAgrawalaPage: ProtocolPage = {
     nodesEnd: "in a terminal state, no live node holds a lock",
   },
   configurations: {
-    "enter-twice-5": { fails: "Five nodes enter twice; no faults" },
-    "enter-twice-2": { fails: "No faults" },
-    "enter-once-3": { fails: "No faults" },
-    "one-stops-3": { fails: "A node crashes permanently; others may block, but exclusion holds" },
     "one-stops-all": {
-      fails: "A node crashes permanently",
       story: {
         id: "one-stops-all",
         title: "One crash blocks every other node",
@@ -80,7 +75,6 @@ export const ricartAgrawalaPage: ProtocolPage = {
       },
     },
     "reply-repeated": {
-      fails: "A reply is duplicated",
       story: {
         id: "reply-repeated",
         title: "A duplicated reply leaves two lock holders",

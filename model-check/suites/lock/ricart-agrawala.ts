@@ -10,10 +10,11 @@ import { endsIn } from "../../../spec/quiescence.ts"
 import { andThen, type Faults, names, type Network, unordered } from "../../../src/index.ts"
 import { ricartAgrawala } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { acquires, somewhere } from "../progress.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { type HandlerOverride, neverReleasing, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { ricartAgrawalaPage } from "./ricart-agrawala.page.ts"
@@ -68,58 +69,75 @@ export const ricartAgrawalaSuite: Suite = suite({
       crashRecovery: { violated: "crash-forgets" },
     },
   },
+  // dprint-ignore
   configurations: [
-    holds("enter-twice-2", { ...base, entries: 2 }, nothingFails),
-    holds("enter-once-3", { ...base, nodes: 3 }, nothingFails),
+    holds("enter-twice-2", "No faults", { constants: { ...base, entries: 2 }, model: nothingFails }),
+    holds("enter-once-3", "No faults", { constants: { ...base, nodes: 3 }, model: nothingFails }),
     // Safety holds, but a node that needs the crashed node's reply never enters.
-    covering(
-      holds(
-        "one-stops-3",
-        { ...base, nodes: 3 },
-        modelWith({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
-      ),
-      "deferral + crashStop",
-    ),
-    fuzzed("enter-twice-5", { nodes: 5, entries: 2 }, nothingFails, { walks: 25, depth: 250 }, "deferral"),
-    violating("one-stops-all", base, "noDeadlock", 2, { faults: { crashStop: 1 } }),
-    // A node waits forever for the lost message.
-    violating("message-lost", base, "noDeadlock", 4, { network: unordered({ loss: 1 }) }),
+    holds("one-stops-3", "A node crashes permanently; others may block, but exclusion holds", {
+      constants: { ...base, nodes: 3 }, model: modelWith({ faults: { crashStop: 1 } }, mutualExclusion, requestOrder),
+      covers: ["deferral + crashStop"],
+    }),
+    fuzzed("enter-twice-5", "Five nodes enter twice; no faults", {
+      constants: { nodes: 5, entries: 2 }, model: nothingFails, fuzz: { walks: 25, depth: 250 }, covers: ["deferral"],
+    }),
+    violating("one-stops-all", "A node crashes permanently", {
+      constants: base, scenario: { faults: { crashStop: 1 } }, violates: "noDeadlock", steps: 2,
+    }),
+    violating("message-lost", "A node waits forever for the lost message", {
+      constants: base, scenario: { network: unordered({ loss: 1 }) }, violates: "noDeadlock", steps: 4,
+    }),
     // A reply is duplicated, and the copy is counted for a later request.
-    violating("reply-repeated", { ...base, entries: 2 }, "exclusive", 9, { network: unordered({ duplication: 1 }) }),
-    // A holder need not release the lock.
-    broken("never-released", base, "starvationFree", 5, "p", neverReleasing),
-    // A node crashes, and forgets the replies that it has deferred.
-    violating("crash-forgets", base, "noDeadlock", 5, { faults: { crashRecovery: 1 } }),
-    // Ties between equal request numbers are not broken, so both nodes yield.
-    broken("sabotage-no-tie-break", base, "exclusive", 6, "p", {
-      receive: {
-        Request: (original, state, message) =>
-          message.number === state.number ? original(state, { ...message, number: 0 }) : original(),
+    violating("reply-repeated", "A reply is duplicated", {
+      constants: { ...base, entries: 2 }, scenario: { network: unordered({ duplication: 1 }) },
+      violates: "exclusive", steps: 9,
+    }),
+    broken("never-released", "A holder need not release the lock", {
+      constants: base, violates: "starvationFree", steps: 5, target: "p", bug: neverReleasing,
+    }),
+    violating("crash-forgets", "A node crashes, and forgets the replies that it has deferred", {
+      constants: base, scenario: { faults: { crashRecovery: 1 } }, violates: "noDeadlock", steps: 5,
+    }),
+    broken("sabotage-no-tie-break", "Ties between equal request numbers are not broken, so both nodes yield", {
+      constants: base, violates: "exclusive", steps: 6, target: "p",
+      bug: {
+        receive: {
+          Request: (original, state, message) =>
+            message.number === state.number ? original(state, { ...message, number: 0 }) : original(),
+        },
       },
     }),
-    // Ties are not broken, and both nodes defer.
-    broken("sabotage-both-defer", base, "noDeadlock", 4, "p", {
-      receive: {
-        Request: (original, state, message) =>
-          message.number === state.number ? original(state, { ...message, number: state.number + 1 }) : original(),
+    broken("sabotage-both-defer", "Ties are not broken, and both nodes defer", {
+      constants: base, violates: "noDeadlock", steps: 4, target: "p",
+      bug: {
+        receive: {
+          Request: (original, state, message) =>
+            message.number === state.number ? original(state, { ...message, number: state.number + 1 }) : original(),
+        },
       },
     }),
-    // A node enters after the first reply.
-    broken("sabotage-one-reply-enough", { ...base, nodes: 3 }, "exclusive", 6, "p", {
-      receive: { Reply: (original, state, _, { from }) => original({ ...state, awaited: [from] }) },
+    broken("sabotage-one-reply-enough", "A node enters after the first reply", {
+      constants: { ...base, nodes: 3 }, violates: "exclusive", steps: 6, target: "p",
+      bug: { receive: { Reply: (original, state, _, { from }) => original({ ...state, awaited: [from] }) } },
     }),
-    broken("sabotage-numbers-forgotten", base, "inOrder", 4, "p", { receive: { Request: highestForgotten } }),
-    // A node ignores the numbers that it receives, and later requests with a lower one.
-    broken("sabotage-request-forgotten", base, "heard", 2, "p", { receive: { Request: highestForgotten } }),
-    // A node does not count the requests that it sends, as in the paper's program.
-    broken("sabotage-sent-not-counted", { ...base, entries: 2 }, "increasing", 5, "p", {
-      inputs: { acquire: highestForgotten },
+    broken("sabotage-numbers-forgotten", "A node forgets the highest request number that it has seen", {
+      constants: base, violates: "inOrder", steps: 4, target: "p", bug: { receive: { Request: highestForgotten } },
     }),
-    // A node sends no deferred replies when it leaves.
-    broken("sabotage-silent-release", base, "noDeadlock", 6, "p", {
-      inputs: { release: (original) => without(original(), () => true) },
+    broken(
+      "sabotage-request-forgotten",
+      "A node ignores the numbers that it receives, and later requests with a lower one",
+      { constants: base, violates: "heard", steps: 2, target: "p", bug: { receive: { Request: highestForgotten } } },
+    ),
+    broken("sabotage-sent-not-counted", "A node does not count the requests that it sends, as in the paper's program", {
+      constants: { ...base, entries: 2 }, violates: "increasing", steps: 5,
+      target: "p", bug: { inputs: { acquire: highestForgotten } },
     }),
-    // Two nodes defer each other, and neither finishes.
-    again("sabotage-both-defer-unfinished", "sabotage-both-defer", {}, "nodesEnd", 4),
+    broken("sabotage-silent-release", "A node sends no deferred replies when it leaves", {
+      constants: base, violates: "noDeadlock", steps: 6,
+      target: "p", bug: { inputs: { release: (original) => without(original(), () => true) } },
+    }),
+    again("sabotage-both-defer-unfinished", "Two nodes defer each other, and neither finishes", {
+      repeats: "sabotage-both-defer", violates: "nodesEnd", steps: 4,
+    }),
   ],
 })

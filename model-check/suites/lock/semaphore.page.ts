@@ -29,17 +29,7 @@ export const semaphorePage: ProtocolPage = {
   words: { ...sharedLockStyle.words, start: "All permits are free." },
   claims: { ...sharedLockStyle.claims, atMost: "there are no more holders than permits" },
   configurations: {
-    "one-of-three": { fails: "Three clients queue for one permit" },
-    "all-faults-5": { fails: "Five clients; crashes, recoveries and drifting clocks" },
-    "two-of-three": { fails: "No faults; two permits and three clients" },
-    "ask-twice-2": { fails: "No faults; one permit and two clients" },
-    "nobody-starves-2": { fails: "No faults; both clients request repeatedly" },
-    "uneven-clocks-2": { fails: "One clock runs twice as fast" },
-    "crashes-2": { fails: "Any process crashes and recovers" },
-    "sabotage-grant-not-repeated": { fails: "The server does not resend its grants after a restart" },
-    "stops-2": { fails: "A client crashes permanently" },
     paused: {
-      fails: "A client is paused while it has a permit",
       story: {
         id: "asleep",
         title: "A paused client's permit is reassigned",
@@ -51,7 +41,6 @@ export const semaphorePage: ProtocolPage = {
       },
     },
     "lease-too-short": {
-      fails: "The lease is one tick too short",
       story: {
         id: "too-short",
         title: "A short lease gives one permit to two clients",

@@ -21,9 +21,10 @@ import {
 } from "../../../src/index.ts"
 import { semaphore, type sharedLockServer } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { type Change, mute, next, withBug, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { semaphorePage } from "./semaphore.page.ts"
@@ -132,112 +133,119 @@ export const semaphoreSuite: Suite = suite({
   source: "Dijkstra, Cooperating sequential processes (1965), and Gray and Cheriton, Leases (1989)",
   constants,
   pairwise,
+  // dprint-ignore
   configurations: [
-    holds("two-of-three", { ...base, permits: 2, clients: 3 }, leased),
-    holds("one-of-three", { ...base, clients: 3 }, leased),
-    holds("uneven-clocks-2", base, modelWith({ clock: DRIFTING }, allProperties)),
-    holds("ask-twice-2", { ...base, requests: 2 }, leased),
-    holds("crashes-2", { ...base, requests: 2 }, crashing),
-    holds("nobody-starves-2", base, unboundedRequests()),
-    // The permits of crashed clients are returned.
-    holds("stops-2", base, modelWith({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties)),
-    holds("lost-message-1", { ...base, clients: 1, requests: 2 }, modelWith({ loss: 1 }, safety, despiteLoss)),
-    holds("lost-message-2", { ...base, requests: 2 }, modelWith({ loss: 1 }, safety, sharedLockWaits)),
-    holds("grants-lost-2", { ...base, requests: 3 }, grantsLost()),
-    fuzzed(
-      "all-faults-5",
-      { permits: 2, clients: 5, requests: 2 },
-      allFaults,
-      { walks: 50, depth: 120 },
-      "queue + sharing + duplication + crashStop + crashRecovery",
-    ),
-    fuzzed(
-      "loss-and-crashes-5",
-      { permits: 2, clients: 5, requests: 3 },
-      modelWith({ ...faulty, loss: 2 }, safety, sharedLockWaits),
-      { walks: 50, depth: 120 },
-      "queue + sharing + loss + duplication + crashStop + crashRecovery",
-    ),
-    // A client is paused, and still believes that it has a permit when it resumes.
-    violating("paused", base, "atMost", 11, { faults: { pause: { total: 1, of: ["c1"] } } }),
-    violating("lease-too-short", base, "atMost", 10, { clock: DRIFTING, missing: 1 }),
-    // The server grants a permit to every requester.
-    broken("sabotage-given-to-all", base, "atMost", 6, "server", {
-      receive: { Acquire: (original, state) => original({ ...state, held: [] }) },
+    holds("two-of-three", "No faults; two permits and three clients", {
+      constants: { ...base, permits: 2, clients: 3 }, model: leased,
     }),
-    // A client ignores the end of its term.
-    broken("sabotage-endless", base, "atMost", 11, "c", { timers: { term: (_, state) => next(state) } }),
-    // A client does not persist its last request number.
-    broken(
-      "sabotage-request-forgotten",
-      { ...base, requests: 2 },
-      "atMost",
-      13,
-      "c",
-      { forgets: ["request"] },
-      recovers("c1"),
-    ),
-    // The server does not persist its grants.
-    broken(
-      "sabotage-grants-forgotten",
-      base,
-      "atMost",
-      8,
-      "server",
-      { forgets: ["held", "queue"] },
-      recovers("server"),
-    ),
+    holds("one-of-three", "Three clients queue for one permit", { constants: { ...base, clients: 3 }, model: leased }),
+    holds("uneven-clocks-2", "One clock runs twice as fast", {
+      constants: base, model: modelWith({ clock: DRIFTING }, allProperties),
+    }),
+    holds("ask-twice-2", "No faults; one permit and two clients", {
+      constants: { ...base, requests: 2 }, model: leased,
+    }),
+    holds("crashes-2", "Any process crashes and recovers", { constants: { ...base, requests: 2 }, model: crashing }),
+    holds("nobody-starves-2", "No faults; both clients request repeatedly", {
+      constants: base, model: unboundedRequests(),
+    }),
+    // The permits of crashed clients are returned.
+    holds("stops-2", "A client crashes permanently", {
+      constants: base, model: modelWith({ faults: { crashStop: { total: 1, of: ["c1", "c2"] } } }, allProperties),
+    }),
+    holds("lost-message-1", "One client; a message is lost", {
+      constants: { ...base, clients: 1, requests: 2 }, model: modelWith({ loss: 1 }, safety, despiteLoss),
+    }),
+    holds("lost-message-2", "A message is lost", {
+      constants: { ...base, requests: 2 }, model: modelWith({ loss: 1 }, safety, sharedLockWaits),
+    }),
+    holds("grants-lost-2", "Every grant is lost, and the clients retry", {
+      constants: { ...base, requests: 3 }, model: grantsLost(),
+    }),
+    fuzzed("all-faults-5", "Five clients; crashes, recoveries and drifting clocks", {
+      constants: { permits: 2, clients: 5, requests: 2 }, model: allFaults, fuzz: { walks: 50, depth: 120 },
+      covers: ["queue + sharing + duplication + crashStop + crashRecovery"],
+    }),
+    fuzzed("loss-and-crashes-5", "Five clients; lost and duplicated messages, and crashes", {
+      constants: { permits: 2, clients: 5, requests: 3 },
+      model: modelWith({ ...faulty, loss: 2 }, safety, sharedLockWaits), fuzz: { walks: 50, depth: 120 },
+      covers: ["queue + sharing + loss + duplication + crashStop + crashRecovery"],
+    }),
+    // A client is paused, and still believes that it has a permit when it resumes.
+    violating("paused", "A client is paused while it has a permit", {
+      constants: base, scenario: { faults: { pause: { total: 1, of: ["c1"] } } }, violates: "atMost", steps: 11,
+    }),
+    violating("lease-too-short", "The lease is one tick too short", {
+      constants: base, scenario: { clock: DRIFTING, missing: 1 }, violates: "atMost", steps: 10,
+    }),
+    broken("sabotage-given-to-all", "The server grants a permit to every requester", {
+      constants: base, violates: "atMost", steps: 6,
+      target: "server", bug: { receive: { Acquire: (original, state) => original({ ...state, held: [] }) } },
+    }),
+    broken("sabotage-endless", "A client ignores the end of its term", {
+      constants: base, violates: "atMost", steps: 11, target: "c", bug: { timers: { term: (_, state) => next(state) } },
+    }),
+    broken("sabotage-request-forgotten", "A client does not persist its last request number", {
+      constants: { ...base, requests: 2 }, scenario: recovers("c1"), violates: "atMost", steps: 13,
+      target: "c", bug: { forgets: ["request"] },
+    }),
+    broken("sabotage-grants-forgotten", "The server does not persist its grants", {
+      constants: base, scenario: recovers("server"), violates: "atMost", steps: 8,
+      target: "server", bug: { forgets: ["held", "queue"] },
+    }),
     // The server persists a grant, crashes before sending it, and does not resend it after the restart.
-    broken("sabotage-grant-not-repeated", base, "noDeadlock", 12, "server", {
-      restart: (original) => without(original(), ({ _tag }) => _tag === "Send"),
-    }, recovers("server")),
-    // A waiting client cannot repeat its request.
-    broken("sabotage-asks-once", { ...base, clients: 1, requests: 2 }, "asksAgain", 2, "c", {
-      inputs: { acquire: (original, { phase }) => phase === "waiting" ? ignore : original() },
-    }, { loss: 1 }),
-    // Each repeated request renews its lease, although others wait.
-    violated(
-      "sabotage-renewed-forever",
-      { ...base, requests: 3 },
-      grantsLost({
+    broken("sabotage-grant-not-repeated", "The server does not resend its grants after a restart", {
+      constants: base, scenario: recovers("server"), violates: "noDeadlock", steps: 12,
+      target: "server", bug: { restart: (original) => without(original(), ({ _tag }) => _tag === "Send") },
+    }),
+    broken("sabotage-asks-once", "A waiting client cannot repeat its request", {
+      constants: { ...base, clients: 1, requests: 2 }, scenario: { loss: 1 }, violates: "asksAgain", steps: 2,
+      target: "c", bug: { inputs: { acquire: (original, { phase }) => phase === "waiting" ? ignore : original() } },
+    }),
+    violated("sabotage-renewed-forever", "Each repeated request renews its lease, although others wait", {
+      constants: { ...base, requests: 3 }, violates: "renewedOnce", steps: 8,
+      model: grantsLost({
         receive: {
           Acquire: (original, state: ServerState) =>
             original({ ...state, held: state.held.map(Struct.omit(["isRenewed"])) }),
         },
       }),
-      "renewedOnce",
-      8,
-    ),
-    // The server never expires a lease.
-    broken("sabotage-endless-lease", base, "noDeadlock", 9, "server", {
-      timers: (_, state) => next(state),
-    }, { faults: { crashStop: { total: 1, of: ["c1"] } } }),
-    // The server treats a request from before a client's crash as a newer one.
-    broken("sabotage-stale-request", { ...base, requests: 2 }, "atMost", 10, "server", {
-      receive: {
-        Acquire: (original, state: ServerState, { request }, { from }) =>
-          original({ ...state, held: state.held.filter((one) => one.client !== from || one.request <= request) }),
-      },
-    }, recovers("c1")),
-    // A duplicated request ends the lease of its first copy.
-    broken("sabotage-duplicate-ends-lease", base, "atMost", 7, "server", everyRequestIsNew, { duplication: 1 }),
-    // The server serves the queue in LIFO order.
-    broken("sabotage-last-first", { ...base, clients: 3 }, "notOvertaken", 9, "server", {
-      receive: { Release: (original, state) => original({ ...state, queue: state.queue.toReversed() }) },
     }),
-    // The server ignores the holders of its two permits.
-    again("sabotage-given-to-all-3", "sabotage-given-to-all", { permits: 2, clients: 3 }, "atMost", 9),
-    // The lease of a crashed client never ends, so its permit stays held.
-    again("sabotage-endless-lease-stays-held", "sabotage-endless-lease", {}, "serverEnds", 9),
-    // The lease of a crashed client never ends, so the other client never finishes.
-    again("sabotage-endless-lease-unfinished", "sabotage-endless-lease", {}, "clientsEnd", 9),
-    // A release empties the queue.
-    violated(
-      "sabotage-queue-dropped",
-      base,
-      unboundedRequests({ receive: { Release: (original, state) => original({ ...state, queue: [] }) } }),
-      "starvationFree",
-      7,
+    broken("sabotage-endless-lease", "The server never expires a lease", {
+      constants: base, scenario: { faults: { crashStop: { total: 1, of: ["c1"] } } }, violates: "noDeadlock", steps: 9,
+      target: "server", bug: { timers: (_, state) => next(state) },
+    }),
+    broken("sabotage-stale-request", "The server treats a request from before a client's crash as a newer one", {
+      constants: { ...base, requests: 2 }, scenario: recovers("c1"), violates: "atMost", steps: 10, target: "server",
+      bug: {
+        receive: {
+          Acquire: (original, state: ServerState, { request }, { from }) =>
+            original({ ...state, held: state.held.filter((one) => one.client !== from || one.request <= request) }),
+        },
+      },
+    }),
+    broken("sabotage-duplicate-ends-lease", "A duplicated request ends the lease of its first copy", {
+      constants: base, scenario: { duplication: 1 }, violates: "atMost", steps: 7,
+      target: "server", bug: everyRequestIsNew,
+    }),
+    broken("sabotage-last-first", "The server serves the queue in LIFO order", {
+      constants: { ...base, clients: 3 }, violates: "notOvertaken", steps: 9, target: "server",
+      bug: { receive: { Release: (original, state) => original({ ...state, queue: state.queue.toReversed() }) } },
+    }),
+    again("sabotage-given-to-all-3", "The server ignores the holders of its two permits", {
+      repeats: "sabotage-given-to-all", constants: { permits: 2, clients: 3 }, violates: "atMost", steps: 9,
+    }),
+    again("sabotage-endless-lease-stays-held", "The lease of a crashed client never ends, so its permit stays held", {
+      repeats: "sabotage-endless-lease", violates: "serverEnds", steps: 9,
+    }),
+    again(
+      "sabotage-endless-lease-unfinished",
+      "The lease of a crashed client never ends, so the other client never finishes",
+      { repeats: "sabotage-endless-lease", violates: "clientsEnd", steps: 9 },
     ),
+    violated("sabotage-queue-dropped", "A release empties the queue", {
+      constants: base, violates: "starvationFree", steps: 7,
+      model: unboundedRequests({ receive: { Release: (original, state) => original({ ...state, queue: [] }) } }),
+    }),
   ],
 })

@@ -74,21 +74,7 @@ export const abdRegisterPage: ProtocolPage = {
     answered: "every operation eventually completes",
   },
   configurations: {
-    "one-writer": { fails: "Messages are delayed and reordered" },
-    duplicated: { fails: "Messages are duplicated without limit" },
-    "reads-again": { fails: "A client reads twice" },
-    "writes-again": { fails: "A client writes twice" },
-    "two-readers": { fails: "Two clients read" },
-    "two-readers-3": { fails: "Two clients read from three replicas" },
-    "two-writers": { fails: "Two clients write" },
-    "minority-stops": { fails: "One of three replicas stops permanently" },
-    "replica-crashes": { fails: "A replica crashes and restarts" },
-    "writer-crashes": { fails: "A client crashes during a write" },
-    "reader-crashes": { fails: "A client crashes during a read" },
-    "reads-from-one": { fails: "The read quorum is one replica, and the write quorum is all" },
-    "writes-to-one": { fails: "The write quorum is one replica, and the read quorum is all" },
     "sabotage-no-write-back": {
-      fails: "A read skips the write-back phase",
       story: {
         id: "new-then-old",
         title: "Without write-back, a new value precedes an old one",
@@ -99,7 +85,6 @@ export const abdRegisterPage: ProtocolPage = {
       },
     },
     "sabotage-one-answer": {
-      fails: "Quorums consist of a single replica",
       story: {
         id: "one-answer",
         title: "Disjoint quorums give a stale read",
@@ -110,7 +95,6 @@ export const abdRegisterPage: ProtocolPage = {
       },
     },
     "sabotage-version-not-asked": {
-      fails: "Two writers skip the query phase",
       story: {
         id: "later-write-lost",
         title: "The later of two writes is lost",
@@ -122,7 +106,6 @@ export const abdRegisterPage: ProtocolPage = {
       },
     },
     "majority-stops": {
-      fails: "Two of three replicas stop permanently",
       story: {
         id: "majority-stops",
         title: "Without a majority, writes block",
@@ -131,15 +114,6 @@ export const abdRegisterPage: ProtocolPage = {
         helps: "Restart one of the replicas. Its value is on disk.",
         troubles: ["Deadlock or blocking"],
       },
-    },
-    "sabotage-version-forgotten": { fails: "A replica loses its value in a crash" },
-    "sabotage-late-answer-counts": { fails: "Responses to an earlier operation count towards the quorum" },
-    "sabotage-older-version-taken": { fails: "A replica overwrites a newer version with an older one" },
-    "sabotage-older-version-taken-3": { fails: "One of three replicas overwrites a newer version with an older one" },
-    "sabotage-number-forgotten": { fails: "A writer loses its last version number in a crash" },
-    "sabotage-operation-forgotten": { fails: "A client loses its operation counter in a crash" },
-    "all-faults-5": {
-      fails: "Five replicas and two writers: a stop, restarts of a replica and a client, and duplicates",
     },
   },
   next: {

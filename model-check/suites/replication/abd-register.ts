@@ -21,9 +21,10 @@ import { abdClient, abdRegister } from "../../../src/replication/index.ts"
 import { untyped } from "../../../src/system/process/machine.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { type Change, mute } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { abdRegisterPage } from "./abd-register.page.ts"
@@ -161,92 +162,128 @@ export const abdRegisterSuite: Suite = suite({
     },
     progress: completes,
   },
+  // dprint-ignore
   configurations: [
-    holds("one-writer", base, modelWith({}, safe, answered)),
+    holds("one-writer", "Messages are delayed and reordered", {
+      constants: base, model: modelWith({}, safe, answered),
+    }),
     // A message may be delivered any number of times, or never.
-    holds("duplicated", base, modelWith({ network: unordered({ duplication: "unbounded" }) }, safe)),
-    holds("reads-again", { ...base, reads: 2 }, modelWith(inOrder, safe, answered)),
-    holds("writes-again", { ...base, writes: 2 }, modelWith(inOrder, safe)),
-    holds("two-readers", { ...two, readers: 2 }, modelWith({}, safe, answered)),
-    holds("two-writers", { ...two, writers: 2 }, modelWith({}, safe, answered)),
-    { ...holds("two-readers-3", { ...base, readers: 2 }, modelWith(inOrder, safe)), long: true },
+    holds("duplicated", "Messages are duplicated without limit", {
+      constants: base, model: modelWith({ network: unordered({ duplication: "unbounded" }) }, safe),
+    }),
+    holds("reads-again", "A client reads twice", {
+      constants: { ...base, reads: 2 }, model: modelWith(inOrder, safe, answered),
+    }),
+    holds("writes-again", "A client writes twice", {
+      constants: { ...base, writes: 2 }, model: modelWith(inOrder, safe),
+    }),
+    holds("two-readers", "Two clients read", {
+      constants: { ...two, readers: 2 }, model: modelWith({}, safe, answered),
+    }),
+    holds("two-writers", "Two clients write", {
+      constants: { ...two, writers: 2 }, model: modelWith({}, safe, answered),
+    }),
+    holds("two-readers-3", "Two clients read from three replicas", {
+      constants: { ...base, readers: 2 }, model: modelWith(inOrder, safe), long: true,
+    }),
     // One of three replicas stops, and every operation still completes.
-    holds("minority-stops", { ...base, stops: 1 }, modelWith({}, safe, answered)),
+    holds("minority-stops", "One of three replicas stops permanently", {
+      constants: { ...base, stops: 1 }, model: modelWith({}, safe, answered),
+    }),
     fuzzed(
       "all-faults-5",
-      { ...base, replicas: 5, writers: 2, reads: 2 },
-      modelWith(
-        { network: unordered({ duplication: 2 }), faults: everyCrash(names("r", 5), names("c", 3)) },
-        safe,
-        answered,
-      ),
-      { walks: 35, depth: 300 },
-      ...everyPair(
-        "reads",
-        "serverRestart",
-        "clientRestart",
-        "severalWriters",
-        "duplication",
-        "crashStop",
-        "crashRecovery",
-      ),
+      "Five replicas and two writers: a stop, restarts of a replica and a client, and duplicates",
+      {
+        constants: { ...base, replicas: 5, writers: 2, reads: 2 }, fuzz: { walks: 35, depth: 300 },
+        model: modelWith(
+          { network: unordered({ duplication: 2 }), faults: everyCrash(names("r", 5), names("c", 3)) },
+          safe,
+          answered,
+        ),
+        covers: everyPair(
+          "reads",
+          "serverRestart",
+          "clientRestart",
+          "severalWriters",
+          "duplication",
+          "crashStop",
+          "crashRecovery",
+        ),
+      },
     ),
     // Two of three replicas stop. Safety holds, but operations block.
-    violating("majority-stops", { ...base, readers: 0, stops: 2 }, "answered", 5, {}),
-    // A replica crashes, and recovers its durable state.
-    holds("replica-crashes", { ...base, crashes: 1 }, modelWith({}, safe, answered)),
-    // A client crashes, and starts a new operation after recovery.
-    holds("writer-crashes", writerCrashes, modelWith({}, safe, answered)),
-    holds("reader-crashes", readerCrashes, modelWith({}, safe, answered)),
-    // A write needs one replica, and a read all of them.
-    holds("writes-to-one", two, modelWith({ quorums: writeToOne }, safe, answered)),
-    // A read asks one replica, and a write needs all of them.
-    holds("reads-from-one", two, modelWith({ quorums: readFromOne }, safe, answered)),
-    // One response counts as a quorum in both phases.
-    violating("sabotage-one-answer", base, "linearizable", 8, {
-      quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),
+    violating("majority-stops", "Two of three replicas stop permanently", {
+      constants: { ...base, readers: 0, stops: 2 }, scenario: {}, violates: "answered", steps: 5,
+    }),
+    holds("replica-crashes", "A replica crashes and restarts", {
+      constants: { ...base, crashes: 1 }, model: modelWith({}, safe, answered),
+    }),
+    holds("writer-crashes", "A client crashes during a write", {
+      constants: writerCrashes, model: modelWith({}, safe, answered),
+    }),
+    holds("reader-crashes", "A client crashes during a read", {
+      constants: readerCrashes, model: modelWith({}, safe, answered),
+    }),
+    holds("writes-to-one", "The write quorum is one replica, and the read quorum is all", {
+      constants: two, model: modelWith({ quorums: writeToOne }, safe, answered),
+    }),
+    holds("reads-from-one", "The read quorum is one replica, and the write quorum is all", {
+      constants: two, model: modelWith({ quorums: readFromOne }, safe, answered),
+    }),
+    violating("sabotage-one-answer", "Quorums consist of a single replica", {
+      constants: base, violates: "linearizable", steps: 8,
+      scenario: {
+        quorums: (members) => quorumSystem({ members, phase1: members.map((member) => [member]), mayBeDisjoint: true }),
+      },
     }),
     // A read skips the write-back of a value that only one replica may have, so the next read can find an older
     // version.
-    broken("sabotage-no-write-back", { ...base, reads: 2 }, "linearizable", 12, "c2", {
-      receive: {
-        Queried: (original) => {
-          const reaction = original()
-          if (reaction._tag !== "Next" || reaction.state.phase._tag !== "Storing") return reaction
-          return next({ ...reaction.state, phase: { _tag: "Idle" } }, reply(reaction.state.phase.answer))
+    broken("sabotage-no-write-back", "A read skips the write-back phase", {
+      constants: { ...base, reads: 2 }, violates: "linearizable", steps: 12, target: "c2",
+      bug: {
+        receive: {
+          Queried: (original) => {
+            const reaction = original()
+            if (reaction._tag !== "Next" || reaction.state.phase._tag !== "Storing") return reaction
+            return next({ ...reaction.state, phase: { _tag: "Idle" } }, reply(reaction.state.phase.answer))
+          },
         },
       },
     }),
-    // A replica loses its stored version in a crash.
-    broken("sabotage-version-forgotten", { ...base, crashes: 1 }, "linearizable", 16, "r", { forgets: ["version"] }),
-    // Two writers do not ask for the latest version.
-    broken("sabotage-version-not-asked", { ...two, writers: 2 }, "linearizable", 19, "c", asSoleWriter),
-    // Responses to an earlier operation count towards the quorum.
-    broken("sabotage-late-answer-counts", { ...base, writes: 2 }, "linearizable", 19, "c", {
-      receive: (original, state, message) => original(state, { ...message, operation: state.operations }),
-    }, inOrder),
-    // A replica overwrites a newer version with an older one. With two replicas both must do so, which takes one more
-    // step than with three.
-    broken("sabotage-older-version-taken", { ...two, readers: 2 }, "linearizable", 21, "r", acceptsOlderVersion),
-    {
-      ...broken(
-        "sabotage-older-version-taken-3",
-        { ...base, readers: 2 },
-        "linearizable",
-        20,
-        "r",
-        acceptsOlderVersion,
-        inOrder,
-      ),
-      long: true,
-    },
+    broken("sabotage-version-forgotten", "A replica loses its value in a crash", {
+      constants: { ...base, crashes: 1 }, violates: "linearizable", steps: 16,
+      target: "r", bug: { forgets: ["version"] },
+    }),
+    broken("sabotage-version-not-asked", "Two writers skip the query phase", {
+      constants: { ...two, writers: 2 }, violates: "linearizable", steps: 19, target: "c", bug: asSoleWriter,
+    }),
+    broken("sabotage-late-answer-counts", "Responses to an earlier operation count towards the quorum", {
+      constants: { ...base, writes: 2 }, scenario: inOrder, violates: "linearizable", steps: 19, target: "c",
+      bug: { receive: (original, state, message) => original(state, { ...message, operation: state.operations }) },
+    }),
+    broken("sabotage-older-version-taken", "A replica overwrites a newer version with an older one", {
+      // With two replicas both must do so, which takes one more step than with three.
+      constants: { ...two, readers: 2 }, violates: "linearizable", steps: 21, target: "r", bug: acceptsOlderVersion,
+    }),
+    broken("sabotage-older-version-taken-3", "One of three replicas overwrites a newer version with an older one", {
+      constants: { ...base, readers: 2 }, scenario: inOrder, violates: "linearizable", steps: 20, long: true,
+      target: "r", bug: acceptsOlderVersion,
+    }),
     // A writer loses its last version number in a crash, and reuses it for another value.
-    broken("sabotage-number-forgotten", writerCrashes, "oneValue", 6, "c1", { forgets: ["written"] }),
+    broken("sabotage-number-forgotten", "A writer loses its last version number in a crash", {
+      constants: writerCrashes, violates: "oneValue", steps: 6, target: "c1", bug: { forgets: ["written"] },
+    }),
     // A client loses its operation counter in a crash, and attributes late responses to its next operation.
-    broken("sabotage-operation-forgotten", readerCrashes, "linearizable", 17, "c2", { forgets: ["operations"] }),
-    // Replicas handle requests, but do not respond.
-    broken("sabotage-mute-replicas", { ...base, readers: 0 }, "answered", 4, "r", mute),
-    // A replica overwrites a newer version with an older one, so its version decreases.
-    again("sabotage-older-version-taken-decreases", "sabotage-older-version-taken", {}, "forward", 8),
+    broken("sabotage-operation-forgotten", "A client loses its operation counter in a crash", {
+      constants: readerCrashes, violates: "linearizable", steps: 17, target: "c2", bug: { forgets: ["operations"] },
+    }),
+    broken("sabotage-mute-replicas", "Replicas handle requests, but do not respond", {
+      constants: { ...base, readers: 0 }, violates: "answered", steps: 4, target: "r", bug: mute,
+    }),
+    again(
+      "sabotage-older-version-taken-decreases",
+      "A replica overwrites a newer version with an older one, so its version decreases",
+      { repeats: "sabotage-older-version-taken", violates: "forward", steps: 8 },
+    ),
   ],
 })

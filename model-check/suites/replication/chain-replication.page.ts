@@ -4,15 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import {
-  isSent,
-  nameOf,
-  SERVICE_CONFIGURATIONS,
-  SERVICE_STATE,
-  serviceNarration,
-  serviceStyle,
-  valueOf,
-} from "../service-narration.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../service-narration.ts"
 
 /** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
@@ -74,24 +66,7 @@ export const chainReplicationPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    ...SERVICE_CONFIGURATIONS,
-    "in-any-order": { fails: "Messages are reordered" },
-    "reads-anywhere": { fails: "Clients read from all three servers" },
-    stops: { fails: "A server stops permanently" },
-    "reads-anywhere-stops": { fails: "Clients read from both servers, and one stops" },
-    restarts: { fails: "A server restarts without its state" },
-    joins: { fails: "A server joins the chain" },
-    "joins-and-stops-4": { fails: "A fourth server joins, any server stops, and messages are reordered" },
-    "joins-and-two-stop-4": { fails: "A fourth server joins, any two servers stop, and messages are reordered" },
-    "idle-and-restarts": { fails: "Two restarts, without requests" },
-    "idle-and-slow": { fails: "Two wrong suspicions, without requests" },
-    "restarts-3": { fails: "One of three servers restarts without its state" },
-    "restarts-read": { fails: "A server restarts while a client reads" },
-    "only-slow-writes": { fails: "A wrong suspicion, without reads" },
-    "only-slow-ordered-reads": { fails: "A wrong suspicion, and reads travel down the chain" },
-    "only-slow-in-any-order": { fails: "A wrong suspicion, and messages are reordered" },
     "only-slow": {
-      fails: "A slow server is wrongly suspected",
       story: {
         id: "only-slow",
         title: "A wrongly suspected server serves a stale read",
@@ -103,7 +78,6 @@ export const chainReplicationPage: ProtocolPage = {
       },
     },
     "sabotage-head-answers": {
-      fails: "The head acknowledges updates instead of the tail",
       story: {
         id: "head-answers",
         title: "An acknowledged write is not visible at the tail",
@@ -114,7 +88,6 @@ export const chainReplicationPage: ProtocolPage = {
       },
     },
     "sabotage-dirty-read": {
-      fails: "A server returns a value that has not reached the tail",
       story: {
         id: "new-then-old",
         title: "A dirty read is followed by an older value",
@@ -125,7 +98,6 @@ export const chainReplicationPage: ProtocolPage = {
       },
     },
     "sabotage-nothing-sent-again": {
-      fails: "Updates are not resent after a middle server fails",
       story: {
         id: "lost-in-the-middle",
         title: "A middle server fails and a client waits forever",
@@ -134,32 +106,6 @@ export const chainReplicationPage: ProtocolPage = {
         rule: "Keep each forwarded update until the tail acknowledges it, and resend it to a new successor.",
         troubles: ["Deadlock or blocking"],
       },
-    },
-    "sabotage-gap-taken": { fails: "A server applies an update out of order" },
-    "sabotage-serves-without-history": { fails: "A new tail serves reads before it has the state" },
-    "sabotage-history-without-sent": { fails: "The state sent to a new tail omits the updates in flight" },
-    "sabotage-not-fenced": { fails: "A server accepts an update from an earlier view" },
-    "sabotage-asks-once": { fails: "A client does not retry in the new view" },
-    "client-restarts": { fails: "A client restarts and sends another request" },
-    "head-fails-after-join": { fails: "The head stops or restarts just after a new tail has received the state" },
-    "joiner-restarts": { fails: "A server restarts while it joins" },
-    "middle-joiner-restarts": { fails: "Three servers join, and the first of them restarts" },
-    "middle-stops-during-join": { fails: "The middle server stops while the head queries a joining tail" },
-    "all-crashes-5": {
-      fails: "Five servers with local reads: two joins, a stop, restarts of a server and a client, and session expiry",
-    },
-    "all-faults-5": {
-      fails:
-        "Five servers with reads down the chain: a join, a stop, restarts, a wrong suspicion, reordering and session expiry",
-    },
-    "sabotage-same-incarnation": {
-      fails: "A restarted server accepts the state meant for its previous incarnation, which has been removed",
-    },
-    "sabotage-history-acknowledged": {
-      fails: "A restarted server accepts that state in the middle of the chain, and its successors miss an update",
-    },
-    "sabotage-missed-view-deferred": {
-      fails: "A joining server defers a query from an earlier view, and its state is queued behind it",
     },
   },
   next: {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { nameOf, narrateInvocation, SERVICE_CONFIGURATIONS } from "../service-narration.ts"
+import { nameOf, narrateInvocation } from "../service-narration.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
@@ -115,42 +115,7 @@ export const failoverPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    ...SERVICE_CONFIGURATIONS,
-    stops: { fails: "A server stops permanently" },
-    restarts: { fails: "A server restarts without its state" },
-    "only-slow": { fails: "A slow server is wrongly suspected" },
-    "two-replicas-stop": { fails: "One of three servers stops" },
-    "two-replicas-slow": { fails: "One of three servers is wrongly suspected" },
-    "two-of-three-stop": { fails: "Two of three servers stop" },
-    "moved-twice": { fails: "Two switchovers" },
-    "moved-and-stops": { fails: "A switchover, and a server stops" },
-    "moved-and-slow": { fails: "A switchover, and a wrong suspicion" },
-    "moved-to-joining": { fails: "A switchover while a server joins" },
-    "idle-moved-and-restarts": { fails: "A switchover and a restart, without requests" },
-    "idle-moved-and-slow": { fails: "A switchover to a server that has just joined, and a wrong suspicion" },
-    heartbeats: { fails: "A server stops, and heartbeats detect it" },
-    "heartbeats-full": { fails: "A server stops, and acknowledged heartbeats detect it" },
-    "deaf-replica": { fails: "A server can send, but never receives" },
-    "deaf-primary": { fails: "The primary of three servers can send, but never receives" },
-    "deaf-replica-of-two": { fails: "The only replica can send, but never receives" },
-    "deaf-primary-of-two": { fails: "The primary of two servers can send, but never receives" },
-    "deaf-joiner": { fails: "A joining server can send, but never receives" },
-    "sabotage-deaf-replica-promoted": { fails: "The only replica cannot receive, and removes the primary" },
-    "sabotage-deaf-joiner-stays": { fails: "A joining server that cannot receive keeps sending heartbeats" },
-    "link-down": { fails: "Two servers can reach the manager, but not each other" },
-    "link-down-one-way": { fails: "The replica's messages never reach the primary" },
-    "sabotage-rejoins-immediately": { fails: "An excluded server rejoins while its link is still down" },
-    "sabotage-stale-heartbeat-counted": {
-      fails: "An excluded server rejoins on a heartbeat from before its exclusion",
-    },
-    "joiner-unreachable": { fails: "The primary's messages never reach a joining server" },
-    "sabotage-any-heartbeat-counted": { fails: "A joining server takes a replica's heartbeats for the primary's" },
-    "heartbeats-rejoin": { fails: "A server restarts, with heartbeats" },
-    "manager-restarts": { fails: "A wrong suspicion, and the manager restarts and loses messages" },
-    "sabotage-view-not-repeated": { fails: "A restarted manager does not repeat a lost view" },
-    "heartbeats-too-rare": { kind: "flawed", fails: "The heartbeat timeout is one tick too short" },
     "moved-behind-its-back": {
-      fails: "A switchover with asynchronous replication, without notifying the old primary",
       story: {
         id: "manual-failover",
         title: "A manual failover loses a write",
@@ -162,10 +127,7 @@ export const failoverPage: ProtocolPage = {
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "handed-over": { fails: "Asynchronous replication, but the old primary hands over" },
-    "moved-after-copy": { fails: "No handover, but replication is synchronous" },
     "stale-primary-wins": {
-      fails: "A deposed primary asks to be promoted, and the manager does not compare views",
       story: {
         id: "stale-primary",
         title: "The old primary is re-elected with stale state",
@@ -177,9 +139,7 @@ export const failoverPage: ProtocolPage = {
         troubles: ["Acknowledged writes are lost", "A paused process acts on stale state"],
       },
     },
-    "stale-primary-refused": { fails: "A deposed primary asks to be promoted, and the manager compares views" },
     "isolated-primary-answers": {
-      fails: "An isolated primary continues without its replica",
       story: {
         id: "isolated-primary",
         title: "An isolated primary acknowledges a write",
@@ -190,9 +150,7 @@ export const failoverPage: ProtocolPage = {
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "isolated-primary-waits": { fails: "An isolated primary waits for the manager" },
     "moved-to-empty": {
-      fails: "A switchover to a server that has no state yet",
       story: {
         id: "emptied",
         title: "A switchover to an empty server erases everything",
@@ -203,9 +161,7 @@ export const failoverPage: ProtocolPage = {
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "moved-when-complete": { fails: "A switchover during a join, restricted to servers that have the state" },
     "never-elected": {
-      fails: "The primary stops before its replica knows the latest view",
       story: {
         id: "never-elected",
         title: "The only replica is never promoted",
@@ -216,24 +172,6 @@ export const failoverPage: ProtocolPage = {
         helps: `Valkey has notified the replica since this report: ${report("valkey-io/valkey", 2169)}.`,
         troubles: ["Deadlock or blocking"],
       },
-    },
-    "elected-when-told": {
-      fails: "The primary stops during a join, and the manager's rejection names the current view",
-    },
-    "not-fenced": { kind: "seeded", fails: "A replica confirms requests from a deposed primary" },
-    "client-restarts": { fails: "A client restarts and sends another request" },
-    "sabotage-deaf-primary-stays": { fails: "A primary that cannot receive keeps sending heartbeats" },
-    "primary-restarts-after-join": {
-      fails: "The primary restarts unnoticed just after a new replica has received the state",
-    },
-    "successor-is-dead": { fails: "The primary restarts, and the replica that is next in line stops" },
-    "sabotage-replicas-not-told": { fails: "Only the new primary is notified of a view, and it is dead" },
-    "all-faults-5": {
-      fails:
-        "Five servers: a join, a switchover, a stop, restarts of a server and a client, a wrong suspicion and session expiry",
-    },
-    "heartbeats-all-crashes": {
-      fails: "Four servers with heartbeats: a join, a switchover, a stop, restarts and session expiry",
     },
   },
   next: {

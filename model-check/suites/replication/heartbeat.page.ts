@@ -52,11 +52,7 @@ export const heartbeatPage: ProtocolPage = {
     accurate: "no running server is suspected",
   },
   configurations: {
-    stops: { fails: "One of two servers stops permanently" },
-    drifting: { fails: "One clock runs up to twice as fast as another" },
-    restarts: { fails: "A server crashes and restarts" },
     paused: {
-      fails: "A server pauses",
       story: {
         id: "asleep",
         title: "A paused server is wrongly suspected",
@@ -72,7 +68,6 @@ export const heartbeatPage: ProtocolPage = {
       },
     },
     "too-short": {
-      fails: "The timeout is one tick too short",
       story: {
         id: "too-short",
         title: "A heartbeat arrives just after the timeout",
@@ -82,18 +77,6 @@ export const heartbeatPage: ProtocolPage = {
         troubles: ["A live server is suspected"],
       },
     },
-    "too-short-drifting": {
-      kind: "flawed",
-      fails: "The timeout is one tick too short, and the monitor's clock runs fast",
-    },
-    "finer-clocks": { fails: "A server stops; clocks tick twice per message delay" },
-    "too-short-finer": {
-      kind: "flawed",
-      fails: "The timeout is one tick too short; clocks tick twice per message delay",
-    },
-    "sabotage-beats-once": { fails: "A server sends only two heartbeats" },
-    "sabotage-waits-once": { fails: "The monitor does not reset its timer after a heartbeat" },
-    "all-faults-5": { fails: "Four servers and late timers: a stop, a restart and a pause" },
   },
   next: {
     "replication/primary-backup": "failover that is safe under wrong suspicions",

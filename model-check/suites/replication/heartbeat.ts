@@ -7,9 +7,10 @@ import { accurate, detects } from "../../../spec/replication/index.ts"
 import { type Faults, names, unordered } from "../../../src/index.ts"
 import { type HeartbeatClock, heartbeats, minTimeout } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { tryingOnce, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { heartbeatPage } from "./heartbeat.page.ts"
@@ -66,27 +67,26 @@ export const heartbeatSuite: Suite = suite({
   source: "Chandra and Toueg, Unreliable failure detectors for reliable distributed systems (1996)",
   constants,
   pairwise: { progress: (before, after) => before.suspected.watcher.length !== after.suspected.watcher.length },
+  // dprint-ignore
   configurations: [
-    holds(
-      "stops",
-      { ...base, servers: 2 },
-      modelWith({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, completeness, accuracy),
-    ),
-    holds(
-      "drifting",
-      base,
-      modelWith({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
-    ),
-    holds("restarts", base, modelWith({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, completeness)),
-    holds(
-      "finer-clocks",
-      { ...base, period: 3 },
-      modelWith({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
-    ),
-    fuzzed(
-      "all-faults-5",
-      { ...base, servers: 4 },
-      modelWith({
+    holds("stops", "One of two servers stops permanently", {
+      constants: { ...base, servers: 2 },
+      model: modelWith({ faults: { crashStop: { total: 1, of: ["s1", "s2"] } } }, completeness, accuracy),
+    }),
+    holds("drifting", "One clock runs up to twice as fast as another", {
+      constants: base,
+      model: modelWith({ clock: drifting, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
+    }),
+    holds("restarts", "A server crashes and restarts", {
+      constants: base, model: modelWith({ faults: { crashRecovery: { total: 1, of: ["s1"] } } }, completeness),
+    }),
+    holds("finer-clocks", "A server stops; clocks tick twice per message delay", {
+      constants: { ...base, period: 3 },
+      model: modelWith({ ...finer, faults: { crashStop: { total: 1, of: ["s1"] } } }, completeness, accuracy),
+    }),
+    fuzzed("all-faults-5", "Four servers and late timers: a stop, a restart and a pause", {
+      constants: { ...base, servers: 4 },
+      model: modelWith({
         clock: { late: 1 },
         faults: {
           crashStop: { total: 1, of: ["s1"] },
@@ -94,20 +94,32 @@ export const heartbeatSuite: Suite = suite({
           pause: { total: 1, of: ["s3", "watcher"] },
         },
       }, completeness),
-      { walks: 40, depth: 200 },
-      "crashStop + crashRecovery + pause",
-    ),
-    violating("too-short", base, "accurate", 6, { missing: 1 }),
-    violating("too-short-drifting", base, "accurate", 7, { clock: drifting, missing: 1 }),
-    violating("too-short-finer", { ...base, period: 3 }, "accurate", 6, { ...finer, missing: 1 }),
-    // A long garbage collection.
-    violating("paused", base, "accurate", 7, { faults: { pause: { total: 1, of: ["s1"] } } }),
-    broken("sabotage-beats-once", base, "accurate", 10, "s", tryingOnce),
-    // The monitor does not reset its timer on a heartbeat, so it misses a later crash.
-    broken("sabotage-waits-once", base, "complete", 11, "watcher", {
-      receive: { Heartbeat: (original) => without(original(), () => true) },
+      fuzz: { walks: 40, depth: 200 }, covers: ["crashStop + crashRecovery + pause"],
     }),
-    // A server sends only one heartbeat, so it stays suspected.
-    again("sabotage-beats-once-distrusted", "sabotage-beats-once", {}, "trustsAgain", 10),
+    violating("too-short", "The timeout is one tick too short", {
+      constants: base, scenario: { missing: 1 }, violates: "accurate", steps: 6,
+    }),
+    violating("too-short-drifting", "The timeout is one tick too short, and the monitor's clock runs fast", {
+      constants: base, scenario: { clock: drifting, missing: 1 }, violates: "accurate", steps: 7, kind: "flawed",
+    }),
+    violating("too-short-finer", "The timeout is one tick too short; clocks tick twice per message delay", {
+      constants: { ...base, period: 3 }, scenario: { ...finer, missing: 1 }, violates: "accurate", steps: 6,
+      kind: "flawed",
+    }),
+    // A long garbage collection.
+    violating("paused", "A server pauses", {
+      constants: base, scenario: { faults: { pause: { total: 1, of: ["s1"] } } }, violates: "accurate", steps: 7,
+    }),
+    broken("sabotage-beats-once", "A server sends only two heartbeats", {
+      constants: base, violates: "accurate", steps: 10, target: "s", bug: tryingOnce,
+    }),
+    // The monitor does not reset its timer on a heartbeat, so it misses a later crash.
+    broken("sabotage-waits-once", "The monitor does not reset its timer after a heartbeat", {
+      constants: base, violates: "complete", steps: 11,
+      target: "watcher", bug: { receive: { Heartbeat: (original) => without(original(), () => true) } },
+    }),
+    again("sabotage-beats-once-distrusted", "A server sends only one heartbeat, so it stays suspected", {
+      repeats: "sabotage-beats-once", violates: "trustsAgain", steps: 10,
+    }),
   ],
 })

@@ -4,15 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import {
-  isSent,
-  nameOf,
-  SERVICE_CONFIGURATIONS,
-  SERVICE_STATE,
-  serviceLanes,
-  serviceNarration,
-  serviceStyle,
-} from "../service-narration.ts"
+import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../service-narration.ts"
 
 /** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {
@@ -68,28 +60,7 @@ export const primaryBackupPage: ProtocolPage = {
     answers: "every request eventually completes",
   },
   configurations: {
-    ...SERVICE_CONFIGURATIONS,
-    "restarts-between-chunks": { fails: "A backup restarts during its state transfer" },
-    "new-clients": { fails: "Operations throw, and new clients arrive as a session expires" },
-    stops: { fails: "The primary or its backup stops permanently" },
-    "stops-unordered": { fails: "A server stops, and messages are reordered" },
-    "stops-repeated": { fails: "A server stops, and messages are duplicated without limit" },
-    "only-slow": { fails: "A slow server is wrongly suspected" },
-    "only-slow-twice": { fails: "Two wrong suspicions" },
-    "only-slow-unordered": { fails: "A wrong suspicion, and messages are reordered" },
-    restarts: { fails: "A server restarts without its state" },
-    "restarts-read": { fails: "A server restarts while a client reads" },
-    "two-backups-slow": { fails: "Two backups, and a wrong suspicion" },
-    "two-backups-stop": { fails: "Two backups, and a server stops" },
-    "two-of-three-stop": { fails: "Two of three servers stop" },
-    "two-of-three-stop-unordered": { fails: "Two of three servers stop, and messages are reordered" },
-    "idle-and-slow": { fails: "Two wrong suspicions among three servers, without requests" },
-    "idle-and-slow-unordered": {
-      fails: "Two wrong suspicions and reordered messages, without requests",
-    },
-    "sabotage-confirmations-kept": { fails: "The primary counts confirmations from an earlier view" },
     "sabotage-answers-early-stopped": {
-      fails: "The primary acknowledges before replicating, then stops",
       story: {
         id: "write-lost",
         title: "Asynchronous replication loses an acknowledged write",
@@ -101,7 +72,6 @@ export const primaryBackupPage: ProtocolPage = {
       },
     },
     "sabotage-reads-alone-slow": {
-      fails: "The primary serves reads locally, and is wrongly suspected",
       story: {
         id: "split-brain",
         title: "Split brain: the deposed primary serves a stale read",
@@ -113,7 +83,6 @@ export const primaryBackupPage: ProtocolPage = {
       },
     },
     "sabotage-promoted-without-state": {
-      fails: "A server is promoted before it has received the state",
       story: {
         id: "empty-server",
         title: "An empty server is promoted and all data is lost",
@@ -124,7 +93,6 @@ export const primaryBackupPage: ProtocolPage = {
       },
     },
     "sabotage-one-backup-is-enough": {
-      fails: "The primary waits for only one of two backups",
       story: {
         id: "wrong-backup",
         title: "The backup that missed the write is promoted",
@@ -133,27 +101,6 @@ export const primaryBackupPage: ProtocolPage = {
         rule: "Wait for all backups, or elect a primary that is up to date, as [Raft](replication/raft) does.",
         troubles: ["Acknowledged writes are lost"],
       },
-    },
-    "sabotage-answers-early-slow": { fails: "The primary acknowledges before replicating, and is wrongly suspected" },
-    "sabotage-reads-alone-stopped": { fails: "The primary serves reads locally, then stops" },
-    "sabotage-gap-taken": { fails: "A backup applies a request out of order" },
-    "sabotage-not-fenced": { fails: "A backup confirms requests from a deposed primary" },
-    "sabotage-asks-once": { fails: "A client does not retry in the new view" },
-    "client-restarts": { fails: "A client restarts, and the primary stops" },
-    "sessions-expire": { fails: "Two clients compete for one session, and a message is duplicated" },
-    "primary-fails-after-join": {
-      fails: "The primary stops or restarts just after a new backup has received the state",
-    },
-    "all-faults-5": {
-      fails:
-        "Five servers: a join, a stop, restarts of a server and a client, a wrong suspicion, duplicates and session expiry",
-    },
-    "sabotage-view-forgotten": { fails: "A restarted client forgets the current view" },
-    "sabotage-expired-executed-again": { fails: "A duplicate from an expired session is executed again" },
-    "sabotage-view-announced-once": { fails: "A crash of the view service loses its announcement of a view" },
-    "sabotage-state-queried-once": { fails: "A crash of the view service loses its query for the backup's state" },
-    "sabotage-complete-lost": {
-      fails: "The primary's crash loses the report that its backup has the state, and the backup never reports it",
     },
   },
   next: {

@@ -16,9 +16,10 @@ import { andThen, fifo, ignore, names, type Network, system, unordered } from ".
 import { primaryBackup } from "../../../src/replication/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { amended, configurationRows, omitting, type PropertySource } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { type Change, changed, type HandlerOverride, mapCommands, next, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { primaryBackupPage } from "./primary-backup.page.ts"
@@ -185,173 +186,219 @@ export const primaryBackupSuite: Suite = suite({
     "s3 receives StateQuery": "a leader fails during a join only with two servers, or in a fuzzed configuration",
   },
   pairwise: { features: joinableFeatures, progress: completes },
+  // dprint-ignore
   configurations: [
-    holds("stops", twice, modelWith(stops(), safe, answers)),
-    holds("stops-unordered", twice, modelWith(stops(unordered()), safe, answers)),
+    holds("stops", "The primary or its backup stops permanently", {
+      constants: twice, model: modelWith(stops(), safe, answers),
+    }),
+    holds("stops-unordered", "A server stops, and messages are reordered", {
+      constants: twice, model: modelWith(stops(unordered()), safe, answers),
+    }),
     // Any message may be redelivered indefinitely, including a copy that the backup has already applied.
-    holds("stops-repeated", twice, modelWith(stops(unordered({ duplication: "unbounded" })), safe, answers, copies)),
-    holds("only-slow", base, modelWith(slow(), safe, answers)),
-    holds("only-slow-twice", { ...writes, failures: 2 }, modelWith(slow(), safe, answers)),
-    { ...holds("only-slow-unordered", base, modelWith(slow(unordered()), safe, answers)), long: true },
-    holds("restarts", writes, modelWith(restarts, safe, answers, copies)),
-    { ...holds("restarts-read", base, modelWith(restarts, safe, answers)), long: true },
-    holds("two-backups-slow", { ...writes, servers: 3 }, modelWith(slow(), safe, answers, copies)),
-    holds("two-backups-stop", { ...base, servers: 3 }, modelWith(stops(), safe, answers)),
-    holds("two-of-three-stop", { ...writes, servers: 3, failures: 2 }, modelWith(stops(), safe, answers)),
-    holds(
-      "two-of-three-stop-unordered",
-      { ...writes, servers: 3, failures: 2 },
-      modelWith(stops(unordered()), safe, answers),
-    ),
+    holds("stops-repeated", "A server stops, and messages are duplicated without limit", {
+      constants: twice, model: modelWith(stops(unordered({ duplication: "unbounded" })), safe, answers, copies),
+    }),
+    holds("only-slow", "A slow server is wrongly suspected", {
+      constants: base, model: modelWith(slow(), safe, answers),
+    }),
+    holds("only-slow-twice", "Two wrong suspicions", {
+      constants: { ...writes, failures: 2 }, model: modelWith(slow(), safe, answers),
+    }),
+    holds("only-slow-unordered", "A wrong suspicion, and messages are reordered", {
+      constants: base, model: modelWith(slow(unordered()), safe, answers), long: true,
+    }),
+    holds("restarts", "A server restarts without its state", {
+      constants: writes, model: modelWith(restarts, safe, answers, copies),
+    }),
+    holds("restarts-read", "A server restarts while a client reads", {
+      constants: base, model: modelWith(restarts, safe, answers), long: true,
+    }),
+    holds("two-backups-slow", "Two backups, and a wrong suspicion", {
+      constants: { ...writes, servers: 3 }, model: modelWith(slow(), safe, answers, copies),
+    }),
+    holds("two-backups-stop", "Two backups, and a server stops", {
+      constants: { ...base, servers: 3 }, model: modelWith(stops(), safe, answers),
+    }),
+    holds("two-of-three-stop", "Two of three servers stop", {
+      constants: { ...writes, servers: 3, failures: 2 }, model: modelWith(stops(), safe, answers),
+    }),
+    holds("two-of-three-stop-unordered", "Two of three servers stop, and messages are reordered", {
+      constants: { ...writes, servers: 3, failures: 2 }, model: modelWith(stops(unordered()), safe, answers),
+    }),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
-    violating(
-      "slow-and-restarts",
-      { ...writes, failures: 2 },
-      "keepsAcknowledged",
-      7,
-      suspicionAnd("crashRecovery", ["s2"]),
-    ),
-    holds(
-      "slow-and-stops-3",
-      { ...writes, servers: 3, failures: 2 },
-      modelWith(suspicionAnd("crashStop", ["s2"]), safe),
-    ),
-    fuzzed(
-      "slow-and-restarts-3",
-      { ...writes, servers: 3, failures: 2 },
-      modelWith(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe),
-      { walks: 100, depth: 100 },
-      "wrongSuspicions + crashRecovery",
-    ),
-    holds("idle-and-slow", { ...idle, servers: 3 }, modelWith(slow(), safe, copies)),
-    holds("idle-and-slow-unordered", idle, modelWith(slow(unordered()), safe, copies)),
-    holds("state-in-chunks", writes, modelWith(inChunks, safe, answers, copies)),
-    holds("restarts-between-chunks", writes, omitting(modelWith(joinsInChunks, safe, answers), "mayTakeOver")),
-    holds("counter-stops", writes, modelWith(counts, safe, answers)),
-    covering(
-      holds("client-restarts", writes, modelWith(clientRestarts, safe, finish)),
-      "clientRestart + crashStop",
-    ),
-    covering(
-      holds("sessions-expire", expiring, modelWith(expires, safe, finish)),
-      "expiry + duplication",
-    ),
-    covering(
-      holds("primary-fails-after-join", writes, modelWith(afterJoin, safe, answers)),
-      "join + crashStop",
-      "join + crashRecovery",
-    ),
-    holds("view-service-restarts", writes, modelWith(viewsRestart, safe, answers)),
+    violating("slow-and-restarts", "One of two servers is wrongly suspected, and the other restarts", {
+      constants: { ...writes, failures: 2 }, scenario: suspicionAnd("crashRecovery", ["s2"]),
+      violates: "keepsAcknowledged", steps: 7,
+    }),
+    holds("slow-and-stops-3", "One of three servers is wrongly suspected, and one stops", {
+      constants: { ...writes, servers: 3, failures: 2 }, model: modelWith(suspicionAnd("crashStop", ["s2"]), safe),
+    }),
+    fuzzed("slow-and-restarts-3", "One of three servers is wrongly suspected, and one restarts", {
+      constants: { ...writes, servers: 3, failures: 2 },
+      model: modelWith(({ servers }) => suspicionAnd("crashRecovery", names("s", servers)), safe),
+      fuzz: { walks: 100, depth: 100 }, covers: ["wrongSuspicions + crashRecovery"],
+    }),
+    holds("idle-and-slow", "Two wrong suspicions among three servers, without requests", {
+      constants: { ...idle, servers: 3 }, model: modelWith(slow(), safe, copies),
+    }),
+    holds("idle-and-slow-unordered", "Two wrong suspicions and reordered messages, without requests", {
+      constants: idle, model: modelWith(slow(unordered()), safe, copies),
+    }),
+    holds("state-in-chunks", "A restart, with a state that exceeds one message", {
+      constants: writes, model: modelWith(inChunks, safe, answers, copies),
+    }),
+    holds("restarts-between-chunks", "A backup restarts during its state transfer", {
+      constants: writes, model: omitting(modelWith(joinsInChunks, safe, answers), "mayTakeOver"),
+    }),
+    holds("counter-stops", "A server stops while a client increments a counter", {
+      constants: writes, model: modelWith(counts, safe, answers),
+    }),
+    holds("client-restarts", "A client restarts, and the primary stops", {
+      constants: writes, model: modelWith(clientRestarts, safe, finish), covers: ["clientRestart + crashStop"],
+    }),
+    holds("sessions-expire", "Two clients compete for one session, and a message is duplicated", {
+      constants: expiring, model: modelWith(expires, safe, finish), covers: ["expiry + duplication"],
+    }),
+    holds("primary-fails-after-join", "The primary stops or restarts just after a new backup has received the state", {
+      constants: writes, model: modelWith(afterJoin, safe, answers),
+      covers: ["join + crashStop", "join + crashRecovery"],
+    }),
+    holds("view-service-restarts", "The primary stops after a join, and the view service restarts", {
+      constants: writes, model: modelWith(viewsRestart, safe, answers),
+    }),
     fuzzed(
       "all-faults-5",
-      { ...twice, servers: 5, writers: 2 },
-      omitting(modelWith(allFaults, safe, finish), "mayAnswerAll"),
-      { walks: 20, depth: 400 },
-      ...everyPair(...Object.keys(joinableFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
+      "Five servers: a join, a stop, restarts of a server and a client, a wrong suspicion, " +
+        "duplicates and session expiry",
+      {
+        constants: { ...twice, servers: 5, writers: 2 },
+        model: omitting(modelWith(allFaults, safe, finish), "mayAnswerAll"), fuzz: { walks: 20, depth: 400 },
+        covers: everyPair(
+          ...Object.keys(joinableFeatures),
+          "duplication",
+          "crashStop",
+          "crashRecovery",
+          "wrongSuspicions",
+        ),
+      },
     ),
     ...sessionRows,
-    broken("sabotage-chunks-volatile", writes, "nobodyWaits", 10, "s", { forgets: ["chunks"] }, joinsInChunks),
-    broken("sabotage-no-deduplication", writes, "linearizable", 9, "s", executesAgain("Request", "Copy"), counts),
-    broken("sabotage-numbers-reused", writes, "linearizable", 10, "c", reusesNumbers, clientRestarts),
-    configurationRows(services, [finish], {}).broken("sabotage-view-forgotten", writes, "nobodyWaits", 7, "c", {
-      forgets: ["view"],
-    }, clientRestarts),
-    broken("sabotage-expired-executed-again", expiring, "linearizable", 10, "s", forgetsExpiry, expires),
-    broken(
-      "sabotage-view-announced-once",
-      writes,
-      "nobodyWaits",
-      10,
-      "views",
-      restartsWithout("NewView"),
-      viewsRestart,
+    broken("sabotage-chunks-volatile", "A joining server does not persist the chunks of its state", {
+      constants: writes, scenario: joinsInChunks, violates: "nobodyWaits", steps: 10,
+      target: "s", bug: { forgets: ["chunks"] },
+    }),
+    broken("sabotage-no-deduplication", "Servers execute a retried request again", {
+      constants: writes, scenario: counts, violates: "linearizable", steps: 9,
+      target: "s", bug: executesAgain("Request", "Copy"),
+    }),
+    broken("sabotage-numbers-reused", "A restarted client reuses its sequence numbers", {
+      constants: writes, scenario: clientRestarts, violates: "linearizable", steps: 10, target: "c", bug: reusesNumbers,
+    }),
+    configurationRows(services, [finish], {}).broken(
+      "sabotage-view-forgotten",
+      "A restarted client forgets the current view",
+      {
+        constants: writes, scenario: clientRestarts, violates: "nobodyWaits", steps: 7,
+        target: "c", bug: { forgets: ["view"] },
+      },
     ),
-    broken(
-      "sabotage-state-queried-once",
-      writes,
-      "nobodyWaits",
-      9,
-      "views",
-      restartsWithout("StateQuery"),
-      viewsRestart,
-    ),
-    broken("sabotage-join-dropped", writes, "nobodyWaits", 9, "views", dropsJoin, afterJoin),
+    broken("sabotage-expired-executed-again", "A duplicate from an expired session is executed again", {
+      constants: expiring, scenario: expires, violates: "linearizable", steps: 10, target: "s", bug: forgetsExpiry,
+    }),
+    broken("sabotage-view-announced-once", "A crash of the view service loses its announcement of a view", {
+      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 10,
+      target: "views", bug: restartsWithout("NewView"),
+    }),
+    broken("sabotage-state-queried-once", "A crash of the view service loses its query for the backup's state", {
+      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 9,
+      target: "views", bug: restartsWithout("StateQuery"),
+    }),
+    broken("sabotage-join-dropped", "A join request that arrives before the state is known to be complete is dropped", {
+      constants: writes, scenario: afterJoin, violates: "nobodyWaits", steps: 9, target: "views", bug: dropsJoin,
+    }),
     broken(
       "sabotage-complete-lost",
-      writes,
-      "nobodyWaits",
-      8,
-      "s",
-      { receive: { StateQuery: () => ignore } },
-      afterJoin,
+      "The primary's crash loses the report that its backup has the state, and the backup never reports it",
+      {
+        constants: writes, scenario: afterJoin, violates: "nobodyWaits", steps: 8,
+        target: "s", bug: { receive: { StateQuery: () => ignore } },
+      },
     ),
-    broken("sabotage-answers-early-stopped", base, "linearizable", 10, "s", answersEarly, stops()),
-    broken("sabotage-answers-early-slow", base, "linearizable", 9, "s", answersEarly, slow()),
-    broken("sabotage-reads-alone-stopped", twice, "linearizable", 11, "s", readsLocally, stops()),
-    broken("sabotage-reads-alone-slow", base, "linearizable", 9, "s", readsLocally, slow()),
+    broken("sabotage-answers-early-stopped", "The primary acknowledges before replicating, then stops", {
+      constants: base, scenario: stops(), violates: "linearizable", steps: 10, target: "s", bug: answersEarly,
+    }),
+    broken("sabotage-answers-early-slow", "The primary acknowledges before replicating, and is wrongly suspected", {
+      constants: base, scenario: slow(), violates: "linearizable", steps: 9, target: "s", bug: answersEarly,
+    }),
+    broken("sabotage-reads-alone-stopped", "The primary serves reads locally, then stops", {
+      constants: twice, scenario: stops(), violates: "linearizable", steps: 11, target: "s", bug: readsLocally,
+    }),
+    broken("sabotage-reads-alone-slow", "The primary serves reads locally, and is wrongly suspected", {
+      constants: base, scenario: slow(), violates: "linearizable", steps: 9, target: "s", bug: readsLocally,
+    }),
     // A backup accepts a read out of order, so the read returns a value that is not replicated yet.
-    broken("sabotage-gap-taken", twice, "linearizable", 14, "s", {
-      receive: {
-        Copy: (original, state, message) =>
-          original({ ...state, count: Math.max(state.count, message.count - 1) }, message),
+    broken("sabotage-gap-taken", "A backup applies a request out of order", {
+      constants: twice, scenario: stops(unordered()), violates: "linearizable", steps: 14, target: "s",
+      bug: {
+        receive: {
+          Copy: (original, state, message) =>
+            original({ ...state, count: Math.max(state.count, message.count - 1) }, message),
+        },
       },
-    }, stops(unordered())),
-    // A server keeps acknowledging requests from the primary of an earlier view.
-    broken("sabotage-not-fenced", base, "linearizable", 11, "s", {
-      receive: {
-        Copy: (original, state, message) =>
-          mapCommands(
-            original(state, { ...message, view: state.view.number, count: state.count + 1 }),
-            (commands) =>
-              commands.map((command) => ({
-                ...command,
-                message: { ...command.message, view: message.view, count: message.count },
-              })),
-          ),
+    }),
+    broken("sabotage-not-fenced", "A backup confirms requests from a deposed primary", {
+      constants: base, scenario: slow(), violates: "linearizable", steps: 11, target: "s",
+      bug: {
+        receive: {
+          Copy: (original, state, message) =>
+            mapCommands(
+              original(state, { ...message, view: state.view.number, count: state.count + 1 }),
+              (commands) =>
+                commands.map((command) => ({
+                  ...command,
+                  message: { ...command.message, view: message.view, count: message.count },
+                })),
+            ),
+        },
       },
-    }, slow()),
+    }),
     // One of two backups has the request, and the other one is the next primary.
-    broken("sabotage-one-backup-is-enough", { ...writes, servers: 3 }, "keepsAcknowledged", 7, "s", {
-      receive: {
-        Copied: (original, state, message) =>
-          original({
-            ...state,
-            copied: Object.fromEntries(Object.keys(state.copied).map((name) => [name, message.count])),
-          }, message),
+    broken("sabotage-one-backup-is-enough", "The primary waits for only one of two backups", {
+      constants: { ...writes, servers: 3 }, scenario: slow(), violates: "keepsAcknowledged", steps: 7, target: "s",
+      bug: {
+        receive: {
+          Copied: (original, state, message) =>
+            original({
+              ...state,
+              copied: Object.fromEntries(Object.keys(state.copied).map((name) => [name, message.count])),
+            }, message),
+        },
       },
-    }, slow()),
-    broken(
-      "sabotage-promoted-without-state",
-      { ...writes, failures: 2 },
-      "keepsAcknowledged",
-      9,
-      "everybody",
-      promotedWithoutState,
-      slow(),
-    ),
+    }),
+    broken("sabotage-promoted-without-state", "A server is promoted before it has received the state", {
+      constants: { ...writes, failures: 2 }, scenario: slow(), violates: "keepsAcknowledged", steps: 9,
+      target: "everybody", bug: promotedWithoutState,
+    }),
     // A primary that also leads the next view keeps counting the confirmations of the previous one.
-    broken("sabotage-confirmations-kept", { ...idle, failures: 1 }, "copiesAreTrue", 2, "s", {
-      receive: { NewView: (original, { copied }) => andThen(original(), (after: any) => next({ ...after, copied })) },
-    }, slow()),
-    // A client does not retry in a new view.
-    broken("sabotage-asks-once", base, "answers", 6, "c", {
-      receive: { NewView: (original) => without(original(), () => true) },
-    }, stops()),
-    // Every server acts as the primary of a new view.
-    broken(
-      "sabotage-everybody-leads",
-      base,
-      "onePrimary",
-      3,
-      "s",
-      (process, self) =>
+    broken("sabotage-confirmations-kept", "The primary counts confirmations from an earlier view", {
+      constants: { ...idle, failures: 1 }, scenario: slow(), violates: "copiesAreTrue", steps: 2, target: "s",
+      bug: {
+        receive: { NewView: (original, { copied }) => andThen(original(), (after: any) => next({ ...after, copied })) },
+      },
+    }),
+    broken("sabotage-asks-once", "A client does not retry in the new view", {
+      constants: base, scenario: stops(), violates: "answers", steps: 6,
+      target: "c", bug: { receive: { NewView: (original) => without(original(), () => true) } },
+    }),
+    broken("sabotage-everybody-leads", "Every server acts as the primary of a new view", {
+      constants: base, scenario: slow(), violates: "onePrimary", steps: 3, target: "s",
+      bug: (process, self) =>
         changed(process, {
           receive: {
             NewView: (original, state, message) =>
               original(state, { ...message, view: { ...message.view, members: [self] } }),
           },
         }),
-      slow(),
-    ),
+    }),
   ],
 })

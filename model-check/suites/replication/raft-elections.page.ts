@@ -36,8 +36,6 @@ export const raftElectionsPage: ProtocolPage = {
   claims: { ledInTheEnd: "there is eventually a stable leader" },
   configurations: {
     outsiders: {
-      kind: "flawed",
-      fails: "Two servers have one link each",
       story: {
         id: "no-lasting-leader",
         title: "Two poorly connected servers depose every leader",
@@ -48,13 +46,7 @@ export const raftElectionsPage: ProtocolPage = {
         troubles: ["Deadlock or blocking"],
       },
     },
-    row: {
-      kind: "flawed",
-      fails: "Four servers in a line",
-    },
-    star: { fails: "A star: all links go to one server" },
     "star-only-pre-vote": {
-      fails: "The same, with pre-vote only",
       story: {
         id: "useless-leader",
         title: "A leader without a majority is never replaced",
@@ -63,13 +55,6 @@ export const raftElectionsPage: ProtocolPage = {
         rule: "Check-quorum: a leader that cannot reach a majority steps down.",
       },
     },
-    "outsiders-only-check-quorum": {
-      kind: "flawed",
-      fails: "Two servers have one link each, with check-quorum only",
-    },
-    "outsiders-repaired": { fails: "Two servers have one link each, with both options" },
-    "row-repaired": { fails: "Four servers in a line, with both options" },
-    "star-repaired": { fails: "A star, with both options" },
   },
   next: { "replication/raft-cluster": "the runnable implementation, with logs, pre-vote and check-quorum" },
 }

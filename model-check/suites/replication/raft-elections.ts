@@ -5,8 +5,9 @@
  */
 import { Schema } from "effect"
 import { RaftElections } from "../../../spec/replication/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { holds, violated } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { raftElectionsPage } from "./raft-elections.page.ts"
 
@@ -36,20 +37,28 @@ export const raftElectionsSuite: Suite = suite({
   source: "Howard and Abraham, Raft does not guarantee liveness in the face of network faults (2020)",
   constants,
   page: raftElectionsPage,
+  // dprint-ignore
   configurations: [
-    violated("outsiders", { ...outsiders, ...plain }, RaftElections, "ledInTheEnd", 10),
-    violated("row", { ...row, ...plain }, RaftElections, "ledInTheEnd", 7),
-    holds("star", { ...star, ...plain }, RaftElections),
-    violated("star-only-pre-vote", { ...star, ...plain, preVote: true }, RaftElections, "ledInTheEnd", 0),
-    violated(
-      "outsiders-only-check-quorum",
-      { ...outsiders, ...plain, checkQuorum: true },
-      RaftElections,
-      "ledInTheEnd",
-      10,
-    ),
-    holds("outsiders-repaired", { ...outsiders, ...repaired }, RaftElections),
-    holds("row-repaired", { ...row, ...repaired }, RaftElections),
-    holds("star-repaired", { ...star, ...repaired }, RaftElections),
+    violated("outsiders", "Two servers have one link each", {
+      constants: { ...outsiders, ...plain }, model: RaftElections, violates: "ledInTheEnd", steps: 10, kind: "flawed",
+    }),
+    violated("row", "Four servers in a line", {
+      constants: { ...row, ...plain }, model: RaftElections, violates: "ledInTheEnd", steps: 7, kind: "flawed",
+    }),
+    holds("star", "A star: all links go to one server", { constants: { ...star, ...plain }, model: RaftElections }),
+    violated("star-only-pre-vote", "The same, with pre-vote only", {
+      constants: { ...star, ...plain, preVote: true }, model: RaftElections, violates: "ledInTheEnd", steps: 0,
+    }),
+    violated("outsiders-only-check-quorum", "Two servers have one link each, with check-quorum only", {
+      constants: { ...outsiders, ...plain, checkQuorum: true }, model: RaftElections,
+      violates: "ledInTheEnd", steps: 10, kind: "flawed",
+    }),
+    holds("outsiders-repaired", "Two servers have one link each, with both options", {
+      constants: { ...outsiders, ...repaired }, model: RaftElections,
+    }),
+    holds("row-repaired", "Four servers in a line, with both options", {
+      constants: { ...row, ...repaired }, model: RaftElections,
+    }),
+    holds("star-repaired", "A star, with both options", { constants: { ...star, ...repaired }, model: RaftElections }),
   ],
 })

@@ -37,11 +37,12 @@ import {
   type raftServer,
 } from "../../../src/replication/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { withTiming } from "../consensus/timers.ts"
 import { atLeast } from "../constants.ts"
 import { dropping, guardedActions, stepsWhen } from "../restriction.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { changed, type HandlerOverride, sabotaged, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { withDeployedElections } from "./raft-cluster/deployed-elections.ts"
@@ -345,73 +346,81 @@ export const raftReadsSuite: Suite = suite({
     ),
   },
   pairwise: { features, progress },
+  // dprint-ignore
   configurations: [
-    holds("asks-each-time", { terms: [1, 0, 0], writes: 1, reads: 2 }, modelWith({}, safe, makesProgress)),
-    holds(
-      "asks-once-in-a-while",
-      { terms: [1, 0, 0], writes: 0, reads: 2 },
-      modelWith({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
-    ),
+    holds("asks-each-time", "ReadIndex, with concurrent reads and writes", {
+      constants: { terms: [1, 0, 0], writes: 1, reads: 2 }, model: modelWith({}, safe, makesProgress),
+    }),
+    holds("asks-once-in-a-while", "Two reads under one lease", {
+      constants: { terms: [1, 0, 0], writes: 0, reads: 2 },
+      model: modelWith({ clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress),
+    }),
     // A single server needs no confirmations.
-    holds(
-      "alone",
-      { terms: [1], writes: 0, reads: 2 },
-      withDeployedElections((options) =>
+    holds("alone", "A single server", {
+      constants: { terms: [1], writes: 0, reads: 2 },
+      model: withDeployedElections((options) =>
         modelWith({ options, clock: {}, lease: 2 }, safe, leased, singleRound, makesProgress)
       ),
-    ),
-    holds(
-      "two-readers",
-      { terms: [1, 0], writes: 0, reads: 1 },
-      modelWith({ ...watched, readers: 2 }, safe, lemmas, makesProgress),
-    ),
-    holds("takes-over", { ...readOnly, terms: [1, 2] }, modelWith({ ...watched, network: unordered() }, safe, lemmas)),
-    holds(
-      "leads-again",
-      { ...readOnly, terms: [3, 2] },
-      modelWith({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
-    ),
-    holds("replaced", { ...base, reads: 2 }, modelWith({ ...watched, timers: replaced }, unanswered, lemmas)),
-    holds(
-      "short-lease",
-      { terms: [1, 0], writes: 0, reads: 2 },
-      modelWith({ ...watched, clock: {}, lease: 1, election: 3 }, safe, leased, lemmas, singleRound, timerDurations),
-    ),
-    holds(
-      "loyal",
-      { ...readOnly, terms: [2, 3] },
-      modelWith({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, timerDurations),
-    ),
-    holds("asks", base, modelWith({ timers: inTurn }, safe, makesProgress)),
-    holds("lease", readOnly, modelWith({ ...drifting, timers: inTurn }, safe, leased)),
-    {
-      ...holds(
-        "lease-read",
-        { ...base, reads: 2 },
-        modelWith({ clock: {}, lease: 2, election: 2, timers: writeInTurn }, safe, leased),
+    }),
+    holds("two-readers", "Two concurrent reads", {
+      constants: { terms: [1, 0], writes: 0, reads: 1 },
+      model: modelWith({ ...watched, readers: 2 }, safe, lemmas, makesProgress),
+    }),
+    holds("takes-over", "A leader change, with reordered messages", {
+      constants: { ...readOnly, terms: [1, 2] }, model: modelWith({ ...watched, network: unordered() }, safe, lemmas),
+    }),
+    holds("leads-again", "A leader is deposed during a read, and re-elected", {
+      constants: { ...readOnly, terms: [3, 2] },
+      model: modelWith({ ...watched, network: unordered(), timers: interrupted }, safe, lemmas),
+    }),
+    holds("replaced", "A deposed leader receives a read", {
+      constants: { ...base, reads: 2 }, model: modelWith({ ...watched, timers: replaced }, unanswered, lemmas),
+    }),
+    holds("short-lease", "A lease of one tick", {
+      constants: { terms: [1, 0], writes: 0, reads: 2 },
+      model: modelWith(
+        { ...watched, clock: {}, lease: 1, election: 3 },
+        safe,
+        leased,
+        lemmas,
+        singleRound,
+        timerDurations,
       ),
-      long: true,
-    },
-    holds("under-load", { ...readOnly, terms: [1, 0, 0] }, modelWith(underLoad, linearizable, oldest, overlapping)),
-    holds(
-      "two-readers-lease",
-      { ...readOnly, terms: [1, 0] },
-      modelWith(
+    }),
+    holds("loyal", "A server campaigns while the other one holds a lease", {
+      constants: { ...readOnly, terms: [2, 3] },
+      model: modelWith({ ...watched, clock: {}, lease: 2 }, safe, leased, lemmas, timerDurations),
+    }),
+    holds("asks", "A leader change, with ReadIndex", {
+      constants: base, model: modelWith({ timers: inTurn }, safe, makesProgress),
+    }),
+    holds("lease", "Clocks drift within the bound", {
+      constants: readOnly, model: modelWith({ ...drifting, timers: inTurn }, safe, leased),
+    }),
+    holds("lease-read", "A leader change after the lease has expired", {
+      constants: { ...base, reads: 2 },
+      model: modelWith({ clock: {}, lease: 2, election: 2, timers: writeInTurn }, safe, leased), long: true,
+    }),
+    holds("under-load", "Later rounds of confirmations are delayed", {
+      constants: { ...readOnly, terms: [1, 0, 0] }, model: modelWith(underLoad, linearizable, oldest, overlapping),
+    }),
+    holds("two-readers-lease", "Two concurrent reads request a lease", {
+      constants: { ...readOnly, terms: [1, 0] },
+      model: modelWith(
         { ...watched, readers: 2, clock: {}, lease: 2, network: unordered() },
         safe,
         leased,
         lemmas,
         overlapping,
       ),
-    ),
-    covering(
-      holds("members-shrink", { ...readOnly, terms: [1, 0] }, modelWith(shrinking, safe, makesProgress)),
-      "membership",
-    ),
-    fuzzed(
-      "lease-all-faults-3",
-      { terms: [50, 50, 50], writes: 5, reads: 10 },
-      modelWith(
+    }),
+    holds("members-shrink", "The cluster shrinks during a read", {
+      constants: { ...readOnly, terms: [1, 0] }, model: modelWith(shrinking, safe, makesProgress),
+      covers: ["membership"],
+    }),
+    fuzzed("lease-all-faults-3", "Leases with crashes, loss and duplication", {
+      constants: { terms: [50, 50, 50], writes: 5, reads: 10 },
+      model: modelWith(
         {
           clock: {},
           election: 4,
@@ -426,13 +435,11 @@ export const raftReadsSuite: Suite = suite({
         leased,
         lemmas,
       ),
-      { walks: 30, depth: 450, scheduler: "profiles" },
-      "lease + leaderChange + crashRecovery",
-    ),
-    fuzzed(
-      "everything-5",
-      { terms: [4, 4, 4, 4, 4], writes: 3, reads: 4 },
-      modelWith(
+      fuzz: { walks: 30, depth: 450, scheduler: "profiles" }, covers: ["lease + leaderChange + crashRecovery"],
+    }),
+    fuzzed("everything-5", "All features and faults, with five servers", {
+      constants: { terms: [4, 4, 4, 4, 4], writes: 3, reads: 4 }, fuzz: { walks: 30, depth: 200 },
+      model: modelWith(
         {
           clock: {},
           election: 4,
@@ -445,64 +452,56 @@ export const raftReadsSuite: Suite = suite({
         linearizable,
         leased,
       ),
-      { walks: 30, depth: 200 },
-      "lease + membership + loss + duplication",
-      "lease + leaderChange + crashRecovery",
-      "leaderChange + membership + loss + duplication + crashRecovery",
-    ),
-    broken(
-      "sabotage-reads-restart",
-      { ...readOnly, terms: [1, 0, 0] },
-      "oldestReadAnswered",
-      19,
-      "s",
-      sabotage.readsRestart,
-      underLoad,
-    ),
-    broken(
-      "sabotage-read-stranded",
-      { ...readOnly, terms: [1, 0] },
-      "achievesWhileLed",
-      11,
-      "s",
-      sabotage.readStranded,
-      shrinking,
-    ),
-    holds("lease-restart", readOnly, modelWith(restarting, safe, leased, contested)),
-    broken("sabotage-lease-forgotten", readOnly, "leaseIsExclusive", 28, "s", sabotage.leaseForgotten, restarting),
+      covers: [
+        "lease + membership + loss + duplication",
+        "lease + leaderChange + crashRecovery",
+        "leaderChange + membership + loss + duplication + crashRecovery",
+      ],
+    }),
+    broken("sabotage-reads-restart", "Each new read restarts the round of earlier ones", {
+      constants: { ...readOnly, terms: [1, 0, 0] }, scenario: underLoad, violates: "oldestReadAnswered", steps: 19,
+      target: "s", bug: sabotage.readsRestart,
+    }),
+    broken("sabotage-read-stranded", "A pending read is forgotten when the cluster shrinks", {
+      constants: { ...readOnly, terms: [1, 0] }, scenario: shrinking, violates: "achievesWhileLed", steps: 11,
+      target: "s", bug: sabotage.readStranded,
+    }),
+    holds("lease-restart", "A follower restarts during a lease", {
+      constants: readOnly, model: modelWith(restarting, safe, leased, contested),
+    }),
+    broken("sabotage-lease-forgotten", "A restarted follower votes during a lease", {
+      constants: readOnly, scenario: restarting, violates: "leaseIsExclusive", steps: 28,
+      target: "s", bug: sabotage.leaseForgotten,
+    }),
     // This lease would be safe without drift.
-    violating("clocks-apart", readOnly, "leaseIsExclusive", 21, { ...tooLong, timers: inTurn }),
-    violating("clocks-apart-read", { ...base, reads: 2 }, "linearizable", 35, {
-      ...tooLong,
-      timers: writeInTurn,
+    violating("clocks-apart", "Clocks drift beyond the bound", {
+      constants: readOnly, scenario: { ...tooLong, timers: inTurn }, violates: "leaseIsExclusive", steps: 21,
+    }),
+    violating("clocks-apart-read", "The same, and a client reads", {
+      constants: { ...base, reads: 2 }, scenario: { ...tooLong, timers: writeInTurn },
+      violates: "linearizable", steps: 35,
     }),
     // Up to 0.3.0, `longestLease` rounded the timeout up to whole global ticks. For clocks that advance by 2 per tick,
     // which do not drift at all, it allowed a lease of 4 with a timeout of 3.
-    violating("sabotage-lease-rounded-up", readOnly, "leaseIsExclusive", 27, {
-      clock: {},
-      election: 3,
-      lease: 4,
-      timers: inTurn,
+    violating("sabotage-lease-rounded-up", "The lease is longer than the election timeout", {
+      constants: readOnly, scenario: { clock: {}, election: 3, lease: 4, timers: inTurn },
+      violates: "leaseIsExclusive", steps: 27,
     }),
-    broken("sabotage-reads-alone", base, "linearizable", 25, "s", sabotage.readsAlone, { timers: inTurn }),
-    // Needs reordering: on FIFO channels, the leader commits its first entry before the read is confirmed.
+    broken("sabotage-reads-alone", "A leader serves reads without confirming its leadership", {
+      constants: base, scenario: { timers: inTurn }, violates: "linearizable", steps: 25,
+      target: "s", bug: sabotage.readsAlone,
+    }),
     broken(
       "sabotage-reads-early",
-      base,
-      "linearizable",
-      26,
-      "s",
-      sabotage.readsEarly,
-      { network: unordered(), timers: inTurn },
+      "Needs reordering: on FIFO channels, the leader commits its first entry before the read is confirmed",
+      {
+        constants: base, scenario: { network: unordered(), timers: inTurn }, violates: "linearizable", steps: 26,
+        target: "s", bug: sabotage.readsEarly,
+      },
     ),
-    broken(
-      "sabotage-confirmed-late",
-      readOnly,
-      "leaseIsExclusive",
-      25,
-      "s",
-      sabotage.confirmedLate,
-      { ...drifting, timers: inTurn },
-    ),
+    broken("sabotage-confirmed-late", "A leader takes a late confirmation for a new lease", {
+      constants: readOnly, scenario: { ...drifting, timers: inTurn }, violates: "leaseIsExclusive", steps: 25,
+      target: "s", bug: sabotage.confirmedLate,
+    }),
   ],
 })

@@ -58,19 +58,7 @@ export const raftPage: ProtocolPage = {
     rivalChangeCommitted: "a membership change can commit while a rival one is in another log",
   },
   configurations: {
-    "rival-changes-before-commit": {
-      kind: "seeded",
-      fails: "The same, without the fix of 2015",
-    },
-    "rival-changes": { fails: "Two leaders each change the membership" },
-    "3-terms": { fails: "Up to three elections" },
-    "4-terms": { fails: "Up to four elections" },
-    changes: { fails: "Servers leave and rejoin" },
-    "fifth-server": { fails: "A fifth server joins" },
-    "fifth-server-3-terms": { fails: "A fifth server joins, with three elections" },
     "earlier-term-committed": {
-      kind: "seeded",
-      fails: "A leader commits an entry of an earlier term",
       story: {
         id: "committed-and-lost",
         title: "An entry on a majority is overwritten",
@@ -82,8 +70,6 @@ export const raftPage: ProtocolPage = {
       },
     },
     "two-votes": {
-      kind: "seeded",
-      fails: "A server votes twice in one term",
       story: {
         id: "split-brain",
         title: "A double vote elects two leaders",
@@ -94,8 +80,6 @@ export const raftPage: ProtocolPage = {
       },
     },
     "any-log-wins": {
-      kind: "seeded",
-      fails: "A server votes for an outdated log",
       story: {
         id: "empty-leader",
         title: "A server without the data is elected",
@@ -106,8 +90,6 @@ export const raftPage: ProtocolPage = {
       },
     },
     "change-before-commit": {
-      kind: "seeded",
-      fails: "A leader changes the membership before its first commit",
       story: {
         id: "two-majorities",
         title: "Two membership changes create disjoint majorities",
@@ -116,10 +98,6 @@ export const raftPage: ProtocolPage = {
         rule: "Commit an entry of the leader's own term before any membership change. Raft had this bug until 2015.",
         troubles: ["Split brain: two leaders"],
       },
-    },
-    "two-changes-at-once": {
-      kind: "seeded",
-      fails: "A leader makes two concurrent membership changes",
     },
   },
   next: {

@@ -7,9 +7,10 @@ import { Schema } from "effect"
 import { Raft, type RaftRule } from "../../../spec/replication/index.ts"
 import { type AnyModel, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Row, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Row, Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { stepsWhen } from "../restriction.ts"
+import { holds, violated, type Violation } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { raftPage } from "./raft.page.ts"
 
@@ -26,21 +27,21 @@ type Constants = ConstantsOf<typeof constants>
 /** The row of a Raft that lacks one rule. Only one property is checked. */
 const without = (
   name: string,
-  rule: RaftRule,
-  given: Constants,
-  property: string,
-  steps: number,
-  modelOf: (constants: Constants, missing: RaftRule) => AnyModel = Raft,
+  description: string,
+  { model: modelOf = Raft, rule, ...row }: Violation<Constants> & {
+    readonly rule: RaftRule
+    readonly model?: (constants: Constants, missing: RaftRule) => AnyModel
+  },
 ): Row<Constants> => {
   const model = (constants: Constants) => {
     const raft = modelOf(constants, rule)
     return variant(
       raft,
       `${raft.name} without ${rule}`,
-      () => ({ properties: { [property]: raft.properties[property] } }),
+      () => ({ properties: { [row.violates]: raft.properties[row.violates] } }),
     )
   }
-  return violated(name, given, model, property, steps)
+  return violated(name, description, { ...row, model })
 }
 
 const base = { servers: 3, members: 3, terms: 3, entries: 2, changes: false }
@@ -91,21 +92,38 @@ export const raftSuite: Suite = suite({
   source:
     "Ongaro and Ousterhout, In Search of an Understandable Consensus Algorithm (2014), and Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("3-terms", base, Raft),
-    holds("4-terms", { ...base, terms: 4 }, Raft),
-    holds("changes", changing, Raft),
-    holds("fifth-server", { ...fifth, entries: 2, terms: 2 }, Raft),
-    { ...holds("fifth-server-3-terms", { ...fifth, entries: 2 }, Raft), long: true },
-    holds("rival-changes", four, rivalChanges),
-    without("two-votes", "oneVote", base, "electionSafety", 2),
-    without("any-log-wins", "upToDate", base, "leaderCompleteness", 5),
+    holds("3-terms", "Up to three elections", { constants: base, model: Raft }),
+    holds("4-terms", "Up to four elections", { constants: { ...base, terms: 4 }, model: Raft }),
+    holds("changes", "Servers leave and rejoin", { constants: changing, model: Raft }),
+    holds("fifth-server", "A fifth server joins", { constants: { ...fifth, entries: 2, terms: 2 }, model: Raft }),
+    holds("fifth-server-3-terms", "A fifth server joins, with three elections", {
+      constants: { ...fifth, entries: 2 }, model: Raft, long: true,
+    }),
+    holds("rival-changes", "Two leaders each change the membership", { constants: four, model: rivalChanges }),
+    without("two-votes", "A server votes twice in one term", {
+      rule: "oneVote", constants: base, violates: "electionSafety", steps: 2, kind: "seeded",
+    }),
+    without("any-log-wins", "A server votes for an outdated log", {
+      rule: "upToDate", constants: base, violates: "leaderCompleteness", steps: 5, kind: "seeded",
+    }),
     // Figure 8 of the paper.
-    without("earlier-term-committed", "ownTerm", { ...base, terms: 4 }, "leaderCompleteness", 8),
-    without("two-changes-at-once", "oneChange", changing, "leaderCompleteness", 5),
+    without("earlier-term-committed", "A leader commits an entry of an earlier term", {
+      rule: "ownTerm", constants: { ...base, terms: 4 }, violates: "leaderCompleteness", steps: 8, kind: "seeded",
+    }),
+    without("two-changes-at-once", "A leader makes two concurrent membership changes", {
+      rule: "oneChange", constants: changing, violates: "leaderCompleteness", steps: 5, kind: "seeded",
+    }),
     // The bug of 2015: two leaders make one membership change each.
-    without("change-before-commit", "committedFirst", { ...fifth, entries: 1 }, "leaderCompleteness", 7),
+    without("change-before-commit", "A leader changes the membership before its first commit", {
+      rule: "committedFirst", constants: { ...fifth, entries: 1 }, violates: "leaderCompleteness", steps: 7,
+      kind: "seeded",
+    }),
     // The constants and assumptions of `rival-changes`, which therefore depends on the fix.
-    without("rival-changes-before-commit", "committedFirst", four, "leaderCompleteness", 7, rivalChanges),
+    without("rival-changes-before-commit", "The same, without the fix of 2015", {
+      rule: "committedFirst", constants: four, model: rivalChanges, violates: "leaderCompleteness", steps: 7,
+      kind: "seeded",
+    }),
   ],
 })

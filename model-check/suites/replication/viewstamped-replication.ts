@@ -9,8 +9,9 @@
  */
 import { andThen, defer, ignore } from "../../../src/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
-import { covering, fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { omitting } from "../configuration-rows.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { changed, type HandlerOverride, next, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { completes, everyPair, serviceFeatures } from "./service-features.ts"
@@ -137,149 +138,210 @@ export const viewstampedReplicationSuite: Suite = suite({
     ) => [`${name} receives Recovered`, "of five replicas, it restarts only in fuzzed configurations"]),
   ]),
   pairwise: { features: serviceFeatures, progress: completes },
+  // dprint-ignore
   configurations: [
-    holds("undisturbed", { ...base, readers: 1 }, modelWith({}, safe, answers, learns)),
-    holds("stops", { ...base, stops: 1 }, modelWith(watched({}), safe, lemmas, answers, learns)),
-    holds(
-      "state-in-chunks",
-      { ...base, crashes: 1 },
-      modelWith((constants) => ({ ...crashesDetected(constants), chunkLength: 120 }), safe, answers),
-    ),
-    violating("majority-stops", { ...base, stops: 2 }, "answers", 4, {}),
-    holds("writes-again", base, modelWith(watched({ writes: 2 }), safe, lemmas, answers, learns)),
-    holds("next-view", slow, modelWith(watched({ ...duplicating, timers: onlySecondTimesOut }), safe, lemmas)),
-    holds("two-views", { ...base, writers: 0, suspicions: 2 }, modelWith(watched(duplicating), safe, lemmas)),
-    holds("only-slow", slow, modelWith({ timers: withoutCommitMessages }, safe, answers)),
-    holds("restarts", { ...base, crashes: 1 }, modelWith(watched(crashesDetected), safe, lemmas, answers, viewsSettle)),
-    holds(
-      "restarts-view-on-disk",
-      { ...base, crashes: 1, recovery: "viewOnDisk" },
-      modelWith(crashesDetected, safe, answers, viewsSettle),
-    ),
-    holds("backups-restart", { ...base, crashes: 2 }, modelWith(watched(backupsRestart), safe, lemmas, answers)),
-    holds("read-while-slow", { ...slow, readers: 1 }, modelWith(duplicating, safe)),
-    holds("slow-again", { ...base, suspicions: 2 }, modelWith({ network: duplicating.network }, safe)),
-    holds("three-views", { ...base, writers: 0, suspicions: 3 }, modelWith(duplicating, safe)),
-    holds("five-undisturbed", { ...base, replicas: 5 }, modelWith(watched({}), safe, lemmas, answers, learns)),
-    holds(
-      "five-next-view",
-      { ...base, replicas: 5, writers: 0, stops: 1 },
-      modelWith({ timers: onlySecondTimesOut }, safe, supersedes, viewsSettle),
-    ),
-    holds("five-slow", { ...slow, replicas: 5, writers: 0 }, modelWith(duplicating, safe)),
-    holds("one-crash", { ...slow, crashes: 1 }, modelWith(backupsCrash, safe)),
-    {
-      ...holds("one-crash-of-any", { ...slow, crashes: 1 }, modelWith(crashing, safe)),
-      long: true,
-    },
-    violating("two-crashes", twoCrashes, "keepsAcknowledged", 20, backupsCrash),
-    holds("two-crashes-view-on-disk", { ...twoCrashes, recovery: "viewOnDisk" }, modelWith(backupsCrash, safe)),
-    {
-      ...holds("two-crashes-crash-vectors", { ...twoCrashes, recovery: "crashVectors" }, modelWith(backupsCrash, safe)),
-      long: true,
-    },
-    violating("views-forgotten", idleCrashes, "supersedes", 16, crashing),
-    holds(
-      "views-on-disk",
-      { ...idleCrashes, recovery: "viewOnDisk" },
-      modelWith(watched(crashing), safe, lemmas, supersedes),
-    ),
-    holds(
-      "crashes-known",
-      { ...idleCrashes, recovery: "crashVectors" },
-      modelWith(watched(crashing), safe, lemmas, supersedes),
-    ),
-    holds("by-heartbeats", base, byHeartbeats(0, unacknowledged)),
-    holds("by-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, unacknowledged)),
-    holds("deaf-primary", { ...base, writers: 0 }, deafPrimary()),
-    violated(
-      "sabotage-deaf-primary-stays",
-      { ...base, writers: 0 },
-      deafPrimary(unacknowledged),
-      "deafServerYields",
-      5,
-    ),
-    holds("acknowledged-heartbeats", base, byHeartbeats(0)),
-    holds("acknowledged-heartbeats-stops", { ...base, writers: 0, stops: 1 }, byHeartbeats(0)),
-    holds("view-change-in-chunks", { ...base, writers: 0, stops: 1 }, byHeartbeats(0, { chunkLength: 50 })),
-    covering(
-      holds("client-restarts", base, modelWith(restartingClient, safe, finish)),
-      "clientRestart + crashRecovery",
-    ),
-    holds("restarts-in-view-change", recovering, modelWith(watched(lastRestarts), safe, lemmas, viewsSettle)),
+    holds("undisturbed", "No faults", {
+      constants: { ...base, readers: 1 }, model: modelWith({}, safe, answers, learns),
+    }),
+    holds("stops", "A replica stops permanently", {
+      constants: { ...base, stops: 1 }, model: modelWith(watched({}), safe, lemmas, answers, learns),
+    }),
+    holds("state-in-chunks", "A restart, with a state that exceeds one message", {
+      constants: { ...base, crashes: 1 },
+      model: modelWith((constants) => ({ ...crashesDetected(constants), chunkLength: 120 }), safe, answers),
+    }),
+    violating("majority-stops", "Two of three replicas stop", {
+      constants: { ...base, stops: 2 }, scenario: {}, violates: "answers", steps: 4,
+    }),
+    holds("writes-again", "No faults, two writes", {
+      constants: base, model: modelWith(watched({ writes: 2 }), safe, lemmas, answers, learns),
+    }),
+    holds("next-view", "One view change, with delayed and duplicated messages", {
+      constants: slow, model: modelWith(watched({ ...duplicating, timers: onlySecondTimesOut }), safe, lemmas),
+    }),
+    holds("two-views", "Two wrong suspicions, without requests", {
+      constants: { ...base, writers: 0, suspicions: 2 }, model: modelWith(watched(duplicating), safe, lemmas),
+    }),
+    holds("only-slow", "A slow primary is wrongly suspected", {
+      constants: slow, model: modelWith({ timers: withoutCommitMessages }, safe, answers),
+    }),
+    holds("restarts", "A replica crashes and recovers", {
+      constants: { ...base, crashes: 1 },
+      model: modelWith(watched(crashesDetected), safe, lemmas, answers, viewsSettle),
+    }),
+    holds("restarts-view-on-disk", "A replica restarts, with the view number on disk", {
+      constants: { ...base, crashes: 1, recovery: "viewOnDisk" },
+      model: modelWith(crashesDetected, safe, answers, viewsSettle),
+    }),
+    holds("backups-restart", "Both backups crash and recover in turn", {
+      constants: { ...base, crashes: 2 }, model: modelWith(watched(backupsRestart), safe, lemmas, answers),
+    }),
+    holds("read-while-slow", "A wrong suspicion while a client reads", {
+      constants: { ...slow, readers: 1 }, model: modelWith(duplicating, safe),
+    }),
+    holds("slow-again", "Two wrong suspicions, with delayed and duplicated messages", {
+      constants: { ...base, suspicions: 2 }, model: modelWith({ network: duplicating.network }, safe),
+    }),
+    holds("three-views", "Three successive primaries are suspected", {
+      constants: { ...base, writers: 0, suspicions: 3 }, model: modelWith(duplicating, safe),
+    }),
+    holds("five-undisturbed", "No faults, five replicas", {
+      constants: { ...base, replicas: 5 }, model: modelWith(watched({}), safe, lemmas, answers, learns),
+    }),
+    holds("five-next-view", "One of five replicas stops, and the view changes", {
+      constants: { ...base, replicas: 5, writers: 0, stops: 1 },
+      model: modelWith({ timers: onlySecondTimesOut }, safe, supersedes, viewsSettle),
+    }),
+    holds("five-slow", "The primary of five replicas is wrongly suspected", {
+      constants: { ...slow, replicas: 5, writers: 0 }, model: modelWith(duplicating, safe),
+    }),
+    holds("one-crash", "A wrong suspicion, and a backup crashes", {
+      constants: { ...slow, crashes: 1 }, model: modelWith(backupsCrash, safe),
+    }),
+    holds("one-crash-of-any", "A wrong suspicion, and any replica crashes", {
+      constants: { ...slow, crashes: 1 }, model: modelWith(crashing, safe), long: true,
+    }),
+    violating("two-crashes", "The published recovery protocol: both backups crash in turn", {
+      constants: twoCrashes, scenario: backupsCrash, violates: "keepsAcknowledged", steps: 20,
+    }),
+    holds("two-crashes-view-on-disk", "Both backups crash in turn, with the view number on disk", {
+      constants: { ...twoCrashes, recovery: "viewOnDisk" }, model: modelWith(backupsCrash, safe),
+    }),
+    holds("two-crashes-crash-vectors", "Both backups crash in turn, with crash vectors", {
+      constants: { ...twoCrashes, recovery: "crashVectors" }, model: modelWith(backupsCrash, safe), long: true,
+    }),
+    violating("views-forgotten", "The published recovery protocol: two crashes, without requests", {
+      constants: idleCrashes, scenario: crashing, violates: "supersedes", steps: 16,
+    }),
+    holds("views-on-disk", "Two crashes without requests, with the view number on disk", {
+      constants: { ...idleCrashes, recovery: "viewOnDisk" },
+      model: modelWith(watched(crashing), safe, lemmas, supersedes),
+    }),
+    holds("crashes-known", "Two crashes without requests, with crash vectors", {
+      constants: { ...idleCrashes, recovery: "crashVectors" },
+      model: modelWith(watched(crashing), safe, lemmas, supersedes),
+    }),
+    holds("by-heartbeats", "The primary sends heartbeats", { constants: base, model: byHeartbeats(0, unacknowledged) }),
+    holds("by-heartbeats-stops", "The primary stops, and its heartbeats cease", {
+      constants: { ...base, writers: 0, stops: 1 }, model: byHeartbeats(0, unacknowledged),
+    }),
+    holds("deaf-primary", "The primary can send, but never receives", {
+      constants: { ...base, writers: 0 }, model: deafPrimary(),
+    }),
+    violated("sabotage-deaf-primary-stays", "A primary that cannot receive keeps sending heartbeats", {
+      constants: { ...base, writers: 0 }, model: deafPrimary(unacknowledged), violates: "deafServerYields", steps: 5,
+    }),
+    holds("acknowledged-heartbeats", "The backups acknowledge heartbeats", { constants: base, model: byHeartbeats(0) }),
+    holds("acknowledged-heartbeats-stops", "The primary stops, with acknowledged heartbeats", {
+      constants: { ...base, writers: 0, stops: 1 }, model: byHeartbeats(0),
+    }),
+    holds("view-change-in-chunks", "The primary stops, and the logs of the view change exceed one message", {
+      constants: { ...base, writers: 0, stops: 1 }, model: byHeartbeats(0, { chunkLength: 50 }),
+    }),
+    holds("client-restarts", "A client restarts and sends another request", {
+      constants: base, model: modelWith(restartingClient, safe, finish), covers: ["clientRestart + crashRecovery"],
+    }),
+    holds("restarts-in-view-change", "A replica restarts during a view change", {
+      constants: recovering, model: modelWith(watched(lastRestarts), safe, lemmas, viewsSettle),
+    }),
     fuzzed(
       "all-faults-5",
-      { ...slow, replicas: 5, writers: 2, readers: 1, recovery: "viewOnDisk" },
-      omitting(modelWith(allFaults, safe, finish, viewsSettle), "mayAnswerAll"),
-      { walks: 20, depth: 500 },
-      ...everyPair(...Object.keys(serviceFeatures), "duplication", "crashStop", "crashRecovery", "wrongSuspicions"),
+      "Five replicas: a stop, restarts of a replica and a client, a wrong suspicion, duplicates and session expiry",
+      {
+        constants: { ...slow, replicas: 5, writers: 2, readers: 1, recovery: "viewOnDisk" },
+        model: omitting(modelWith(allFaults, safe, finish, viewsSettle), "mayAnswerAll"),
+        fuzz: { walks: 20, depth: 500 },
+        covers: everyPair(
+          ...Object.keys(serviceFeatures),
+          "duplication",
+          "crashStop",
+          "crashRecovery",
+          "wrongSuspicions",
+        ),
+      },
     ),
-    fuzzed(
-      "overlapping-recoveries-5",
-      { ...slow, replicas: 5, crashes: 4, recovery: "crashVectors" },
-      modelWith(crashesDetected, safe, answers, viewsSettle),
-      { walks: 25, depth: 400 },
-      "crashRecovery + wrongSuspicions",
-    ),
-    broken("sabotage-numbers-reused", base, "linearizable", 10, "c", reusesNumbers, restartingClient),
-    holds("recoveries-overlap", { ...threeRestart, crashes: 2 }, modelWith(overlapping, safe, viewsSettle)),
-    holds("responses-lost", threeRestart, modelWith(responsesLost, safe, viewsSettle)),
-    // A recovering replica does not ask again when the view changes.
-    broken("sabotage-recovery-asks-once", recovering, "viewsBegin", 11, "r", {
-      receive: { StartView: (original, state) => state.status._tag === "Recovering" ? defer : original() },
-    }, lastRestarts),
-    broken(
-      "sabotage-lost-response",
-      threeRestart,
-      "viewsBegin",
-      34,
-      "r",
-      { receive: { Recovered: () => ignore } },
-      responsesLost,
-    ),
-    violated("too-short", { ...base, writers: 0 }, byHeartbeats(1), "nobodySuspected", 5),
-    broken("sabotage-no-round", { ...slow, crashes: 1 }, "keepsAcknowledged", 12, "r", withoutRound, crashing),
-    broken(
-      "sabotage-one-answer",
-      { ...slow, crashes: 1 },
-      "keepsAcknowledged",
-      12,
-      "r",
-      recoversFromOneResponse,
-      crashing,
-    ),
-    broken("sabotage-not-fenced", slow, "keepsAcknowledged", 10, "r", {
-      receive: { Prepare: ignoringView, PrepareOk: ignoringView },
-    }, duplicating),
-    broken("sabotage-missed-view", { ...base, suspicions: 2 }, "keepsAcknowledged", 15, "r", {
-      receive: { DoViewChange: adoptsStaleLog },
-    }, duplicating),
-    breakingLemma("sabotage-votes-kept", { ...base, writers: 0, suspicions: 2 }, "fencesThePast", 4, "r", {
-      receive: { StartViewChange: keepsVotes },
+    fuzzed("overlapping-recoveries-5", "Four of five replicas restart, two at a time, with crash vectors", {
+      constants: { ...slow, replicas: 5, crashes: 4, recovery: "crashVectors" }, fuzz: { walks: 25, depth: 400 },
+      covers: ["crashRecovery + wrongSuspicions"], model: modelWith(crashesDetected, safe, answers, viewsSettle),
     }),
-    // The primary commits after an acknowledgement from one of four backups.
-    broken("sabotage-minority-has-it", { ...base, replicas: 5 }, "committedByMajority", 4, "r", {
-      receive: {
-        PrepareOk: (original, state, message) => {
-          const prepared = { ...state.status.prepared, nobody: message.number }
-          return original({ ...state, status: { ...state.status, prepared } }, message)
+    broken("sabotage-numbers-reused", "A restarted client reuses its sequence numbers", {
+      constants: base, scenario: restartingClient, violates: "linearizable", steps: 10, target: "c", bug: reusesNumbers,
+    }),
+    holds("recoveries-overlap", "Two of five replicas recover concurrently", {
+      constants: { ...threeRestart, crashes: 2 }, model: modelWith(overlapping, safe, viewsSettle),
+    }),
+    holds(
+      "responses-lost",
+      "Two replicas restart in turn while a third recovers, and their responses to it may be lost",
+      { constants: threeRestart, model: modelWith(responsesLost, safe, viewsSettle) },
+    ),
+    broken(
+      "sabotage-recovery-asks-once",
+      "A recovering replica does not ask the new primary again after a view change",
+      {
+        constants: recovering, scenario: lastRestarts, violates: "viewsBegin", steps: 11, target: "r",
+        bug: {
+          receive: { StartView: (original, state) => state.status._tag === "Recovering" ? defer : original() },
         },
       },
-    }, {}),
-    // The primary does not deduplicate requests.
-    broken("sabotage-logged-twice", base, "onceInLog", 3, "r", {
-      receive: {
-        Request: (original, state) =>
-          andThen(
-            original({ ...state, log: [] }),
-            (after: any) => next({ ...after, log: [...state.log, ...after.log] }),
-          ),
+    ),
+    broken("sabotage-lost-response", "A recovering replica does not ask again when a crash may have lost a response", {
+      constants: threeRestart, scenario: responsesLost, violates: "viewsBegin", steps: 34,
+      target: "r", bug: { receive: { Recovered: () => ignore } },
+    }),
+    violated("too-short", "The heartbeat timeout is one tick too short", {
+      constants: { ...base, writers: 0 }, model: byHeartbeats(1), violates: "nobodySuspected", steps: 5, kind: "flawed",
+    }),
+    broken("sabotage-no-round", "A replica sends DoViewChange without waiting for StartViewChange messages", {
+      constants: { ...slow, crashes: 1 }, scenario: crashing, violates: "keepsAcknowledged", steps: 12,
+      target: "r", bug: withoutRound,
+    }),
+    broken("sabotage-one-answer", "A recovering replica accepts the first response", {
+      constants: { ...slow, crashes: 1 }, scenario: crashing, violates: "keepsAcknowledged", steps: 12,
+      target: "r", bug: recoversFromOneResponse,
+    }),
+    broken("sabotage-not-fenced", "Replicas accept messages from an earlier view", {
+      constants: slow, scenario: duplicating, violates: "keepsAcknowledged", steps: 10,
+      target: "r", bug: { receive: { Prepare: ignoringView, PrepareOk: ignoringView } },
+    }),
+    broken("sabotage-missed-view", "The new primary adopts the log of a replica that missed a view", {
+      constants: { ...base, suspicions: 2 }, scenario: duplicating, violates: "keepsAcknowledged", steps: 15,
+      target: "r", bug: { receive: { DoViewChange: adoptsStaleLog } },
+    }),
+    breakingLemma("sabotage-votes-kept", "A replica keeps the votes of an abandoned view change", {
+      constants: { ...base, writers: 0, suspicions: 2 }, violates: "fencesThePast", steps: 4,
+      target: "r", bug: { receive: { StartViewChange: keepsVotes } },
+    }),
+    broken("sabotage-minority-has-it", "The primary commits with two of five replicas", {
+      constants: { ...base, replicas: 5 }, scenario: {}, violates: "committedByMajority", steps: 4, target: "r",
+      bug: {
+        receive: {
+          PrepareOk: (original, state, message) => {
+            const prepared = { ...state.status.prepared, nobody: message.number }
+            return original({ ...state, status: { ...state.status, prepared } }, message)
+          },
+        },
       },
-    }, duplicating),
-    broken("sabotage-silent-primary", base, "learns", 8, "r", { timers: { commit: () => ignore } }, {}),
-    // Clients are not notified of a new view.
-    broken("sabotage-clients-not-told", { ...base, stops: 1 }, "answers", 7, "r", {
-      receive: (original) => without(original(), ({ message }) => message?._tag === "NewView"),
-    }, {}),
+    }),
+    broken("sabotage-logged-twice", "The primary logs a duplicate request", {
+      constants: base, scenario: duplicating, violates: "onceInLog", steps: 3, target: "r",
+      bug: {
+        receive: {
+          Request: (original, state) =>
+            andThen(
+              original({ ...state, log: [] }),
+              (after: any) => next({ ...after, log: [...state.log, ...after.log] }),
+            ),
+        },
+      },
+    }),
+    broken("sabotage-silent-primary", "The primary sends no Commit messages", {
+      constants: base, scenario: {}, violates: "learns", steps: 8,
+      target: "r", bug: { timers: { commit: () => ignore } },
+    }),
+    broken("sabotage-clients-not-told", "Clients are not notified of the new primary", {
+      constants: { ...base, stops: 1 }, scenario: {}, violates: "answers", steps: 7,
+      target: "r", bug: { receive: (original) => without(original(), ({ message }) => message?._tag === "NewView") },
+    }),
   ],
 })

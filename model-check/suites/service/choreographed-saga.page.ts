@@ -55,16 +55,7 @@ export const choreographedSagaPage: ProtocolPage = {
   },
   claims: sagaPage.claims ?? {},
   configurations: {
-    "step-throws": { fails: "The last step throws, and services crash" },
-    "lock-on-fifo": { fails: "Two sagas compete for a semantic lock on ordered channels" },
-    "sabotage-waiting-blocks-channel": { fails: "A waiting event stays at the head of an ordered channel" },
-    "all-done": { fails: "No faults" },
-    crashes: { fails: "The last step is rejected, and services crash repeatedly" },
-    "crashes-accepted": { fails: "Services crash repeatedly" },
-    "two-orders": { fails: "Two orders, and services crash repeatedly" },
-    "never-up-together": { fails: "Two services are never up at the same time" },
     "sabotage-event-lost": {
-      fails: "A service does not republish its events after a crash",
       story: {
         id: "event-lost",
         title: "The customer has paid, but the event is lost",
@@ -75,7 +66,6 @@ export const choreographedSagaPage: ProtocolPage = {
       },
     },
     "sabotage-done-twice": {
-      fails: "A service does not deduplicate events",
       story: {
         id: "done-twice",
         title: "A duplicate event takes two items from stock",
@@ -86,7 +76,6 @@ export const choreographedSagaPage: ProtocolPage = {
       },
     },
     "sabotage-nobody-listens": {
-      fails: "A service does not subscribe to the failure event of the next step",
       story: {
         id: "nobody-listens",
         title: "The item is out of stock, and nobody refunds",
@@ -96,8 +85,6 @@ export const choreographedSagaPage: ProtocolPage = {
         troubles: ["Partially committed transaction"],
       },
     },
-    "sabotage-done-after-all": { fails: "A service does not record its compensations" },
-    "all-faults": { fails: "Five orders: a rejected step, two crashes and two duplicates" },
   },
   next: {
     "service/saga": "the orchestrated form, which supports deadlines",

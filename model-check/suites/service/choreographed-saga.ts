@@ -6,8 +6,9 @@
 import { sagaEnds, sagaProperties, withJournal } from "../../../spec/service/index.ts"
 import { type Faults, fifo, ignore, named, type Network, system, unordered } from "../../../src/index.ts"
 import { choreographedParticipant, choreographedSaga } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { fuzzed, holds, violated } from "../rows.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { choreographedSagaPage } from "./choreographed-saga.page.ts"
@@ -68,48 +69,61 @@ export const choreographedSagaSuite: Suite = suite({
   source: "Richardson, Microservices Patterns (2018), chapter 4",
   constants: orderConstants,
   pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
+  // dprint-ignore
   configurations: [
-    holds("all-done", accepted, modelWith({ network: unordered() }, safety, ends)),
-    holds("crashes", refused, modelWith(crashes, safety, ends)),
-    holds("crashes-accepted", accepted, modelWith({ ...crashes, hasPivot: true }, safety, ends)),
-    holds("two-orders", { ...refused, orders: 2 }, modelWith(crashes, safety)),
-    fuzzed(
-      "all-faults",
-      { ...refused, orders: 5 },
-      modelWith({ network: unordered({ duplication: 2 }), faults: { crashRecovery: 2 } }, safety, ends),
-      { walks: 60, depth: 150 },
-      "compensation + duplication + crashRecovery",
-    ),
-    holds("step-throws", refused, modelWith({ ...crashes, throws: true }, safety, ends)),
-    holds<OrderConstants>("lock-on-fifo", { ...accepted, orders: 2 }, lockOnFifo(true)),
-    violated<OrderConstants>(
-      "sabotage-waiting-blocks-channel",
-      { ...accepted, orders: 2 },
-      lockOnFifo(false),
-      "ends",
-      4,
-    ),
-    // Whenever one of two services is up, the other is down.
-    violating("never-up-together", rejectedEarly, "ends", 6, { faults: { crashRecovery: "unbounded" } }),
-    // A service does not republish events that a crash may have lost.
-    broken("sabotage-event-lost", rejectedEarly, "ends", 2, "payment", { restart: (_, log) => next(log) }, {
-      faults: { crashRecovery: 1 },
+    holds("all-done", "No faults", { constants: accepted, model: modelWith({ network: unordered() }, safety, ends) }),
+    holds("crashes", "The last step is rejected, and services crash repeatedly", {
+      constants: refused, model: modelWith(crashes, safety, ends),
     }),
-    // A service repeats its step on every duplicate of the previous step's event.
-    broken("sabotage-done-twice", accepted, "once", 3, "stock", {
-      receive: { StepDone: (original, log) => original({ ...log, steps: {} }) },
+    holds("crashes-accepted", "Services crash repeatedly", {
+      constants: accepted, model: modelWith({ ...crashes, hasPivot: true }, safety, ends),
     }),
-    // A service records its steps, but not its compensations.
-    broken("sabotage-done-after-all", refused, "whole", 6, "stock", {
-      receive: {
-        StepDone: (original, log) =>
-          log.steps["order1: take"] === "undone" ? original({ ...log, steps: {} }) : original(),
+    holds("two-orders", "Two orders, and services crash repeatedly", {
+      constants: { ...refused, orders: 2 }, model: modelWith(crashes, safety),
+    }),
+    fuzzed("all-faults", "Five orders: a rejected step, two crashes and two duplicates", {
+      constants: { ...refused, orders: 5 },
+      model: modelWith({ network: unordered({ duplication: 2 }), faults: { crashRecovery: 2 } }, safety, ends),
+      fuzz: { walks: 60, depth: 150 }, covers: ["compensation + duplication + crashRecovery"],
+    }),
+    holds("step-throws", "The last step throws, and services crash", {
+      constants: refused, model: modelWith({ ...crashes, throws: true }, safety, ends),
+    }),
+    holds<OrderConstants>("lock-on-fifo", "Two sagas compete for a semantic lock on ordered channels", {
+      constants: { ...accepted, orders: 2 }, model: lockOnFifo(true),
+    }),
+    violated<OrderConstants>("sabotage-waiting-blocks-channel", "A waiting event stays at the head of an ordered channel", {
+      constants: { ...accepted, orders: 2 }, model: lockOnFifo(false), violates: "ends", steps: 4,
+    }),
+    violating("never-up-together", "Two services are never up at the same time", {
+      constants: rejectedEarly, scenario: { faults: { crashRecovery: "unbounded" } }, violates: "ends", steps: 6,
+    }),
+    broken("sabotage-event-lost", "A service does not republish its events after a crash", {
+      constants: rejectedEarly, scenario: { faults: { crashRecovery: 1 } }, violates: "ends", steps: 2,
+      target: "payment", bug: { restart: (_, log) => next(log) },
+    }),
+    broken("sabotage-done-twice", "A service does not deduplicate events", {
+      constants: accepted, violates: "once", steps: 3,
+      target: "stock", bug: { receive: { StepDone: (original, log) => original({ ...log, steps: {} }) } },
+    }),
+    broken("sabotage-done-after-all", "A service does not record its compensations", {
+      constants: refused, violates: "whole", steps: 6, target: "stock",
+      bug: {
+        receive: {
+          StepDone: (original, log) =>
+            log.steps["order1: take"] === "undone" ? original({ ...log, steps: {} }) : original(),
+        },
       },
     }),
-    // The payment service does not subscribe to the stock service's failure event.
-    broken("sabotage-nobody-listens", rejectedEarly, "ends", 2, "payment", { receive: { StepUndone: () => ignore } }),
-    // A rejected step is reported as done, so the next one runs out of order.
-    again("sabotage-done-after-all-out-of-order", "sabotage-done-after-all", {}, "inOrder", 6),
+    broken("sabotage-nobody-listens", "A service does not subscribe to the failure event of the next step", {
+      constants: rejectedEarly, violates: "ends", steps: 2,
+      target: "payment", bug: { receive: { StepUndone: () => ignore } },
+    }),
+    again(
+      "sabotage-done-after-all-out-of-order",
+      "A rejected step is reported as done, so the next one runs out of order",
+      { repeats: "sabotage-done-after-all", violates: "inOrder", steps: 6 },
+    ),
   ],
   unreachable: {
     "shipping receives StepUndone": "shipping is the last step",

@@ -83,7 +83,6 @@ export const sagaIsolationPage: ProtocolPage = {
   },
   configurations: {
     "dirty-read": {
-      fails: "An order takes an item that a cancellation has returned only temporarily",
       story: {
         id: "sold-twice",
         title: "A dirty read sells an item that does not exist",
@@ -95,10 +94,7 @@ export const sagaIsolationPage: ProtocolPage = {
         troubles: ["Stale reads"],
       },
     },
-    "semantic-lock": { fails: "A cancellation and an order, with a semantic lock on the item" },
-    "pessimistic-view": { fails: "A cancellation and an order, with the item returned last" },
     "old-value-restored": {
-      fails: "A compensation writes back the value that its step had read",
       story: {
         id: "restored",
         title: "A compensation overwrites another order's update",
@@ -108,9 +104,7 @@ export const sagaIsolationPage: ProtocolPage = {
         troubles: ["Lost updates"],
       },
     },
-    "commutative-updates": { fails: "A compensation adds back what its step took" },
     "stale-value": {
-      fails: "Two orders write a count computed from an earlier read",
       story: {
         id: "stale-value",
         title: "A lost update: two sales, one decrement",
@@ -120,9 +114,7 @@ export const sagaIsolationPage: ProtocolPage = {
         troubles: ["Lost updates"],
       },
     },
-    "reread-value": { fails: "Two orders reread the count before they write" },
     deadlock: {
-      fails: "Two sagas take two semantic locks in opposite orders",
       story: {
         id: "deadlock",
         title: "Semantic locks deadlock",
@@ -132,8 +124,6 @@ export const sagaIsolationPage: ProtocolPage = {
         troubles: ["Deadlock or blocking"],
       },
     },
-    "deadlock-ends": { fails: "Two sagas lock in opposite orders, and have deadlines" },
-    "all-faults-5": { fails: "Three sagas with semantic locks and deadlines: crashes, lost messages and duplicates" },
   },
   next: {
     "service/saga": "how a saga completes or compensates despite faults",

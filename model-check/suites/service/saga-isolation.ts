@@ -6,8 +6,9 @@
 import { isolated, sagaEnds, type Sagas, type ServiceData, withJournal } from "../../../spec/service/index.ts"
 import { type Faults, type Network, unordered } from "../../../src/index.ts"
 import { rereadValue, saga, type SagaStep, semanticLock } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { hasCompensated, sagaEnded } from "./order.ts"
 import { sagaIsolationPage } from "./saga-isolation.page.ts"
@@ -138,11 +139,11 @@ export const sagaIsolationSuite: Suite = suite({
   page: sagaIsolationPage,
   constants: {},
   pairwise: { features: { compensation: hasCompensated }, progress: sagaEnded },
+  // dprint-ignore
   configurations: [
-    fuzzed(
-      "all-faults-5",
-      {},
-      modelWith(
+    fuzzed("all-faults-5", "Three sagas with semantic locks and deadlines: crashes, lost messages and duplicates", {
+      constants: {},
+      model: modelWith(
         {
           ...crossed,
           sagas: { ...crossed.sagas, order3: crossed.sagas["order1"] },
@@ -153,22 +154,38 @@ export const sagaIsolationSuite: Suite = suite({
         isolation,
         ends,
       ),
-      { walks: 60, depth: 200 },
-      "compensation + loss + duplication + crashRecovery",
-    ),
+      fuzz: { walks: 60, depth: 200 }, covers: ["compensation + loss + duplication + crashRecovery"],
+    }),
     // A cancellation returns the item, another order takes it, and the cancellation is then compensated.
-    violating("dirty-read", {}, "isolated", 10, dirtyRead),
-    holds("semantic-lock", {}, modelWith({ ...locked, deadline: true }, isolation, ends)),
-    holds("pessimistic-view", {}, modelWith(pessimistic, isolation, ends)),
+    violating("dirty-read", "An order takes an item that a cancellation has returned only temporarily", {
+      constants: {}, scenario: dirtyRead, violates: "isolated", steps: 10,
+    }),
+    holds("semantic-lock", "A cancellation and an order, with a semantic lock on the item", {
+      constants: {}, model: modelWith({ ...locked, deadline: true }, isolation, ends),
+    }),
+    holds("pessimistic-view", "A cancellation and an order, with the item returned last", {
+      constants: {}, model: modelWith(pessimistic, isolation, ends),
+    }),
     // One order's compensation overwrites another order's update.
-    violating("old-value-restored", {}, "isolated", 10, declinedOrder(restored, simplyTaken, { left: 2, found: {} })),
-    holds("commutative-updates", {}, modelWith(declinedOrder(take, take, 2), isolation, ends)),
-    // Lost update: two orders compute their writes from the same value.
-    violating("stale-value", {}, "isolated", 10, readFirst(stale)),
-    holds("reread-value", {}, modelWith(readFirst(reread.change), isolation, ends)),
-    // Each saga waits for the other's semantic lock.
-    violating("deadlock", {}, "ends", 6, crossed),
-    holds("deadlock-ends", {}, modelWith({ ...crossed, deadline: true }, isolation, ends)),
+    violating("old-value-restored", "A compensation writes back the value that its step had read", {
+      constants: {}, scenario: declinedOrder(restored, simplyTaken, { left: 2, found: {} }),
+      violates: "isolated", steps: 10,
+    }),
+    holds("commutative-updates", "A compensation adds back what its step took", {
+      constants: {}, model: modelWith(declinedOrder(take, take, 2), isolation, ends),
+    }),
+    violating("stale-value", "Two orders write a count computed from an earlier read", {
+      constants: {}, scenario: readFirst(stale), violates: "isolated", steps: 10,
+    }),
+    holds("reread-value", "Two orders reread the count before they write", {
+      constants: {}, model: modelWith(readFirst(reread.change), isolation, ends),
+    }),
+    violating("deadlock", "Two sagas take two semantic locks in opposite orders", {
+      constants: {}, scenario: crossed, violates: "ends", steps: 6,
+    }),
+    holds("deadlock-ends", "Two sagas lock in opposite orders, and have deadlines", {
+      constants: {}, model: modelWith({ ...crossed, deadline: true }, isolation, ends),
+    }),
   ],
   unreachable: {
     "callBack.does succeeds": "it is always rejected, so that the earlier steps are compensated",

@@ -113,12 +113,7 @@ export const sagaShopPage: ProtocolPage = {
     ends: "every committed order eventually gets an outcome",
   },
   configurations: {
-    "spare-money": { fails: "One crash, and the card would allow a second charge" },
-    bought: { fails: "Messages are duplicated without limit" },
-    "no-money": { fails: "The card has no funds" },
-    crashes: { fails: "The card has no funds, and a process crashes" },
     "sabotage-outbox-forgotten": {
-      fails: "The outbox is not durable",
       story: {
         id: "nobody-hears",
         title: "The order is committed, but its event is lost",
@@ -127,9 +122,6 @@ export const sagaShopPage: ProtocolPage = {
         rule: "Write the event to the database in the order's transaction.",
       },
     },
-    "sabotage-saga-forgotten": { fails: "The orchestrator keeps its log in memory" },
-    "sabotage-step-forgotten": { fails: "The payment service does not record its steps" },
-    "all-faults": { fails: "The card has no funds: two crashes, two lost messages and two duplicates" },
   },
   next: {
     "service/shop": "the same order with two-phase commit",

@@ -7,9 +7,10 @@ import { sagaShopEnds, sagaShopProperties } from "../../../spec/service/index.ts
 import { type Budget, type Faults, unordered } from "../../../src/index.ts"
 import { sagaShop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { sagaEnded } from "./order.ts"
 import { sagaShopPage } from "./saga-shop.page.ts"
@@ -64,27 +65,42 @@ export const sagaShopSuite: Suite = suite({
     features: { compensation: ({ state }) => state.orders["saga.phase"] === "undoing" },
     progress: sagaEnded,
   },
+  // dprint-ignore
   configurations: [
-    holds("bought", base, modelWith({}, safe, liveness)),
-    holds("no-money", { ...base, money: 0 }, modelWith({}, safe, liveness)),
-    holds("crashes", { ...base, money: 0, crashes: 1 }, modelWith({}, safe, liveness)),
-    holds("spare-money", { ...base, money: 2, crashes: 1 }, modelWith({}, safe, liveness)),
-    fuzzed("all-faults", { ...base, money: 0, crashes: 2 }, modelWith({ loss: 2, duplication: 2 }, safe, liveness), {
-      walks: 60,
-      depth: 150,
-    }, "compensation + loss + duplication + crashRecovery"),
-    broken("sabotage-outbox-forgotten", { ...base, crashes: 1 }, "ends", 4, "outbox.service", { forgets: ["outbox"] }),
-    broken("sabotage-saga-forgotten", { ...base, crashes: 1 }, "ends", 7, "orders", {
-      forgets: ["saga.phase", "saga.at"],
+    holds("bought", "Messages are duplicated without limit", { constants: base, model: modelWith({}, safe, liveness) }),
+    holds("no-money", "The card has no funds", {
+      constants: { ...base, money: 0 }, model: modelWith({}, safe, liveness),
     }),
-    broken("sabotage-step-forgotten", { ...base, money: 2, crashes: 1 }, "takenOnce", 9, "saga.payment", {
-      forgets: ["steps"],
+    holds("crashes", "The card has no funds, and a process crashes", {
+      constants: { ...base, money: 0, crashes: 1 }, model: modelWith({}, safe, liveness),
     }),
-    // A service forgets its steps in a crash, so the reported outcome is false.
-    again("sabotage-step-forgotten-misreported", "sabotage-step-forgotten", {}, "toldTheTruth", 10),
-    // The order is not durable, although its event is.
-    broken("sabotage-order-forgotten", { ...base, crashes: 1 }, "onlyCommitted", 6, "outbox.service", {
-      forgets: ["committed"],
+    holds("spare-money", "One crash, and the card would allow a second charge", {
+      constants: { ...base, money: 2, crashes: 1 }, model: modelWith({}, safe, liveness),
+    }),
+    fuzzed("all-faults", "The card has no funds: two crashes, two lost messages and two duplicates", {
+      constants: { ...base, money: 0, crashes: 2 }, model: modelWith({ loss: 2, duplication: 2 }, safe, liveness),
+      fuzz: { walks: 60, depth: 150 }, covers: ["compensation + loss + duplication + crashRecovery"],
+    }),
+    broken("sabotage-outbox-forgotten", "The outbox is not durable", {
+      constants: { ...base, crashes: 1 }, violates: "ends", steps: 4,
+      target: "outbox.service", bug: { forgets: ["outbox"] },
+    }),
+    broken("sabotage-saga-forgotten", "The orchestrator keeps its log in memory", {
+      constants: { ...base, crashes: 1 }, violates: "ends", steps: 7,
+      target: "orders", bug: { forgets: ["saga.phase", "saga.at"] },
+    }),
+    broken("sabotage-step-forgotten", "The payment service does not record its steps", {
+      constants: { ...base, money: 2, crashes: 1 }, violates: "takenOnce", steps: 9,
+      target: "saga.payment", bug: { forgets: ["steps"] },
+    }),
+    again(
+      "sabotage-step-forgotten-misreported",
+      "A service forgets its steps in a crash, so the reported outcome is false",
+      { repeats: "sabotage-step-forgotten", violates: "toldTheTruth", steps: 10 },
+    ),
+    broken("sabotage-order-forgotten", "The order is not durable, although its event is", {
+      constants: { ...base, crashes: 1 }, violates: "onlyCommitted", steps: 6,
+      target: "outbox.service", bug: { forgets: ["committed"] },
     }),
   ],
   unreachable: {

@@ -19,8 +19,9 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import { saga } from "../../../src/service/index.ts"
-import { fuzzed, holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { afterPredecessorSent, withBug } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import {
@@ -118,102 +119,139 @@ export const sagaSuite: Suite = suite({
     },
     progress: sagaEnded,
   },
+  // dprint-ignore
   configurations: [
-    holds("all-done", accepted, modelWith({ network: unordered(), timers: failStop }, safety, ends)),
-    holds("refused", refused, modelWith({}, safety, ends)),
-    holds("refused-at-once", { ...rejectedEarly, refused: 1 }, modelWith({}, safety, ends)),
-    holds("lossy", rejectedEarly, modelWith(lossy, safety, ends)),
-    holds("crashes", rejectedEarly, modelWith(crashes, safety, ends)),
-    holds("crashes-3", refused, modelWith({ ...crashes, deadline: true }, safety)),
-    holds("deadline", rejectedEarly, modelWith({ ...crashes, deadline: true }, safety, ends)),
-    holds(
-      "deadline-pivot",
-      { ...rejectedEarly, refused: 0 },
-      modelWith({ ...lossy, deadline: true, hasPivot: true }, safety, ends),
-    ),
-    holds(
-      "in-time",
-      rejectedEarly,
-      modelWith(
+    holds("all-done", "No faults", {
+      constants: accepted, model: modelWith({ network: unordered(), timers: failStop }, safety, ends),
+    }),
+    holds("refused", "The last step is rejected, and messages are duplicated", {
+      constants: refused, model: modelWith({}, safety, ends),
+    }),
+    holds("refused-at-once", "The first step is rejected", {
+      constants: { ...rejectedEarly, refused: 1 }, model: modelWith({}, safety, ends),
+    }),
+    holds("lossy", "A step is rejected, and messages are lost without limit", {
+      constants: rejectedEarly, model: modelWith(lossy, safety, ends),
+    }),
+    holds("crashes", "A step is rejected, and processes crash repeatedly", {
+      constants: rejectedEarly, model: modelWith(crashes, safety, ends),
+    }),
+    holds("crashes-3", "Three services, repeated crashes, and a deadline that may expire at any time", {
+      constants: refused, model: modelWith({ ...crashes, deadline: true }, safety),
+    }),
+    holds("deadline", "Two services, repeated crashes, and a deadline that may expire at any time", {
+      constants: rejectedEarly, model: modelWith({ ...crashes, deadline: true }, safety, ends),
+    }),
+    holds("deadline-pivot", "Messages are lost, and the deadline may expire before the pivot step", {
+      constants: { ...rejectedEarly, refused: 0 },
+      model: modelWith({ ...lossy, deadline: true, hasPivot: true }, safety, ends),
+    }),
+    holds("in-time", "Messages take up to one tick", {
+      constants: rejectedEarly,
+      model: modelWith(
         { deadline: true, clock: {}, network: unordered({ delay: { min: 0, max: 1 } }) },
         safety,
         timerDurations,
       ),
-    ),
-    holds("two-orders", { ...rejectedEarly, orders: 2 }, modelWith({ deadline: true }, safety)),
-    holds("last-item", { ...refused, orders: 2 }, modelWith({ hasOneItem: true }, safety)),
-    holds("item-comes-back", { ...refused, orders: 2 }, modelWith({ isPatient: true }, safety, ends)),
-    fuzzed(
-      "all-faults-5",
-      { ...refused, orders: 2 },
-      modelWith(
+    }),
+    holds("two-orders", "Two orders, with deadlines", {
+      constants: { ...rejectedEarly, orders: 2 }, model: modelWith({ deadline: true }, safety),
+    }),
+    holds("last-item", "Two customers order the last item, and one order is compensated", {
+      constants: { ...refused, orders: 2 }, model: modelWith({ hasOneItem: true }, safety),
+    }),
+    holds("item-comes-back", "One order waits for an item that another order releases", {
+      constants: { ...refused, orders: 2 }, model: modelWith({ isPatient: true }, safety, ends),
+    }),
+    fuzzed("all-faults-5", "Two orders on three services: deadlines, crashes, lost messages and duplicates", {
+      constants: { ...refused, orders: 2 }, fuzz: { walks: 300, depth: 150, scheduler: "profiles" },
+      model: modelWith(
         { deadline: true, network: unordered({ loss: 2, duplication: 2 }), faults: { crashRecovery: 2 } },
         safety,
         ends,
       ),
-      { walks: 300, depth: 150, scheduler: "profiles" },
-      "compensation + deadline + loss + duplication + crashRecovery",
-    ),
-    holds("step-throws", rejectedEarly, modelWith({ throws: true }, safety, ends)),
-    holds("deadline-fifo", rejectedEarly, modelWith(waitsOnFifo, safety, ends)),
-    holds("next-saga", accepted, modelWith({ hadEarlierSaga: true }, safety, ends)),
-    // The orchestrator takes the response for another saga's step of the same name for its own.
-    broken("sabotage-any-saga-accepted", accepted, "whole", 7, "order", {
-      receive: (original, state, response) => original(state, { ...response, saga: "order1" }),
-    }, { hadEarlierSaga: true }),
-    // An exception in a step drops its request, as the runtime does for any handler that throws.
+      covers: ["compensation + deadline + loss + duplication + crashRecovery"],
+    }),
+    holds("step-throws", "The second step throws", {
+      constants: rejectedEarly, model: modelWith({ throws: true }, safety, ends),
+    }),
+    holds("deadline-fifo", "A step waits on an ordered channel until the deadline", {
+      constants: rejectedEarly, model: modelWith(waitsOnFifo, safety, ends),
+    }),
+    holds("next-saga", "A request of the orchestrator's previous saga is still in flight", {
+      constants: accepted, model: modelWith({ hadEarlierSaga: true }, safety, ends),
+    }),
     broken(
-      "sabotage-exception-drops-request",
-      rejectedEarly,
-      "ends",
-      3,
-      "stock",
-      { receive: { DoStep: () => ignore } },
-      { throws: true },
+      "sabotage-any-saga-accepted",
+      "The orchestrator takes the response for another saga's step of the same name for its own",
+      {
+        constants: accepted, scenario: { hadEarlierSaga: true }, violates: "whole", steps: 7, target: "order",
+        bug: { receive: (original, state, response) => original(state, { ...response, saga: "order1" }) },
+      },
     ),
-    // A request that must wait stays at the head of its channel.
-    broken("sabotage-waiting-blocks-channel", rejectedEarly, "ends", 4, "stock", {
-      receive: {
-        DoStep: (original) => {
-          const reaction = original()
-          return reaction._tag === "Ignored" ? defer : reaction
+    // An exception in a step drops its request, as the runtime does for any handler that throws.
+    broken("sabotage-exception-drops-request", "A service drops the request for a step that throws", {
+      constants: rejectedEarly, scenario: { throws: true }, violates: "ends", steps: 3,
+      target: "stock", bug: { receive: { DoStep: () => ignore } },
+    }),
+    broken("sabotage-waiting-blocks-channel", "A waiting request stays at the head of an ordered channel", {
+      constants: rejectedEarly, scenario: waitsOnFifo, violates: "ends", steps: 4, target: "stock",
+      bug: {
+        receive: {
+          DoStep: (original) => {
+            const reaction = original()
+            return reaction._tag === "Ignored" ? defer : reaction
+          },
         },
       },
-    }, waitsOnFifo),
-    // The compensation of the first step never succeeds.
-    violating("cannot-be-undone", rejectedEarly, "ends", 5, { isStuck: true }),
-    // The orchestrator has its log in memory only.
-    broken("sabotage-log-forgotten", accepted, "ends", 4, "order", { forgets: ["phase", "at"] }, {
-      faults: { crashRecovery: 1 },
     }),
-    // The orchestrator never retries a step.
-    broken("sabotage-asks-once", accepted, "ends", 4, "order", { timers: { retry: () => ignore } }, lossy),
-    // The orchestrator reports a saga as compensated after only its latest step is.
-    broken("sabotage-never-undone", refused, "whole", 9, "order", {
-      receive: {
-        StepUndone: (original, state, message) => original({ ...state, at: 0 }, { ...message, step: "charge" }),
+    violating("cannot-be-undone", "A compensation never succeeds", {
+      constants: rejectedEarly, scenario: { isStuck: true }, violates: "ends", steps: 5,
+    }),
+    broken("sabotage-log-forgotten", "The orchestrator keeps its log in memory", {
+      constants: accepted, scenario: { faults: { crashRecovery: 1 } }, violates: "ends", steps: 4,
+      target: "order", bug: { forgets: ["phase", "at"] },
+    }),
+    broken("sabotage-asks-once", "The orchestrator does not retry", {
+      constants: accepted, scenario: lossy, violates: "ends", steps: 4,
+      target: "order", bug: { timers: { retry: () => ignore } },
+    }),
+    broken("sabotage-never-undone", "The orchestrator compensates only the last step", {
+      constants: refused, violates: "whole", steps: 9, target: "order",
+      bug: {
+        receive: {
+          StepUndone: (original, state, message) => original({ ...state, at: 0 }, { ...message, step: "charge" }),
+        },
       },
     }),
-    // The payment service refunds again on every duplicate compensation request.
-    broken("sabotage-undone-twice", rejectedEarly, "once", 7, "payment", {
-      receive: { UndoStep: (original, log) => original({ ...log, steps: { "order1: charge": "done" } }) },
+    broken("sabotage-undone-twice", "A compensation is not idempotent", {
+      constants: rejectedEarly, violates: "once", steps: 7, target: "payment",
+      bug: { receive: { UndoStep: (original, log) => original({ ...log, steps: { "order1: charge": "done" } }) } },
     }),
     // The stock service forgets that it rejected the second order, and accepts a duplicate once the item is returned.
-    broken("sabotage-refusal-forgotten", { ...refused, orders: 2 }, "whole", 16, "stock", {
-      receive: {
-        DoStep: (original, log) => {
-          const { "order2: take": outcome, ...steps } = log.steps
-          return outcome === "undone" ? original({ ...log, steps }) : original()
+    broken("sabotage-refusal-forgotten", "The stock service does not record that it rejected a step", {
+      constants: { ...refused, orders: 2 }, scenario: { hasOneItem: true }, violates: "whole", steps: 16,
+      target: "stock",
+      bug: {
+        receive: {
+          DoStep: (original, log) => {
+            const { "order2: take": outcome, ...steps } = log.steps
+            return outcome === "undone" ? original({ ...log, steps }) : original()
+          },
         },
       },
-    }, { hasOneItem: true }),
-    // A service does not remember a compensation that arrived before its step.
-    broken("sabotage-hanging", accepted, "whole", 5, "payment", {
-      receive: { DoStep: (original, log) => original({ ...log, steps: {} }) },
-    }, { deadline: true }),
-    // A participant forgets a rejection, so a step takes effect out of order.
-    again("sabotage-refusal-forgotten-out-of-order", "sabotage-refusal-forgotten", {}, "inOrder", 15),
-    // The orchestrator sends a request only once, and then waits without a timer.
-    again("sabotage-asks-once-untimed", "sabotage-asks-once", {}, "orchestratorsWait", 2),
+    }),
+    broken("sabotage-hanging", "A service does not record a compensation that arrives before its step", {
+      constants: accepted, scenario: { deadline: true }, violates: "whole", steps: 5,
+      target: "payment", bug: { receive: { DoStep: (original, log) => original({ ...log, steps: {} }) } },
+    }),
+    again(
+      "sabotage-refusal-forgotten-out-of-order",
+      "A participant forgets a rejection, so a step takes effect out of order",
+      { repeats: "sabotage-refusal-forgotten", violates: "inOrder", steps: 15 },
+    ),
+    again("sabotage-asks-once-untimed", "The orchestrator sends a request only once, and then waits without a timer", {
+      repeats: "sabotage-asks-once", violates: "orchestratorsWait", steps: 2,
+    }),
   ],
 })

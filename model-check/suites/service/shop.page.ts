@@ -158,27 +158,7 @@ export const shopPage: ProtocolPage = {
     refusedIsGivenBack: "a rejected order holds no reservation",
   },
   configurations: {
-    "spare-money": { fails: "The stock and the card would allow a second charge" },
-    "stop-and-restart": { fails: "An order service stops, and the other one or the balancer restarts" },
-    "payment-throws": { fails: "The payment store throws on an empty card" },
-    "payment-throws-on-retry": { fails: "The payment store votes yes to one service, and throws for the other" },
-    "restart-on-paxos": { fails: "The order service restarts, and its Multi-Paxos client repeats a request" },
-    "bounded-load": { fails: "No faults; the balancer counts active requests" },
-    "recovery-spent": { fails: "A restart undoes the last recovery, and recoveries are not renewed" },
-    "sabotage-failure-is-yes": { fails: "An order service takes a failed payment for a yes vote" },
-    "sabotage-failure-is-no": { fails: "An order service takes a failed payment for a no vote" },
-    "sabotage-stale-result": { fails: "A restarted order service does not await its earlier request" },
-    "sabotage-never-released": { fails: "The balancer never releases a finished request" },
-    "one-order": { fails: "No faults; the customer may retry prematurely" },
-    "last-book": { fails: "Two customers compete for the last book, with retries" },
-    "no-money": { fails: "The cards have no funds" },
-    "service-stops": { fails: "Two customers compete for the last book, and an order service stops" },
-    "answered-in-the-end": { fails: "An order service stops, and messages are duplicated without limit" },
-    "stores-fail-over": { fails: "A server of each store stops" },
-    "payment-fails-over": { fails: "A payment server stops, and the customer retries" },
-    "any-requests": { fails: "A store receives arbitrary requests in any order" },
     "key-of-attempt": {
-      fails: "Each order service generates its own transaction id",
       story: {
         id: "paid-twice",
         title: "The customer retries and pays twice",
@@ -189,7 +169,6 @@ export const shopPage: ProtocolPage = {
       },
     },
     "no-version": {
-      fails: "A service reserves the book without checking the version that it read",
       story: {
         id: "sold-twice",
         title: "The last book is sold twice",
@@ -199,9 +178,7 @@ export const shopPage: ProtocolPage = {
         troubles: ["Duplicate side effects"],
       },
     },
-    "one-phase-paid": { fails: "Each store commits without a prepare phase, and the card has funds" },
     "one-phase": {
-      fails: "Each store commits without a prepare phase",
       story: {
         id: "not-paid",
         title: "The book is shipped but never paid for",
@@ -212,7 +189,6 @@ export const shopPage: ProtocolPage = {
       },
     },
     "sabotage-answers-early": {
-      fails: "A store acknowledges before replicating",
       story: {
         id: "order-lost",
         title: "A confirmed order is lost",
@@ -221,19 +197,6 @@ export const shopPage: ProtocolPage = {
         rule: "Acknowledge only after the backup has confirmed the request.",
       },
     },
-    "one-server": { kind: "flawed", fails: "The inventory has a single server, which stops" },
-    "one-service": { kind: "flawed", fails: "The only order service stops" },
-    "sticky-balancer": { kind: "flawed", fails: "The balancer always picks the same service, which stops" },
-    "sabotage-refuses-alone": {
-      fails: "A service that sees no stock aborts an order that another service has already prepared",
-    },
-    "sabotage-asks-once": { fails: "Customers do not retry" },
-    "customer-gives-up": { fails: "An order service stops, and the customer does not retry" },
-    "all-faults-5": {
-      fails: "Five order services: one stops, one restarts, both stores fail over, and messages are duplicated",
-    },
-    "service-faults-5": { fails: "Five order services: one stops, one restarts, and messages are duplicated" },
-    "sabotage-no-recovery": { fails: "An order service stops, the customer does not retry, and recovery is off" },
   },
   next: {
     "commit/two-phase-commit": "the classic form, in which the coordinator logs the decision",

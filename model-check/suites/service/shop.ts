@@ -17,10 +17,11 @@ import { andThen, ignore, names, range, standsFor, timersWhen, unordered } from 
 import { atomicService, primaryBackup } from "../../../src/replication/index.ts"
 import { type ReplicatedStore, shop } from "../../../src/service/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { covering, fuzzed, holds, shown, type Suite } from "../../suite-definition/suite.ts"
+import { shown, type Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { primaryBackupSuite } from "../replication/primary-backup.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { afterEachStep, type Change, next, sabotaged, send } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { shopPage } from "./shop.page.ts"
@@ -232,107 +233,145 @@ export const shopSuite: Suite = suite({
     progress: (before, after, { orders }) =>
       names("c", orders).some((client) => before.state[client].answer === null && after.state[client].answer !== null),
   },
+  // dprint-ignore
   configurations: [
-    holds("one-order", base, modelWith({}, safe, costs)),
-    holds("spare-money", { ...base, books: 2, money: 2 }, modelWith({}, safe)),
-    holds("last-book", { ...base, orders: 2 }, modelWith({}, safe)),
-    holds("no-money", { ...base, orders: 2, attempts: 1, money: 0 }, modelWith({}, safe, releasesReservations, costs)),
-    holds("service-stops", { ...base, orders: 2, stops: 1 }, modelWith({}, safe)),
-    holds("answered-in-the-end", { ...base, stops: 1 }, modelWith(unboundedRetries, safe, liveness)),
-    holds("stores-fail-over", { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, modelWith({}, safe)),
-    covering(
-      holds("payment-fails-over", { ...base, payment: 2 }, modelWith({}, safe)),
-      "storeFailover + crashStop",
-    ),
+    holds("one-order", "No faults; the customer may retry prematurely", {
+      constants: base, model: modelWith({}, safe, costs),
+    }),
+    holds("spare-money", "The stock and the card would allow a second charge", {
+      constants: { ...base, books: 2, money: 2 }, model: modelWith({}, safe),
+    }),
+    holds("last-book", "Two customers compete for the last book, with retries", {
+      constants: { ...base, orders: 2 }, model: modelWith({}, safe),
+    }),
+    holds("no-money", "The cards have no funds", {
+      constants: { ...base, orders: 2, attempts: 1, money: 0 }, model: modelWith({}, safe, releasesReservations, costs),
+    }),
+    holds("service-stops", "Two customers compete for the last book, and an order service stops", {
+      constants: { ...base, orders: 2, stops: 1 }, model: modelWith({}, safe),
+    }),
+    holds("answered-in-the-end", "An order service stops, and messages are duplicated without limit", {
+      constants: { ...base, stops: 1 }, model: modelWith(unboundedRetries, safe, liveness),
+    }),
+    holds("stores-fail-over", "A server of each store stops", {
+      constants: { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, model: modelWith({}, safe),
+    }),
+    holds("payment-fails-over", "A payment server stops, and the customer retries", {
+      constants: { ...base, payment: 2 }, model: modelWith({}, safe), covers: ["storeFailover + crashStop"],
+    }),
     // Transactions and unknown items may have any name, including those of `Object.prototype` members.
-    holds<Constants>("any-requests", base, () =>
-      AnyRequests({
-        stock: { book: 1, pen: 1 },
-        items: ["book", "pen", "toString"],
-        transactions: ["t1", "constructor"],
-      })),
-    covering(
-      holds("customer-gives-up", abandoned, modelWith({ recovers: true }, safe, finishes)),
-      "recovery + crashStop",
-    ),
+    holds<Constants>("any-requests", "A store receives arbitrary requests in any order", {
+      constants: base,
+      model: () =>
+        AnyRequests({
+          stock: { book: 1, pen: 1 },
+          items: ["book", "pen", "toString"],
+          transactions: ["t1", "constructor"],
+        }),
+    }),
+    holds("customer-gives-up", "An order service stops, and the customer does not retry", {
+      constants: abandoned, model: modelWith({ recovers: true }, safe, finishes), covers: ["recovery + crashStop"],
+    }),
     fuzzed(
       "all-faults-5",
-      { ...base, orders: 2, services: 5, stops: 1, inventory: 2, payment: 2 },
-      modelWith({ recovers: true, isHarsh: true }, safe, finishes),
-      { walks: 20, depth: 500 },
-      "retry + recovery + storeFailover + duplication + crashRecovery",
+      "Five order services: one stops, one restarts, both stores fail over, and messages are duplicated",
+      {
+        constants: { ...base, orders: 2, services: 5, stops: 1, inventory: 2, payment: 2 },
+        model: modelWith({ recovers: true, isHarsh: true }, safe, finishes), fuzz: { walks: 20, depth: 500 },
+        covers: ["retry + recovery + storeFailover + duplication + crashRecovery"],
+      },
     ),
     // The stores' budgets make that of `crashStop` unbounded above, so its witness needs stores that do not fail.
-    fuzzed(
-      "service-faults-5",
-      { ...base, orders: 2, services: 5, stops: 1 },
-      modelWith({ recovers: true, isHarsh: true }, safe, finishes),
-      { walks: 25, depth: 300 },
-      "retry + recovery + duplication + crashStop + crashRecovery",
-    ),
-    holds("stop-and-restart", abandoned, modelWith(stopAndRestart(true), safe, finishes)),
-    holds("payment-throws", { ...base, money: 0 }, modelWith(paymentThrows, safe, releasesReservations, finishes)),
-    holds("payment-throws-on-retry", base, modelWith(paymentThrows, safe, finishes)),
-    holds(
-      "restart-on-paxos",
-      { ...base, services: 1, money: 0 },
-      modelWith(restartOnPaxos, safe, releasesReservations),
-    ),
-    holds("bounded-load", base, modelWith(boundedLoad, safe, releasesLoad)),
-    violating("recovery-spent", abandoned, "neverBlocked", 8, stopAndRestart(false)),
-    broken(
-      "sabotage-failure-is-yes",
-      { ...base, attempts: 1, money: 0 },
-      "keepsOrders",
-      13,
-      "o",
-      shopSabotage.failureIsYes,
-      paymentThrows,
-    ),
-    broken("sabotage-failure-is-no", base, "refusedIsFree", 23, "o", shopSabotage.failureIsNo, paymentThrows),
-    broken(
-      "sabotage-stale-result",
-      { ...base, services: 1, money: 0 },
-      "refusedIsGivenBack",
-      16,
-      "o",
-      shopSabotage.staleResult,
-      restartOnPaxos,
-    ),
-    broken("sabotage-never-released", { ...base, attempts: 1 }, "loadIsReleased", 14, "balancer", {
-      receive: { Finished: () => ignore },
-    }, boundedLoad),
-    violating("sabotage-no-recovery", abandoned, "neverBlocked", 6, {}),
-    violating("key-of-attempt", { ...base, books: 2, money: 2, transactionOf: "attempt" }, "chargedOnce", 23, {}),
-    violating("no-version", { ...base, orders: 2, attempts: 1, goods: "always" }, "neverNegative", 10, {}),
-    // One-phase commit is harmless as long as the card has funds.
-    holds("one-phase-paid", { ...base, commitment: "onePhase" }, modelWith({}, safe, costs)),
-    violating("one-phase", { ...base, attempts: 1, money: 0, commitment: "onePhase" }, "agree", 9, {}),
-    violating("one-service", { ...base, services: 1, stops: 1 }, "answered", 2, unboundedRetries),
-    violating("sticky-balancer", { ...base, stops: 1, balancer: "rendezvous" }, "answered", 2, unboundedRetries),
-    violating("one-server", { ...base, services: 1, attempts: 1, inventory: 1 }, "keepsOrders", 14, {}),
-    broken(
-      "sabotage-answers-early",
-      { ...base, services: 1, attempts: 1, inventory: 2 },
-      "keepsOrders",
-      14,
-      "inventory.s",
-      answersEarly,
-    ),
-    // The inventory aborts a reservation, but does not return the book to the stock.
-    violating("sabotage-not-restocked", { ...base, services: 1, attempts: 1, money: 0 }, "nothingIsLost", 9, {
-      options: { inventory: keepingAbortedUnits(atomicStore) },
+    fuzzed("service-faults-5", "Five order services: one stops, one restarts, and messages are duplicated", {
+      constants: { ...base, orders: 2, services: 5, stops: 1 },
+      model: modelWith({ recovers: true, isHarsh: true }, safe, finishes), fuzz: { walks: 25, depth: 300 },
+      covers: ["retry + recovery + duplication + crashStop + crashRecovery"],
     }),
-    broken("sabotage-refuses-alone", base, "agree", 17, "o", shopSabotage.refusesAlone),
-    broken(
-      "sabotage-asks-once",
-      { ...base, stops: 1 },
-      "answered",
-      3,
-      "c",
-      { timers: { retry: () => ignore } },
-      unboundedRetries,
+    holds("stop-and-restart", "An order service stops, and the other one or the balancer restarts", {
+      constants: abandoned, model: modelWith(stopAndRestart(true), safe, finishes),
+    }),
+    holds("payment-throws", "The payment store throws on an empty card", {
+      constants: { ...base, money: 0 }, model: modelWith(paymentThrows, safe, releasesReservations, finishes),
+    }),
+    holds("payment-throws-on-retry", "The payment store votes yes to one service, and throws for the other", {
+      constants: base, model: modelWith(paymentThrows, safe, finishes),
+    }),
+    holds("restart-on-paxos", "The order service restarts, and its Multi-Paxos client repeats a request", {
+      constants: { ...base, services: 1, money: 0 }, model: modelWith(restartOnPaxos, safe, releasesReservations),
+    }),
+    holds("bounded-load", "No faults; the balancer counts active requests", {
+      constants: base, model: modelWith(boundedLoad, safe, releasesLoad),
+    }),
+    violating("recovery-spent", "A restart undoes the last recovery, and recoveries are not renewed", {
+      constants: abandoned, scenario: stopAndRestart(false), violates: "neverBlocked", steps: 8,
+    }),
+    broken("sabotage-failure-is-yes", "An order service takes a failed payment for a yes vote", {
+      constants: { ...base, attempts: 1, money: 0 }, scenario: paymentThrows, violates: "keepsOrders", steps: 13,
+      target: "o", bug: shopSabotage.failureIsYes,
+    }),
+    broken("sabotage-failure-is-no", "An order service takes a failed payment for a no vote", {
+      constants: base, scenario: paymentThrows, violates: "refusedIsFree", steps: 23,
+      target: "o", bug: shopSabotage.failureIsNo,
+    }),
+    broken("sabotage-stale-result", "A restarted order service does not await its earlier request", {
+      constants: { ...base, services: 1, money: 0 }, scenario: restartOnPaxos,
+      violates: "refusedIsGivenBack", steps: 16, target: "o", bug: shopSabotage.staleResult,
+    }),
+    broken("sabotage-never-released", "The balancer never releases a finished request", {
+      constants: { ...base, attempts: 1 }, scenario: boundedLoad, violates: "loadIsReleased", steps: 14,
+      target: "balancer", bug: { receive: { Finished: () => ignore } },
+    }),
+    violating("sabotage-no-recovery", "An order service stops, the customer does not retry, and recovery is off", {
+      constants: abandoned, scenario: {}, violates: "neverBlocked", steps: 6,
+    }),
+    violating("key-of-attempt", "Each order service generates its own transaction id", {
+      constants: { ...base, books: 2, money: 2, transactionOf: "attempt" }, scenario: {},
+      violates: "chargedOnce", steps: 23,
+    }),
+    violating("no-version", "A service reserves the book without checking the version that it read", {
+      constants: { ...base, orders: 2, attempts: 1, goods: "always" }, scenario: {},
+      violates: "neverNegative", steps: 10,
+    }),
+    // One-phase commit is harmless as long as the card has funds.
+    holds("one-phase-paid", "Each store commits without a prepare phase, and the card has funds", {
+      constants: { ...base, commitment: "onePhase" }, model: modelWith({}, safe, costs),
+    }),
+    violating("one-phase", "Each store commits without a prepare phase", {
+      constants: { ...base, attempts: 1, money: 0, commitment: "onePhase" }, scenario: {}, violates: "agree", steps: 9,
+    }),
+    violating("one-service", "The only order service stops", {
+      constants: { ...base, services: 1, stops: 1 }, scenario: unboundedRetries, violates: "answered", steps: 2,
+      kind: "flawed",
+    }),
+    violating("sticky-balancer", "The balancer always picks the same service, which stops", {
+      constants: { ...base, stops: 1, balancer: "rendezvous" }, scenario: unboundedRetries,
+      violates: "answered", steps: 2, kind: "flawed",
+    }),
+    violating("one-server", "The inventory has a single server, which stops", {
+      constants: { ...base, services: 1, attempts: 1, inventory: 1 }, scenario: {}, violates: "keepsOrders", steps: 14,
+      kind: "flawed",
+    }),
+    broken("sabotage-answers-early", "A store acknowledges before replicating", {
+      constants: { ...base, services: 1, attempts: 1, inventory: 2 }, violates: "keepsOrders", steps: 14,
+      target: "inventory.s", bug: answersEarly,
+    }),
+    violating(
+      "sabotage-not-restocked",
+      "The inventory aborts a reservation, but does not return the book to the stock",
+      {
+        constants: { ...base, services: 1, attempts: 1, money: 0 },
+        scenario: { options: { inventory: keepingAbortedUnits(atomicStore) } }, violates: "nothingIsLost", steps: 9,
+      },
     ),
+    broken(
+      "sabotage-refuses-alone",
+      "A service that sees no stock aborts an order that another service has already prepared",
+      { constants: base, violates: "agree", steps: 17, target: "o", bug: shopSabotage.refusesAlone },
+    ),
+    broken("sabotage-asks-once", "Customers do not retry", {
+      constants: { ...base, stops: 1 }, scenario: unboundedRetries, violates: "answered", steps: 3,
+      target: "c", bug: { timers: { retry: () => ignore } },
+    }),
   ],
   unreachable: {
     "InProgress is sent": "an order service ignores a duplicate of the order that it is working on",

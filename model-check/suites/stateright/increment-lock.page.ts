@@ -36,11 +36,7 @@ export const incrementLockPage: ProtocolPage = {
     ends: "in every terminal state, all threads are done",
   },
   configurations: {
-    ...Object.fromEntries(
-      [2, 3, 4, 5].map((threads) => [`${threads}-threads`, { fails: "Threads interleave in any order" }]),
-    ),
     "sabotage-lock-blindly": {
-      fails: "A thread acquires the lock without checking it",
       story: {
         id: "without-looking",
         title: "Two threads enter the critical section",

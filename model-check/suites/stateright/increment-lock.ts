@@ -6,9 +6,10 @@
 import { type IncrementLock, incrementLock } from "../../../spec/stateright/increment.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { incrementLockPage } from "./increment-lock.page.ts"
 
 const constants = { threads: atLeast(1, "threads") }
@@ -34,11 +35,22 @@ export const incrementLockSuite: Suite = suite({
   description: "Threads increment a shared counter under a lock",
   source: "the public example increment_lock.rs of Stateright",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("2-threads", { threads: 2 }, incrementLock, 17),
-    holds("3-threads", { threads: 3 }, incrementLock, 61),
-    holds("4-threads", { threads: 4 }, incrementLock, 257),
-    holds("5-threads", { threads: 5 }, incrementLock, 1301),
-    violated("sabotage-lock-blindly", { threads: 2 }, locksBlindly, "mutualExclusion", 2),
+    holds("2-threads", "Threads interleave in any order", {
+      constants: { threads: 2 }, model: incrementLock, distinct: 17,
+    }),
+    holds("3-threads", "Threads interleave in any order", {
+      constants: { threads: 3 }, model: incrementLock, distinct: 61,
+    }),
+    holds("4-threads", "Threads interleave in any order", {
+      constants: { threads: 4 }, model: incrementLock, distinct: 257,
+    }),
+    holds("5-threads", "Threads interleave in any order", {
+      constants: { threads: 5 }, model: incrementLock, distinct: 1301,
+    }),
+    violated("sabotage-lock-blindly", "A thread acquires the lock without checking it", {
+      constants: { threads: 2 }, model: locksBlindly, violates: "mutualExclusion", steps: 2,
+    }),
   ],
 })

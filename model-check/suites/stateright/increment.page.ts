@@ -24,11 +24,7 @@ export const incrementPage: ProtocolPage = {
   words: THREAD_WORDS,
   claims: { neverTooMany: "the counter is never too high", nothingLost: "no update is lost" },
   configurations: {
-    ...Object.fromEntries(
-      [2, 3, 4, 5].map((threads) => [`${threads}-threads`, { fails: "Threads interleave in any order" }]),
-    ),
     "sabotage-no-lock": {
-      fails: "The counter is checked for lost updates",
       story: {
         id: "lost-update",
         title: "Two increments add only one",

@@ -6,9 +6,10 @@
 import { type Increment, increment } from "../../../spec/stateright/increment.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { incrementPage } from "./increment.page.ts"
 
 const constants = { threads: atLeast(1, "threads") }
@@ -31,11 +32,22 @@ export const incrementSuite: Suite = suite({
   description: "Threads increment a shared counter without a lock",
   source: "the public example increment.rs of Stateright",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("2-threads", { threads: 2 }, increment, 13),
-    holds("3-threads", { threads: 3 }, increment, 84),
-    holds("4-threads", { threads: 4 }, increment, 755),
-    holds("5-threads", { threads: 5 }, increment, 8638),
-    violated("sabotage-no-lock", { threads: 2 }, withNothingLost, "nothingLost", 4),
+    holds("2-threads", "Threads interleave in any order", {
+      constants: { threads: 2 }, model: increment, distinct: 13,
+    }),
+    holds("3-threads", "Threads interleave in any order", {
+      constants: { threads: 3 }, model: increment, distinct: 84,
+    }),
+    holds("4-threads", "Threads interleave in any order", {
+      constants: { threads: 4 }, model: increment, distinct: 755,
+    }),
+    holds("5-threads", "Threads interleave in any order", {
+      constants: { threads: 5 }, model: increment, distinct: 8638,
+    }),
+    violated("sabotage-no-lock", "The counter is checked for lost updates", {
+      constants: { threads: 2 }, model: withNothingLost, violates: "nothingLost", steps: 4,
+    }),
   ],
 })

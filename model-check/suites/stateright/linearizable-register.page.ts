@@ -46,10 +46,7 @@ export const linearizableRegisterPage: ProtocolPage = {
   },
   claims: { linearizable: "the history is linearizable" },
   configurations: {
-    "2-servers": { fails: "Two servers; unordered messages" },
-    "3-servers-in-order": { fails: "Three servers; FIFO channels" },
     "sabotage-answers-ignored": {
-      fails: "A server ignores its peers' values",
       story: {
         id: "does-not-listen",
         title: "A server ignores its peers, and returns stale data",

@@ -7,9 +7,10 @@ import { Schema } from "effect"
 import { linearizableRegister, linearizableRegisterServer } from "../../../spec/stateright/linearizable-register.ts"
 import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { linearizableRegisterPage } from "./linearizable-register.page.ts"
 
 const constants = {
@@ -46,12 +47,16 @@ export const linearizableRegisterSuite: Suite = suite({
   source: "the public example linearizable-register.rs of Stateright",
   constants,
   unreachable: { "s3 receives Put": "there are only two clients, which write at s1 and s2" },
+  // dprint-ignore
   configurations: [
-    holds("2-servers", { clients: 2, servers: 2, order: "unordered" }, linearizableRegister, 544),
-    {
-      ...holds("3-servers-in-order", { clients: 2, servers: 3, order: "fifo" }, linearizableRegister, 1212979),
-      long: true,
-    },
-    violated("sabotage-answers-ignored", { clients: 2, servers: 3, order: "fifo" }, answersIgnored, "linearizable", 12),
+    holds("2-servers", "Two servers; unordered messages", {
+      constants: { clients: 2, servers: 2, order: "unordered" }, model: linearizableRegister, distinct: 544,
+    }),
+    holds("3-servers-in-order", "Three servers; FIFO channels", {
+      constants: { clients: 2, servers: 3, order: "fifo" }, model: linearizableRegister, distinct: 1212979, long: true,
+    }),
+    violated("sabotage-answers-ignored", "A server ignores its peers' values", {
+      constants: { clients: 2, servers: 3, order: "fifo" }, model: answersIgnored, violates: "linearizable", steps: 12,
+    }),
   ],
 })

@@ -44,11 +44,7 @@ export const paxosRegisterPage: ProtocolPage = {
   },
   claims: { linearizable: "the history is linearizable" },
   configurations: {
-    "1-client": { fails: "One client" },
-    "2-clients": { fails: "Two clients" },
-    "3-clients": { fails: "Three clients" },
     "sabotage-accepted-ignored": {
-      fails: "A server ignores the values that others have accepted",
       story: {
         id: "two-decisions",
         title: "An ignored vote lets two values be decided",
@@ -58,7 +54,6 @@ export const paxosRegisterPage: ProtocolPage = {
       },
     },
     "sabotage-promise-broken": {
-      fails: "A server accepts a proposal below its promise",
       story: {
         id: "promise-broken",
         title: "A broken promise lets two values be decided",

@@ -6,9 +6,10 @@
 import { paxosRegister, registerServer } from "../../../spec/stateright/paxos-register.ts"
 import type { AnyModel } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { paxosRegisterPage } from "./paxos-register.page.ts"
 
 const constants = { clients: atLeast(1, "clients") }
@@ -51,11 +52,20 @@ export const paxosRegisterSuite: Suite = suite({
   description: "Clients write and read a register that three servers replicate with Paxos",
   source: "the public example paxos.rs of Stateright",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("1-client", { clients: 1 }, paxosRegister, 265, 482),
-    holds("2-clients", { clients: 2 }, paxosRegister, 16668, 32971),
-    holds("3-clients", { clients: 3 }, paxosRegister, 1194428, 2420477),
-    violated("sabotage-accepted-ignored", { clients: 2 }, acceptedIgnored, "linearizable", 17),
-    violated("sabotage-promise-broken", { clients: 2 }, promiseBroken, "linearizable", 17),
+    holds("1-client", "One client", { constants: { clients: 1 }, model: paxosRegister, distinct: 265, generated: 482 }),
+    holds("2-clients", "Two clients", {
+      constants: { clients: 2 }, model: paxosRegister, distinct: 16668, generated: 32971,
+    }),
+    holds("3-clients", "Three clients", {
+      constants: { clients: 3 }, model: paxosRegister, distinct: 1194428, generated: 2420477,
+    }),
+    violated("sabotage-accepted-ignored", "A server ignores the values that others have accepted", {
+      constants: { clients: 2 }, model: acceptedIgnored, violates: "linearizable", steps: 17,
+    }),
+    violated("sabotage-promise-broken", "A server accepts a proposal below its promise", {
+      constants: { clients: 2 }, model: promiseBroken, violates: "linearizable", steps: 17,
+    }),
   ],
 })

@@ -58,10 +58,7 @@ export const acpPage: ProtocolPage = {
     DecisionReachedNoFault: "a state without crashes leads to a decision",
   },
   configurations: {
-    "simple-broadcast-3": { fails: "Simple broadcast; any process crashes" },
-    "reliable-broadcast-2": { fails: "Reliable broadcast; any process crashes" },
     "simple-broadcast-blocks-2": {
-      fails: "Simple broadcast, checked for non-blocking",
       story: {
         id: "everybody-waits",
         title: "The coordinator crashes, and p1 blocks forever",
@@ -71,7 +68,6 @@ export const acpPage: ProtocolPage = {
       },
     },
     "sabotage-decides-first": {
-      fails: "A participant decides before it forwards the decision",
       story: {
         id: "decides-first",
         title: "A participant commits, then crashes before forwarding",
@@ -80,7 +76,6 @@ export const acpPage: ProtocolPage = {
         rule: "Forward the decision to all other participants before deciding.",
       },
     },
-    "dies-later-2": { fails: "All processes eventually crash" },
   },
   next: {
     "commit/two-phase-commit": "a runnable implementation with a simple broadcast",

@@ -6,9 +6,10 @@
  */
 import { type ACP, ACP_NB, ACP_NB_WRONG, ACP_SB, type ACPConstants } from "../../../spec/tla/acp.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { acpPage } from "./acp.page.ts"
 
 /** The simple broadcast, checked for the property that every live participant decides. */
@@ -37,11 +38,22 @@ export const acpSuite: Suite = suite({
   description: "Atomic commitment with a simple and with a reliable broadcast",
   source: "Babaoglu and Toueg, Non-Blocking Atomic Commitment (1993); specifications ACP_SB, ACP_NB and ACP_NB_WRONG",
   constants: { participants: atLeast(1, "participants") },
+  // dprint-ignore
   configurations: [
-    holds("simple-broadcast-3", { participants: 3 }, ACP_SB, 54944, undefined, 21),
-    holds("reliable-broadcast-2", { participants: 2 }, ACP_NB, 4284, undefined, 19),
-    violated("simple-broadcast-blocks-2", { participants: 2 }, blocking, "AC5", 4),
-    violated("dies-later-2", { participants: 2 }, dyingLater, "DecisionReachedNoFault", 3),
-    violated("sabotage-decides-first", { participants: 2 }, ACP_NB_WRONG, "AC1", 12),
+    holds("simple-broadcast-3", "Simple broadcast; any process crashes", {
+      constants: { participants: 3 }, model: ACP_SB, distinct: 54944, depth: 21,
+    }),
+    holds("reliable-broadcast-2", "Reliable broadcast; any process crashes", {
+      constants: { participants: 2 }, model: ACP_NB, distinct: 4284, depth: 19,
+    }),
+    violated("simple-broadcast-blocks-2", "Simple broadcast, checked for non-blocking", {
+      constants: { participants: 2 }, model: blocking, violates: "AC5", steps: 4,
+    }),
+    violated("dies-later-2", "All processes eventually crash", {
+      constants: { participants: 2 }, model: dyingLater, violates: "DecisionReachedNoFault", steps: 3,
+    }),
+    violated("sabotage-decides-first", "A participant decides before it forwards the decision", {
+      constants: { participants: 2 }, model: ACP_NB_WRONG, violates: "AC1", steps: 12,
+    }),
   ],
 })

@@ -59,10 +59,7 @@ export const barriersPage: ProtocolPage = {
     BarrierProperty: "no process proceeds until all have arrived",
   },
   configurations: {
-    "abstract-6": { fails: "The abstract barrier" },
-    "6-processes": { fails: "Two chambers with semaphores" },
     "sabotage-open-gate": {
-      fails: "The first gate is always open",
       story: {
         id: "goes-on-alone",
         title: "A process proceeds before the other arrives",
@@ -73,7 +70,6 @@ export const barriersPage: ProtocolPage = {
       },
     },
     "sabotage-unlocked": {
-      fails: "No process waits for the lock",
       story: {
         id: "count-together",
         title: "Two processes hold the lock together",

@@ -6,9 +6,10 @@
 import { Barrier } from "../../../spec/tla/barrier.ts"
 import { Barriers } from "../../../spec/tla/barriers.ts"
 import { type Model, range, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { barriersPage } from "./barriers.page.ts"
 
 interface Constants {
@@ -36,10 +37,19 @@ export const barriersSuite: Suite = suite({
   description: "A reusable synchronization barrier, built from semaphores",
   source: "specifications Barrier and Barriers",
   constants: { processes: atLeast(1, "processes") },
+  // dprint-ignore
   configurations: [
-    holds("abstract-6", { processes: 6 }, Barrier, 64, 194, 7),
-    holds("6-processes", { processes: 6 }, Barriers, 29279, 104515, 93),
-    violated("sabotage-unlocked", { processes: 2 }, unlocked, "LockInv", 4),
-    violated("sabotage-open-gate", { processes: 2 }, ungated, "BSpec", 10),
+    holds("abstract-6", "The abstract barrier", {
+      constants: { processes: 6 }, model: Barrier, distinct: 64, generated: 194, depth: 7,
+    }),
+    holds("6-processes", "Two chambers with semaphores", {
+      constants: { processes: 6 }, model: Barriers, distinct: 29279, generated: 104515, depth: 93,
+    }),
+    violated("sabotage-unlocked", "No process waits for the lock", {
+      constants: { processes: 2 }, model: unlocked, violates: "LockInv", steps: 4,
+    }),
+    violated("sabotage-open-gate", "The first gate is always open", {
+      constants: { processes: 2 }, model: ungated, violates: "BSpec", steps: 10,
+    }),
   ],
 })

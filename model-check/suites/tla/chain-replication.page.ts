@@ -38,12 +38,7 @@ export const chainReplicationPage: ProtocolPage = {
   },
   claims: { oneServer: "the chain refines a single server" },
   configurations: {
-    "2-servers": {
-      fails: "Two servers; requests can be repeated",
-      constraint: "each server's queue of requests is bounded",
-    },
     "sabotage-head-reads": {
-      fails: "The head serves reads",
       story: {
         id: "head-reads",
         title: "The head serves a read without the tail",

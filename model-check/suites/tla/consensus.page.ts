@@ -24,9 +24,7 @@ export const consensusPage: ProtocolPage = {
   },
   claims: { atMostOne: "at most one value is chosen", stays: "a chosen value never changes" },
   configurations: {
-    "3-values": { fails: "One of three values is chosen" },
     "sabotage-choose-again": {
-      fails: "A second value is chosen",
       story: {
         id: "chosen-again",
         title: "A new value replaces the chosen one",

@@ -6,9 +6,10 @@
 import { Consensus } from "../../../spec/tla/consensus.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { consensusPage } from "./consensus.page.ts"
 
 const constants = { values: atLeast(1, "values that can be chosen") }
@@ -30,8 +31,13 @@ export const consensusSuite: Suite = suite({
   description: "The abstract specification of consensus",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Consensus",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("3-values", { values: 3 }, Consensus, 4, 4, 2),
-    violated("sabotage-choose-again", { values: 3 }, choosesAgain, "stays", 2),
+    holds("3-values", "One of three values is chosen", {
+      constants: { values: 3 }, model: Consensus, distinct: 4, generated: 4, depth: 2,
+    }),
+    violated("sabotage-choose-again", "A second value is chosen", {
+      constants: { values: 3 }, model: choosesAgain, violates: "stays", steps: 2,
+    }),
   ],
 })

@@ -50,9 +50,7 @@ export const diningPhilosophersPage: ProtocolPage = {
     NobodyStarves: "every philosopher eats infinitely often",
   },
   configurations: {
-    "5-philosophers": { fails: "Five philosophers, who repeatedly become hungry" },
     "sabotage-clean-forks": {
-      fails: "Forks stay clean, so they are never handed over",
       story: {
         id: "one-eats-all",
         title: "One philosopher eats forever, and the others starve",

@@ -5,9 +5,10 @@
  */
 import { DiningPhilosophers } from "../../../spec/tla/dining-philosophers.ts"
 import { fair, type Model, range, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { diningPhilosophersPage } from "./dining-philosophers.page.ts"
 
 /** Eating leaves the forks clean, so they are never handed over. */
@@ -31,8 +32,13 @@ export const diningPhilosophersSuite: Suite = suite({
   description: "The Chandy–Misra solution of the dining philosophers problem",
   source: "Chandy and Misra, The Drinking Philosophers Problem (1984); specification DiningPhilosophersPCal",
   constants: { philosophers: atLeast(3, "philosophers, and as many forks") },
+  // dprint-ignore
   configurations: [
-    holds("5-philosophers", { philosophers: 5 }, DiningPhilosophers, 67, 336, 29),
-    violated("sabotage-clean-forks", { philosophers: 3 }, greedy, "NobodyStarves", 7),
+    holds("5-philosophers", "Five philosophers, who repeatedly become hungry", {
+      constants: { philosophers: 5 }, model: DiningPhilosophers, distinct: 67, generated: 336, depth: 29,
+    }),
+    violated("sabotage-clean-forks", "Forks stay clean, so they are never handed over", {
+      constants: { philosophers: 3 }, model: greedy, violates: "NobodyStarves", steps: 7,
+    }),
   ],
 })

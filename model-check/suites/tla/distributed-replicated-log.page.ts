@@ -36,9 +36,7 @@ export const distributedReplicatedLogPage: ProtocolPage = {
     InSync: "any two logs are equal infinitely often",
   },
   configurations: {
-    "grows-for-ever-3": { fails: "Three servers copy and append forever" },
     "never-in-sync-3": {
-      fails: "The logs are required to be equal infinitely often",
       story: {
         id: "never-the-same",
         title: "The logs never converge",
@@ -48,7 +46,6 @@ export const distributedReplicatedLogPage: ProtocolPage = {
       },
     },
     "sabotage-lazy": {
-      fails: "Copying is not fair",
       story: {
         id: "nobody-copies",
         title: "One server stops copying, and all logs stall",

@@ -9,9 +9,10 @@ import {
   type DistributedReplicatedLogConstants,
 } from "../../../spec/tla/distributed-replicated-log.ts"
 import { type Action, type Model, type Properties, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { distributedReplicatedLogPage } from "./distributed-replicated-log.page.ts"
 
 /** The log with the properties that hold. */
@@ -41,9 +42,16 @@ export const distributedReplicatedLogSuite: Suite = suite({
     values: atLeast(1, "values"),
     lag: atLeast(1, "the maximum difference between the lengths of two logs"),
   },
+  // dprint-ignore
   configurations: [
-    violated("never-in-sync-3", { servers: 3, values: 1, lag: 3 }, DistributedReplicatedLog, "InSync", 7),
-    holds("grows-for-ever-3", { servers: 3, values: 1, lag: 3 }, growing, 296, undefined, 8),
-    violated("sabotage-lazy", { servers: 2, values: 1, lag: 1 }, lazy, "AllExtending", 1),
+    violated("never-in-sync-3", "The logs are required to be equal infinitely often", {
+      constants: { servers: 3, values: 1, lag: 3 }, model: DistributedReplicatedLog, violates: "InSync", steps: 7,
+    }),
+    holds("grows-for-ever-3", "Three servers copy and append forever", {
+      constants: { servers: 3, values: 1, lag: 3 }, model: growing, distinct: 296, depth: 8,
+    }),
+    violated("sabotage-lazy", "Copying is not fair", {
+      constants: { servers: 2, values: 1, lag: 1 }, model: lazy, violates: "AllExtending", steps: 1,
+    }),
   ],
 })

@@ -52,9 +52,7 @@ export const huangPage: ProtocolPage = {
     Live: "termination is eventually detected",
   },
   configurations: {
-    "4-processes": { fails: "Four processes send each other work", constraint: "every weight can still be halved" },
     "sabotage-weightless": {
-      fails: "Work is sent without a weight",
       story: {
         id: "said-too-early",
         title: "Termination is detected while work is in flight",
@@ -64,7 +62,6 @@ export const huangPage: ProtocolPage = {
       },
     },
     "sabotage-keeps-weight": {
-      fails: "An idle process keeps its weight",
       story: {
         id: "never-noticed",
         title: "Termination is never detected",

@@ -5,9 +5,10 @@
  */
 import { Huang } from "../../../spec/tla/huang.ts"
 import { add, fair, type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { huangPage } from "./huang.page.ts"
 
 type Constants = Parameters<typeof Huang>[0]
@@ -44,9 +45,17 @@ export const huangSuite: Suite = suite({
     processes: atLeast(1, "processes besides the leader"),
     parts: atLeast(1, "parts into which the weight is divided, a power of 2"),
   },
+  // dprint-ignore
   configurations: [
-    { ...holds("4-processes", { processes: 4, parts: 8 }, Huang, 512820, undefined, 21), long: true },
-    violated("sabotage-keeps-weight", { processes: 1, parts: 2 }, keeping, "Live", 4),
-    violated("sabotage-weightless", { processes: 1, parts: 2 }, weightless, "Safe", 2),
+    holds("4-processes", "Four processes send each other work", {
+      constants: { processes: 4, parts: 8 }, model: Huang, distinct: 512820, depth: 21, long: true,
+      constraint: "every weight can still be halved",
+    }),
+    violated("sabotage-keeps-weight", "An idle process keeps its weight", {
+      constants: { processes: 1, parts: 2 }, model: keeping, violates: "Live", steps: 4,
+    }),
+    violated("sabotage-weightless", "Work is sent without a weight", {
+      constants: { processes: 1, parts: 2 }, model: weightless, violates: "Safe", steps: 2,
+    }),
   ],
 })

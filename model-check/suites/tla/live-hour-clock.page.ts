@@ -19,9 +19,7 @@ export const liveHourClockPage: ProtocolPage = {
   words: { start: ({ after }) => `The clock shows ${after.hr}.`, HCnxt: ({ after }) => `The clock shows ${after.hr}.` },
   claims: { AlwaysTick: "the clock ticks infinitely often", AllTimes: "the clock shows each hour infinitely often" },
   configurations: {
-    "12-hours": { fails: "Ticking is weakly fair" },
     "may-stop": {
-      fails: "There is no fairness assumption",
       story: {
         id: "stands-still",
         title: "A stopped clock satisfies the specification",

@@ -5,8 +5,9 @@
  */
 import { LiveHourClock } from "../../../spec/tla/live-hour-clock.ts"
 import { type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { liveHourClockPage } from "./live-hour-clock.page.ts"
 
 /** The clock without its fairness assumption. */
@@ -22,8 +23,13 @@ export const liveHourClockSuite: Suite = suite({
   description: "The smallest specification with a liveness property",
   source: "Lamport, Specifying Systems (2002), chapter 8; specification LiveHourClock",
   constants: {},
+  // dprint-ignore
   configurations: [
-    holds("12-hours", {}, LiveHourClock, 12, 24, 1),
-    violated("may-stop", {}, stopping, "AlwaysTick", 0),
+    holds("12-hours", "Ticking is weakly fair", {
+      constants: {}, model: LiveHourClock, distinct: 12, generated: 24, depth: 1,
+    }),
+    violated("may-stop", "There is no fairness assumption", {
+      constants: {}, model: stopping, violates: "AlwaysTick", steps: 0,
+    }),
   ],
 })

@@ -46,12 +46,7 @@ export const paxosCommitPage: ProtocolPage = {
   },
   claims: RM_PROPERTIES,
   configurations: {
-    "1-rm": { fails: "One resource manager, three acceptors" },
-    "2-rms": { fails: "Two resource managers, three acceptors" },
-    "3-rms": { fails: "Three resource managers, three acceptors" },
-    "one-acceptor": { fails: "Three resource managers and one acceptor, which is two-phase commit" },
     "sabotage-votes-ignored": {
-      fails: "A new leader ignores the reported votes",
       story: {
         id: "votes-ignored",
         title: "A new leader aborts a committed transaction",
@@ -61,7 +56,6 @@ export const paxosCommitPage: ProtocolPage = {
       },
     },
     "sabotage-promise-forgotten": {
-      fails: "An acceptor votes in a ballot below its promise",
       story: {
         id: "promise-forgotten",
         title: "Broken promises let both outcomes be chosen",

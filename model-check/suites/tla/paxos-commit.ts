@@ -6,9 +6,10 @@
 import { PaxosCommit, Phase2a, Phase2b, Val } from "../../../spec/tla/paxos-commit.ts"
 import { add, majorities, type Model, names, range, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, symbolic, violated } from "../rows.ts"
 import { paxosCommitPage } from "./paxos-commit.page.ts"
 
 const constants = {
@@ -63,12 +64,23 @@ export const paxosCommitSuite: Suite = suite({
   description: "Atomic commitment with one Paxos instance per resource manager",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 4; specification PaxosCommit",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("1-rm", base, PaxosCommit),
-    holds("2-rms", { ...base, rms: 2 }, PaxosCommit, 1321761, 16959159, 28),
-    symbolic("3-rms", { ...base, rms: 3 }, PaxosCommit),
-    holds("one-acceptor", { ...base, rms: 3, acceptors: 1 }, PaxosCommit),
-    violated("sabotage-votes-ignored", base, ignoresVotes, "commits", 13),
-    violated("sabotage-promise-forgotten", base, forgetsPromise, "commits", 13),
+    holds("1-rm", "One resource manager, three acceptors", { constants: base, model: PaxosCommit }),
+    holds("2-rms", "Two resource managers, three acceptors", {
+      constants: { ...base, rms: 2 }, model: PaxosCommit, distinct: 1321761, generated: 16959159, depth: 28,
+    }),
+    symbolic("3-rms", "Three resource managers, three acceptors", {
+      constants: { ...base, rms: 3 }, model: PaxosCommit,
+    }),
+    holds("one-acceptor", "Three resource managers and one acceptor, which is two-phase commit", {
+      constants: { ...base, rms: 3, acceptors: 1 }, model: PaxosCommit,
+    }),
+    violated("sabotage-votes-ignored", "A new leader ignores the reported votes", {
+      constants: base, model: ignoresVotes, violates: "commits", steps: 13,
+    }),
+    violated("sabotage-promise-forgotten", "An acceptor votes in a ballot below its promise", {
+      constants: base, model: forgetsPromise, violates: "commits", steps: 13,
+    }),
   ],
 })

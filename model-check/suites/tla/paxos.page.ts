@@ -54,11 +54,7 @@ export const paxosPage: ProtocolPage = {
     proposalsSafe: "no proposal contradicts an earlier ballot",
   },
   configurations: {
-    "2-ballots": { fails: "Two ballots; lost, delayed and duplicated messages" },
-    "3-ballots": { fails: "Three ballots; lost, delayed and duplicated messages" },
-    "5-acceptors": { fails: "Five acceptors and three ballots; all properties except the refinement" },
     "sabotage-promise-forgotten": {
-      fails: "An acceptor forgets its promise",
       story: {
         id: "promise-forgotten",
         title: "A forgotten promise lets two values be chosen",
@@ -68,7 +64,6 @@ export const paxosPage: ProtocolPage = {
       },
     },
     "sabotage-votes-ignored": {
-      fails: "A leader ignores the reported votes",
       story: {
         id: "votes-ignored",
         title: "An ignored vote lets two values be chosen",
@@ -78,7 +73,6 @@ export const paxosPage: ProtocolPage = {
       },
     },
     "sabotage-disjoint-quorums": {
-      fails: "A single acceptor is a quorum",
       story: {
         id: "no-majority",
         title: "With disjoint quorums, two values are chosen",
@@ -87,8 +81,6 @@ export const paxosPage: ProtocolPage = {
         rule: "Use quorums that always intersect, such as majorities.",
       },
     },
-    "sabotage-two-values": { fails: "A leader proposes two values in one ballot" },
-    "sabotage-no-quorum": { fails: "A leader waits for only one promise" },
   },
   next: {
     "tla/voting": "the abstract algorithm that it refines",

@@ -6,10 +6,11 @@
 import { Paxos, Paxos1a, Paxos1b, Paxos2a, promises } from "../../../spec/tla/paxos.ts"
 import type { ConsensusConstants } from "../../../spec/tla/voting.ts"
 import { add, majorities, type Model, names, range, type State, variant } from "../../../src/index.ts"
-import { holds, type Suite, symbolic, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { omitting } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, symbolic, violated } from "../rows.ts"
 import { paxosPage } from "./paxos.page.ts"
 
 /** Checks only agreement, because the inductive invariant would be violated first. */
@@ -130,16 +131,33 @@ export const paxosSuite: Suite = suite({
   description: "The Paxos consensus algorithm with messages that may be lost, duplicated and reordered",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Paxos",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("2-ballots", { acceptors: 3, values: 2, ballots: 2 }, Paxos, 3921, 23563, 17),
-    holds("3-ballots", { acceptors: 3, values: 2, ballots: 3 }, Paxos, 185369, 1361380, 25),
+    holds("2-ballots", "Two ballots; lost, delayed and duplicated messages", {
+      constants: { acceptors: 3, values: 2, ballots: 2 }, model: Paxos, distinct: 3921, generated: 23563, depth: 17,
+    }),
+    holds("3-ballots", "Three ballots; lost, delayed and duplicated messages", {
+      constants: { acceptors: 3, values: 2, ballots: 3 }, model: Paxos, distinct: 185369, generated: 1361380, depth: 25,
+    }),
     // The refinement reads the votes of all acceptors in one step, which is too much for symbolic search.
-    symbolic("5-acceptors", { acceptors: 5, values: 2, ballots: 3 }, omitting(Paxos, "votes")),
-    violated("sabotage-two-values", sabotaged, twoValues, "agreement", 9),
-    violated("sabotage-no-quorum", sabotaged, noQuorum, "agreement", 10),
-    violated("sabotage-votes-ignored", sabotaged, votesIgnored, "agreement", 12),
-    violated("sabotage-promise-forgotten", sabotaged, promiseForgotten, "agreement", 12),
-    violated("sabotage-disjoint-quorums", sabotaged, disjointQuorums, "agreement", 8),
+    symbolic("5-acceptors", "Five acceptors and three ballots; all properties except the refinement", {
+      constants: { acceptors: 5, values: 2, ballots: 3 }, model: omitting(Paxos, "votes"),
+    }),
+    violated("sabotage-two-values", "A leader proposes two values in one ballot", {
+      constants: sabotaged, model: twoValues, violates: "agreement", steps: 9,
+    }),
+    violated("sabotage-no-quorum", "A leader waits for only one promise", {
+      constants: sabotaged, model: noQuorum, violates: "agreement", steps: 10,
+    }),
+    violated("sabotage-votes-ignored", "A leader ignores the reported votes", {
+      constants: sabotaged, model: votesIgnored, violates: "agreement", steps: 12,
+    }),
+    violated("sabotage-promise-forgotten", "An acceptor forgets its promise", {
+      constants: sabotaged, model: promiseForgotten, violates: "agreement", steps: 12,
+    }),
+    violated("sabotage-disjoint-quorums", "A single acceptor is a quorum", {
+      constants: sabotaged, model: disjointQuorums, violates: "agreement", steps: 8,
+    }),
   ],
   show: { votes },
 })

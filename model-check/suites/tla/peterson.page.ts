@@ -49,7 +49,6 @@ export const petersonPage: ProtocolPage = {
     deadlockFree: "some process can always take a step",
   },
   configurations: {
-    "2-processes": { fails: "No faults" },
     "sabotage-turn-first": {
       story: {
         id: "two-lines-exchanged",

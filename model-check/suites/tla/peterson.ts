@@ -7,8 +7,9 @@
 import { PROCESSES } from "../../../spec/tla/lock.ts"
 import { other, Peterson } from "../../../spec/tla/peterson.ts"
 import { type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { petersonPage } from "./peterson.page.ts"
 
 /** Checks only mutual exclusion, because the other invariants depend on what the labels mean in `Peterson`. */
@@ -43,9 +44,14 @@ export const petersonSuite: Suite = suite({
   description: "Mutual exclusion of two processes with reads and writes",
   source: "Peterson, Myths about the mutual exclusion problem (1981); specification Peterson",
   constants: {},
+  // dprint-ignore
   configurations: [
-    holds("2-processes", {}, Peterson, 42, 77, 11),
-    violated("sabotage-turn-first", {}, turnFirst, "mutualExclusion", 8),
-    violated("sabotage-flags-only", {}, flagsOnly, "deadlockFree", 6),
+    holds("2-processes", "No faults", { constants: {}, model: Peterson, distinct: 42, generated: 77, depth: 11 }),
+    violated("sabotage-turn-first", "A process gives away the turn before it sets its flag", {
+      constants: {}, model: turnFirst, violates: "mutualExclusion", steps: 8,
+    }),
+    violated("sabotage-flags-only", "A process waits only for the other's flag, so both can wait forever", {
+      constants: {}, model: flagsOnly, violates: "deadlockFree", steps: 6,
+    }),
   ],
 })

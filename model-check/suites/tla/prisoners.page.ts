@@ -38,9 +38,7 @@ export const prisonersPage: ProtocolPage = {
   },
   claims: { Safety: "the counter's announcement is true", Liveness: "the counter eventually makes its announcement" },
   configurations: {
-    "4-prisoners": { fails: "Four prisoners and a fair warden" },
     "forgotten-4": {
-      fails: "The warden is unfair",
       story: {
         id: "forgotten",
         title: "An unfair warden keeps everyone imprisoned",

@@ -5,9 +5,10 @@
  */
 import { Prisoners } from "../../../spec/tla/prisoners.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { prisonersPage } from "./prisoners.page.ts"
 
 /** Only the counter's visits are fair. */
@@ -31,8 +32,13 @@ export const prisonersSuite: Suite = suite({
   description: "A puzzle whose solution is a liveness property",
   source: "specification Prisoners",
   constants: { prisoners: atLeast(2, "prisoners, of whom one counts") },
+  // dprint-ignore
   configurations: [
-    holds("4-prisoners", { prisoners: 4 }, Prisoners, 214, 860, 14),
-    violated("forgotten-4", { prisoners: 4 }, forgetting, "Liveness", 2),
+    holds("4-prisoners", "Four prisoners and a fair warden", {
+      constants: { prisoners: 4 }, model: Prisoners, distinct: 214, generated: 860, depth: 14,
+    }),
+    violated("forgotten-4", "The warden is unfair", {
+      constants: { prisoners: 4 }, model: forgetting, violates: "Liveness", steps: 2,
+    }),
   ],
 })

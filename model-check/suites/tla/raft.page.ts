@@ -53,14 +53,7 @@ export const standardRaftPage: ProtocolPage = {
     CommittedEntriesReachMajority: "a majority stores every committed entry",
   },
   configurations: {
-    "2-servers": { fails: "One election" },
-    restart: { fails: "A server restarts" },
-    "2-values": { fails: "One election, two values" },
-    "2-elections": { fails: "Two elections" },
-    "2-elections-2-values": { fails: "Two elections, two values" },
-    "3-servers": { fails: "Three servers, without values" },
     "sabotage-commits-alone": {
-      fails: "The leader commits without a majority",
       story: {
         id: "commits-alone",
         title: "The leader commits an unreplicated entry",

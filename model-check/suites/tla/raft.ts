@@ -6,9 +6,10 @@
 import { StandardRaft } from "../../../spec/tla/raft.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { standardRaftPage } from "./raft.page.ts"
 
 const constants = {
@@ -39,13 +40,29 @@ export const standardRaftSuite: Suite = suite({
   source: "module Raft of Vanlightly/raft-tlaplus, after Ongaro's specification",
   constants,
   page: standardRaftPage,
+  // dprint-ignore
   configurations: [
-    holds("2-servers", base, StandardRaft, 89, 101, 20),
-    holds("restart", { ...base, restarts: 1 }, StandardRaft, 302, 441, 21),
-    holds("2-values", { ...base, values: 2 }, StandardRaft, 1265, 1577, 31),
-    holds("2-elections", { ...base, elections: 2 }, StandardRaft, 2224, 3277, 28),
-    holds("2-elections-2-values", { ...base, elections: 2, values: 2 }, StandardRaft, 39870, 61571, 39),
-    holds("3-servers", { ...base, servers: 3, values: 0 }, StandardRaft, 337, 781, 15),
-    violated("sabotage-commits-alone", base, commitsAlone, "CommittedEntriesReachMajority", 7),
+    holds("2-servers", "One election", {
+      constants: base, model: StandardRaft, distinct: 89, generated: 101, depth: 20,
+    }),
+    holds("restart", "A server restarts", {
+      constants: { ...base, restarts: 1 }, model: StandardRaft, distinct: 302, generated: 441, depth: 21,
+    }),
+    holds("2-values", "One election, two values", {
+      constants: { ...base, values: 2 }, model: StandardRaft, distinct: 1265, generated: 1577, depth: 31,
+    }),
+    holds("2-elections", "Two elections", {
+      constants: { ...base, elections: 2 }, model: StandardRaft, distinct: 2224, generated: 3277, depth: 28,
+    }),
+    holds("2-elections-2-values", "Two elections, two values", {
+      constants: { ...base, elections: 2, values: 2 }, model: StandardRaft,
+      distinct: 39870, generated: 61571, depth: 39,
+    }),
+    holds("3-servers", "Three servers, without values", {
+      constants: { ...base, servers: 3, values: 0 }, model: StandardRaft, distinct: 337, generated: 781, depth: 15,
+    }),
+    violated("sabotage-commits-alone", "The leader commits without a majority", {
+      constants: base, model: commitsAlone, violates: "CommittedEntriesReachMajority", steps: 7,
+    }),
   ],
 })

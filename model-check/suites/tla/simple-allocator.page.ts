@@ -42,9 +42,7 @@ export const simpleAllocatorPage: ProtocolPage = {
     InfOftenSatisfied: "every client is satisfied infinitely often",
   },
   configurations: {
-    "3-clients": { fails: "Three clients and two resources" },
     "weakly-fair-2": {
-      fails: "Allocation is only weakly fair",
       story: {
         id: "always-overtaken",
         title: "c1 is overtaken forever",

@@ -6,9 +6,10 @@
  */
 import { SimpleAllocator } from "../../../spec/tla/simple-allocator.ts"
 import { type Action, fair, type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { simpleAllocatorPage } from "./simple-allocator.page.ts"
 
 type Constants = Parameters<typeof SimpleAllocator>[0]
@@ -30,8 +31,13 @@ export const simpleAllocatorSuite: Suite = suite({
   description: "A resource allocator that needs strong fairness",
   source: "Merz, specification SimpleAllocator",
   constants: { clients: atLeast(1, "clients"), resources: atLeast(1, "resources") },
+  // dprint-ignore
   configurations: [
-    holds("3-clients", { clients: 3, resources: 2 }, SimpleAllocator, 400, 1633, 6),
-    violated("weakly-fair-2", { clients: 2, resources: 1 }, weak, "ClientsWillObtain", 4),
+    holds("3-clients", "Three clients and two resources", {
+      constants: { clients: 3, resources: 2 }, model: SimpleAllocator, distinct: 400, generated: 1633, depth: 6,
+    }),
+    violated("weakly-fair-2", "Allocation is only weakly fair", {
+      constants: { clients: 2, resources: 1 }, model: weak, violates: "ClientsWillObtain", steps: 4,
+    }),
   ],
 })

@@ -27,11 +27,7 @@ export const transactionCommitPage: ProtocolPage = {
   },
   claims: RM_PROPERTIES,
   configurations: {
-    ...Object.fromEntries(
-      [1, 2, 3, 4, 5, 6, 7].map((rms) => [`${rms}-rms`, { fails: "Any resource manager can abort until one commits" }]),
-    ),
     "sabotage-commit-alone": {
-      fails: "A resource manager commits without checking the others",
       story: {
         id: "commits-alone",
         title: "One resource manager commits, and another aborts",

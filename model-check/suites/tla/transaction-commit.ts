@@ -6,9 +6,10 @@
 import { TCommit } from "../../../spec/tla/transaction-commit.ts"
 import { names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { transactionCommitPage } from "./transaction-commit.page.ts"
 
 const constants = { rms: atLeast(1, "resource managers") }
@@ -34,14 +35,31 @@ export const transactionCommitSuite: Suite = suite({
   description: "The abstract specification of atomic commitment",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 2; specification TCommit",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("1-rms", { rms: 1 }, TCommit, 4, 5, 3),
-    holds("2-rms", { rms: 2 }, TCommit, 12, 23, 5),
-    holds("3-rms", { rms: 3 }, TCommit, 34, 94, 7),
-    holds("4-rms", { rms: 4 }, TCommit, 96, 357, 9),
-    holds("5-rms", { rms: 5 }, TCommit, 274, 1296, 11),
-    holds("6-rms", { rms: 6 }, TCommit, 792, 4567, 13),
-    holds("7-rms", { rms: 7 }, TCommit, 2314, 15758, 15),
-    violated("sabotage-commit-alone", { rms: 2 }, hasty, "consistent", 3),
+    holds("1-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 1 }, model: TCommit, distinct: 4, generated: 5, depth: 3,
+    }),
+    holds("2-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 2 }, model: TCommit, distinct: 12, generated: 23, depth: 5,
+    }),
+    holds("3-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 3 }, model: TCommit, distinct: 34, generated: 94, depth: 7,
+    }),
+    holds("4-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 4 }, model: TCommit, distinct: 96, generated: 357, depth: 9,
+    }),
+    holds("5-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 5 }, model: TCommit, distinct: 274, generated: 1296, depth: 11,
+    }),
+    holds("6-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 6 }, model: TCommit, distinct: 792, generated: 4567, depth: 13,
+    }),
+    holds("7-rms", "Any resource manager can abort until one commits", {
+      constants: { rms: 7 }, model: TCommit, distinct: 2314, generated: 15758, depth: 15,
+    }),
+    violated("sabotage-commit-alone", "A resource manager commits without checking the others", {
+      constants: { rms: 2 }, model: hasty, violates: "consistent", steps: 3,
+    }),
   ],
 })

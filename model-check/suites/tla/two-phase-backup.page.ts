@@ -45,9 +45,7 @@ export const twoPhaseBackupPage: ProtocolPage = {
   },
   claims: RM_PROPERTIES,
   configurations: {
-    "3-rms": { fails: "The transaction manager and one resource manager fail" },
     "sabotage-abort-blindly": {
-      fails: "The backup does not check for commits",
       story: {
         id: "second-manager",
         title: "The backup contradicts the first manager",

@@ -7,9 +7,10 @@
 import { Schema } from "effect"
 import { TwoPCwithBTM, type TwoPCwithBTMConstants } from "../../../spec/tla/two-phase-backup.ts"
 import { type Model, names, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { twoPhaseBackupPage } from "./two-phase-backup.page.ts"
 
 /** The backup aborts as soon as an RM has aborted or failed, without checking whether another has committed. */
@@ -39,8 +40,14 @@ export const twoPhaseBackupSuite: Suite = suite({
   description: "Two-phase commit in which a second transaction manager takes over",
   source: "Demirbas, specification 2PCwithBTM (2017)",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("3-rms", { rms: 3, rmMayFail: true, tmMayFail: true }, TwoPCwithBTM, 1245, 5841, 15),
-    violated("sabotage-abort-blindly", { rms: 3, rmMayFail: true, tmMayFail: true }, abortsBlindly, "consistent", 11),
+    holds("3-rms", "The transaction manager and one resource manager fail", {
+      constants: { rms: 3, rmMayFail: true, tmMayFail: true }, model: TwoPCwithBTM,
+      distinct: 1245, generated: 5841, depth: 15,
+    }),
+    violated("sabotage-abort-blindly", "The backup does not check for commits", {
+      constants: { rms: 3, rmMayFail: true, tmMayFail: true }, model: abortsBlindly, violates: "consistent", steps: 11,
+    }),
   ],
 })

@@ -35,11 +35,7 @@ export const twoPhasePage: ProtocolPage = {
   },
   claims: RM_PROPERTIES,
   configurations: {
-    "3-rms": { fails: "Lost, delayed and duplicated messages" },
-    "5-rms": { fails: "Lost, delayed and duplicated messages" },
-    "7-rms": { fails: "Lost, delayed and duplicated messages" },
     "sabotage-one-missing-2-rms": {
-      fails: "The manager commits with one vote missing",
       story: {
         id: "one-missing",
         title: "The manager commits while a resource manager aborts",
@@ -49,7 +45,6 @@ export const twoPhasePage: ProtocolPage = {
       },
     },
     "sabotage-abort-after-preparing-2-rms": {
-      fails: "A prepared resource manager aborts unilaterally",
       story: {
         id: "breaks-its-word",
         title: "A prepared resource manager aborts, and another commits",
@@ -59,7 +54,6 @@ export const twoPhasePage: ProtocolPage = {
       },
     },
     "sabotage-abort-after-committing-2-rms": {
-      fails: "The manager aborts after it has committed",
       story: {
         id: "changes-its-mind",
         title: "The manager reverses its decision",
@@ -68,12 +62,6 @@ export const twoPhasePage: ProtocolPage = {
         rule: "A decision never changes.",
       },
     },
-    "sabotage-one-missing-3-rms": { fails: "The manager commits with one of three votes missing" },
-    "sabotage-abort-after-preparing-3-rms": { fails: "One of three prepared resource managers aborts unilaterally" },
-    "sabotage-abort-after-committing-3-rms": {
-      fails: "The manager aborts after it has committed, with three resource managers",
-    },
-    "sabotage-misread-abort": { fails: "A resource manager treats “abort” as “commit”" },
   },
   next: {
     "commit/two-phase-commit": "an implementation with crashes, which shows the blocking problem",

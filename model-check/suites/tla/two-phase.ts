@@ -6,9 +6,10 @@
 import { Abort, Commit, TwoPhase } from "../../../spec/tla/two-phase.ts"
 import { add, type Model, names, variant } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { twoPhasePage } from "./two-phase.page.ts"
 
 const constants = { rms: atLeast(1, "resource managers") }
@@ -82,16 +83,39 @@ export const twoPhaseSuite: Suite = suite({
   description: "Two-phase commit with messages that may be lost and duplicated",
   source: "Gray and Lamport, Consensus on Transaction Commit (2006), section 3; specification TwoPhase",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("3-rms", { rms: 3 }, TwoPhase, 288, 1146, 11),
-    holds("5-rms", { rms: 5 }, TwoPhase, 8832, 58146, 17),
-    holds("7-rms", { rms: 7 }, TwoPhase, 296448, 2744706, 23),
-    violated("sabotage-one-missing-2-rms", { rms: 2 }, commitsOneMissing, "consistent", 5),
-    violated("sabotage-one-missing-3-rms", { rms: 3 }, commitsOneMissing, "consistent", 7),
-    violated("sabotage-abort-after-preparing-2-rms", { rms: 2 }, abortsAfterPreparing, "consistent", 7),
-    violated("sabotage-abort-after-preparing-3-rms", { rms: 3 }, abortsAfterPreparing, "consistent", 9),
-    violated("sabotage-abort-after-committing-2-rms", { rms: 2 }, abortsAfterCommitting, "consistent", 8),
-    violated("sabotage-abort-after-committing-3-rms", { rms: 3 }, abortsAfterCommitting, "consistent", 10),
-    violated("sabotage-misread-abort", { rms: 3 }, misreadsAbort, "commits", 2),
+    holds("3-rms", "Lost, delayed and duplicated messages", {
+      constants: { rms: 3 }, model: TwoPhase, distinct: 288, generated: 1146, depth: 11,
+    }),
+    holds("5-rms", "Lost, delayed and duplicated messages", {
+      constants: { rms: 5 }, model: TwoPhase, distinct: 8832, generated: 58146, depth: 17,
+    }),
+    holds("7-rms", "Lost, delayed and duplicated messages", {
+      constants: { rms: 7 }, model: TwoPhase, distinct: 296448, generated: 2744706, depth: 23,
+    }),
+    violated("sabotage-one-missing-2-rms", "The manager commits with one vote missing", {
+      constants: { rms: 2 }, model: commitsOneMissing, violates: "consistent", steps: 5,
+    }),
+    violated("sabotage-one-missing-3-rms", "The manager commits with one of three votes missing", {
+      constants: { rms: 3 }, model: commitsOneMissing, violates: "consistent", steps: 7,
+    }),
+    violated("sabotage-abort-after-preparing-2-rms", "A prepared resource manager aborts unilaterally", {
+      constants: { rms: 2 }, model: abortsAfterPreparing, violates: "consistent", steps: 7,
+    }),
+    violated("sabotage-abort-after-preparing-3-rms", "One of three prepared resource managers aborts unilaterally", {
+      constants: { rms: 3 }, model: abortsAfterPreparing, violates: "consistent", steps: 9,
+    }),
+    violated("sabotage-abort-after-committing-2-rms", "The manager aborts after it has committed", {
+      constants: { rms: 2 }, model: abortsAfterCommitting, violates: "consistent", steps: 8,
+    }),
+    violated(
+      "sabotage-abort-after-committing-3-rms",
+      "The manager aborts after it has committed, with three resource managers",
+      { constants: { rms: 3 }, model: abortsAfterCommitting, violates: "consistent", steps: 10 },
+    ),
+    violated("sabotage-misread-abort", "A resource manager treats “abort” as “commit”", {
+      constants: { rms: 3 }, model: misreadsAbort, violates: "commits", steps: 2,
+    }),
   ],
 })

@@ -57,11 +57,7 @@ export const viewstampedReplicationSpecificationPage: ProtocolPage = {
     OpEventuallyAllOrNothing: "eventually all replicas have a value, or none has",
   },
   configurations: {
-    "3-replicas": { fails: "A replica suspects the primary" },
-    "begins-early": { fails: "A replica starts the next view change before all have learned of this one" },
-    "2-view-changes": { fails: "Replicas suspect the primary twice" },
     "sabotage-alone": {
-      fails: "The primary does not wait for its backups",
       story: {
         id: "alone",
         title: "The primary acknowledges an unreplicated value",
@@ -71,7 +67,6 @@ export const viewstampedReplicationSpecificationPage: ProtocolPage = {
         troubles: ["Acknowledged writes are lost"],
       },
     },
-    "sabotage-unheard": { fails: "No replica joins a view change" },
   },
   next: {
     "replication/viewstamped-replication": "a runnable implementation that tolerates crashes",

@@ -5,9 +5,10 @@
  */
 import { VR_INC_RESEND, type VRConstants } from "../../../spec/tla/viewstamped-replication.ts"
 import { add, type Model, variant } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { viewstampedReplicationSpecificationPage } from "./viewstamped-replication.page.ts"
 
 /**
@@ -59,14 +60,24 @@ export const viewstampedReplicationSpecificationSuite: Suite = suite({
     values: atLeast(0, "values that clients request"),
     startViewOnTimerLimit: atLeast(0, "the maximum number of view changes that timers start"),
   },
+  // dprint-ignore
   configurations: [
-    holds("3-replicas", base, VR_INC_RESEND, 52635, 135162, 24),
-    holds("begins-early", { ...base, values: 0, startViewOnTimerLimit: 2 }, startsEarly, 247942, 727918, 29),
-    {
-      ...holds("2-view-changes", { ...base, values: 0, startViewOnTimerLimit: 2 }, VR_INC_RESEND, 2195938, 6620156, 31),
-      long: true,
-    },
-    violated("sabotage-alone", base, alone, "AcknowledgedWritesExistOnMajority", 2),
-    violated("sabotage-unheard", base, ignoresViewChanges, "ConvergenceToView", 5),
+    holds("3-replicas", "A replica suspects the primary", {
+      constants: base, model: VR_INC_RESEND, distinct: 52635, generated: 135162, depth: 24,
+    }),
+    holds("begins-early", "A replica starts the next view change before all have learned of this one", {
+      constants: { ...base, values: 0, startViewOnTimerLimit: 2 }, model: startsEarly,
+      distinct: 247942, generated: 727918, depth: 29,
+    }),
+    holds("2-view-changes", "Replicas suspect the primary twice", {
+      constants: { ...base, values: 0, startViewOnTimerLimit: 2 }, model: VR_INC_RESEND,
+      distinct: 2195938, generated: 6620156, depth: 31, long: true,
+    }),
+    violated("sabotage-alone", "The primary does not wait for its backups", {
+      constants: base, model: alone, violates: "AcknowledgedWritesExistOnMajority", steps: 2,
+    }),
+    violated("sabotage-unheard", "No replica joins a view change", {
+      constants: base, model: ignoresViewChanges, violates: "ConvergenceToView", steps: 5,
+    }),
   ],
 })

@@ -37,10 +37,7 @@ export const votingPage: ProtocolPage = {
     chooses: "a chosen value never changes",
   },
   configurations: {
-    "2-ballots": { fails: "Two ballots" },
-    "3-ballots": { fails: "Three ballots" },
     "sabotage-disjoint-quorums": {
-      fails: "A single acceptor is a quorum",
       story: {
         id: "no-majority",
         title: "With disjoint quorums, two values are chosen",

@@ -5,9 +5,10 @@
  */
 import { type ConsensusConstants, Voting } from "../../../spec/tla/voting.ts"
 import { type Model, names } from "../../../src/index.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
+import { holds, violated } from "../rows.ts"
 import { votingPage } from "./voting.page.ts"
 
 /** Any single acceptor is a quorum. */
@@ -28,9 +29,16 @@ export const votingSuite: Suite = suite({
   description: "The abstract algorithm behind Paxos, without messages",
   source: "Lamport, The Paxos algorithm, or how to win a Turing Award (2019); specification Voting",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("2-ballots", { acceptors: 3, values: 2, ballots: 2 }, Voting, 599, undefined, 11),
-    holds("3-ballots", { acceptors: 3, values: 2, ballots: 3 }, Voting, 6752, 41017, 16),
-    violated("sabotage-disjoint-quorums", { acceptors: 3, values: 2, ballots: 3 }, anyQuorum, "chooses", 3),
+    holds("2-ballots", "Two ballots", {
+      constants: { acceptors: 3, values: 2, ballots: 2 }, model: Voting, distinct: 599, depth: 11,
+    }),
+    holds("3-ballots", "Three ballots", {
+      constants: { acceptors: 3, values: 2, ballots: 3 }, model: Voting, distinct: 6752, generated: 41017, depth: 16,
+    }),
+    violated("sabotage-disjoint-quorums", "A single acceptor is a quorum", {
+      constants: { acceptors: 3, values: 2, ballots: 3 }, model: anyQuorum, violates: "chooses", steps: 3,
+    }),
   ],
 })

@@ -59,11 +59,7 @@ export const tutorialConsensusPage: ProtocolPage = {
     isDecided: "a value is eventually decided",
   },
   configurations: {
-    safe: { fails: "Crashes, and lost, delayed and duplicated messages" },
-    alone: { fails: "One proposer, no faults" },
-    "proposer-crashes": { fails: "A proposer crashes, recovers and retries" },
     "voter-stops": {
-      fails: "One voter crashes permanently",
       story: {
         id: "voter-stops",
         title: "One crashed voter blocks the decision",
@@ -74,7 +70,6 @@ export const tutorialConsensusPage: ProtocolPage = {
       },
     },
     "two-proposers": {
-      fails: "Two concurrent proposers",
       story: {
         id: "two-proposers",
         title: "Two proposers split the vote forever",
@@ -86,11 +81,7 @@ export const tutorialConsensusPage: ProtocolPage = {
         troubles: ["Deadlock or blocking"],
       },
     },
-    "majority-stops": { fails: "Majority quorums; one voter crashes permanently" },
-    "majority-safe": { fails: "Majority quorums; two proposers" },
-    "majority-never-learns": { fails: "Majority quorums; the second proposer never learns the decision" },
     "votes-change": {
-      fails: "Voters accept every value",
       story: {
         id: "votes-change",
         title: "Voters change their votes, and two values are decided",
@@ -100,7 +91,6 @@ export const tutorialConsensusPage: ProtocolPage = {
         troubles: ["Split brain: two leaders"],
       },
     },
-    "votes-in-memory": { fails: "Voters do not persist their votes, and crash" },
   },
   next: {
     "consensus/single-decree-paxos": "a correct algorithm with ballots",

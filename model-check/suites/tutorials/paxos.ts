@@ -25,9 +25,10 @@ import {
   unordered,
 } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { holds } from "../rows.ts"
 import { mute } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialConsensusPage } from "./paxos.page.ts"
@@ -111,27 +112,41 @@ export const tutorialConsensusSuite: Suite = suite({
     "p1 receives Refused": "a proposer ignores a rejection, since it cannot retry",
     "p2 receives Refused": "a proposer ignores a rejection, since it cannot retry",
   },
+  // dprint-ignore
   configurations: [
-    holds("safe", two, modelWith(anything, safety)),
-    holds("alone", alone, modelWith({}, safety, decided)),
-    holds(
-      "proposer-crashes",
-      alone,
-      modelWith({ faults: { crashRecovery: { total: 1, of: ["p1"] } } }, safety, decided),
-    ),
-    violating("voter-stops", alone, "decides", 5, { faults: stopping }),
-    violating("two-proposers", two, "isDecided", 8, {}),
-    // A majority suffices, so one voter can crash.
-    holds("majority-stops", alone, modelWith({ quorums: majority, faults: stopping }, safety, decided)),
-    holds("majority-safe", majorityOf, modelWith({ quorums: majority }, safety)),
-    violating("majority-never-learns", majorityOf, "decides", 12, { quorums: majority }),
-    // Voters accept every value that they receive.
-    violating("votes-change", majorityOf, "agreement", 8, { quorums: majority, changes: true }),
-    // Voters do not persist their votes, as in most tutorials.
-    broken("votes-in-memory", two, "agreement", 12, "a", { forgets: ["vote"] }, {
-      faults: { crashRecovery: { total: 2, of: ["a1", "a2"] } },
+    holds("safe", "Crashes, and lost, delayed and duplicated messages", {
+      constants: two, model: modelWith(anything, safety),
     }),
-    // Voters record their votes, but do not respond.
-    broken("sabotage-mute-voters", alone, "isDecided", 3, "a", mute),
+    holds("alone", "One proposer, no faults", { constants: alone, model: modelWith({}, safety, decided) }),
+    holds("proposer-crashes", "A proposer crashes, recovers and retries", {
+      constants: alone, model: modelWith({ faults: { crashRecovery: { total: 1, of: ["p1"] } } }, safety, decided),
+    }),
+    violating("voter-stops", "One voter crashes permanently", {
+      constants: alone, scenario: { faults: stopping }, violates: "decides", steps: 5,
+    }),
+    violating("two-proposers", "Two concurrent proposers", {
+      constants: two, scenario: {}, violates: "isDecided", steps: 8,
+    }),
+    // A majority suffices, so one voter can crash.
+    holds("majority-stops", "Majority quorums; one voter crashes permanently", {
+      constants: alone, model: modelWith({ quorums: majority, faults: stopping }, safety, decided),
+    }),
+    holds("majority-safe", "Majority quorums; two proposers", {
+      constants: majorityOf, model: modelWith({ quorums: majority }, safety),
+    }),
+    violating("majority-never-learns", "Majority quorums; the second proposer never learns the decision", {
+      constants: majorityOf, scenario: { quorums: majority }, violates: "decides", steps: 12,
+    }),
+    violating("votes-change", "Voters accept every value", {
+      constants: majorityOf, scenario: { quorums: majority, changes: true }, violates: "agreement", steps: 8,
+    }),
+    // Voters do not persist their votes, as in most tutorials.
+    broken("votes-in-memory", "Voters do not persist their votes, and crash", {
+      constants: two, scenario: { faults: { crashRecovery: { total: 2, of: ["a1", "a2"] } } },
+      violates: "agreement", steps: 12, target: "a", bug: { forgets: ["vote"] },
+    }),
+    broken("sabotage-mute-voters", "Voters record their votes, but do not respond", {
+      constants: alone, violates: "isDecided", steps: 3, target: "a", bug: mute,
+    }),
   ],
 })

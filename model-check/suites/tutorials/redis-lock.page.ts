@@ -50,9 +50,7 @@ export const tutorialLockPage: ProtocolPage = {
     answered: "a waiting client has a request or a response in flight",
   },
   configurations: {
-    "in-time-2": { fails: "All fixes, and no pauses" },
     "set-overwrites": {
-      fails: "SET without NX",
       story: {
         id: "set-without-nx",
         title: "SET without NX, and both hold the lock",
@@ -63,7 +61,6 @@ export const tutorialLockPage: ProtocolPage = {
       },
     },
     "deletes-anothers": {
-      fails: "DEL without checking the owner",
       story: {
         id: "deletes-anothers",
         title: "A client deletes another client's lock",
@@ -74,7 +71,6 @@ export const tutorialLockPage: ProtocolPage = {
       },
     },
     "needs-longer": {
-      fails: "The work outlasts the key",
       story: {
         id: "needs-longer",
         title: "The work outlasts the lock",

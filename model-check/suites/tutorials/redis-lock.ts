@@ -7,9 +7,10 @@ import { mutualExclusion, onlyTheOwnerReleases, withReleases } from "../../../sp
 import { type Faults, names, unordered } from "../../../src/index.ts"
 import { tutorialLock, type TutorialLockRules } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { holds } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialLockPage } from "./redis-lock.page.ts"
 
@@ -58,17 +59,27 @@ export const tutorialLockSuite: Suite = suite({
   description: "The Redis lock of tutorials, with SET and DEL, and the fixes of its bugs",
   source: "the Redis documentation of the command SET, and Kleppmann, How to do distributed locking (2016)",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("in-time-2", base, inTime),
-    // The client uses `NX` but ignores the response, so it proceeds after a rejection.
-    violating("answer-ignored", base, "exclusive", 6, { rules: { answer: "ignored", set: "ifAbsent", del: "always" } }),
-    // The tutorial's version: `SET` without `NX`.
-    violating("set-overwrites", base, "exclusive", 6, { rules: { set: "always", del: "always" } }),
+    holds("in-time-2", "All fixes, and no pauses", { constants: base, model: inTime }),
+    violating("answer-ignored", "The client uses `NX` but ignores the response, so it proceeds after a rejection", {
+      constants: base, scenario: { rules: { answer: "ignored", set: "ifAbsent", del: "always" } },
+      violates: "exclusive", steps: 6,
+    }),
+    violating("set-overwrites", "SET without NX", {
+      constants: base, scenario: { rules: { set: "always", del: "always" } }, violates: "exclusive", steps: 6,
+    }),
     // `DEL` does not compare the value. It arrives after the key has expired, and deletes the key of the next holder.
-    violating("deletes-anothers", base, "onlyTheOwnerReleases", 11, { rules: { set: "ifAbsent", del: "always" } }),
-    // With all fixes, a client is paused until its lease has expired.
-    violating("does-not-notice", base, "exclusive", 11, { faults: { pause: 1 } }),
+    violating("deletes-anothers", "DEL without checking the owner", {
+      constants: base, scenario: { rules: { set: "ifAbsent", del: "always" } },
+      violates: "onlyTheOwnerReleases", steps: 11,
+    }),
+    violating("does-not-notice", "With all fixes, a client is paused until its lease has expired", {
+      constants: base, scenario: { faults: { pause: 1 } }, violates: "exclusive", steps: 11,
+    }),
     // With all fixes and no pause, a client's work simply outlasts its lease.
-    violating("needs-longer", { ...base, work: 2 }, "exclusive", 10, {}),
+    violating("needs-longer", "The work outlasts the key", {
+      constants: { ...base, work: 2 }, scenario: {}, violates: "exclusive", steps: 10,
+    }),
   ],
 })

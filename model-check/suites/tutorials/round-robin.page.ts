@@ -27,9 +27,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
   },
   state: { "requests received": requestsReceived },
   configurations: {
-    "in-turn": { fails: "All fixes; servers become unhealthy and crash" },
     "throws-dice": {
-      fails: "`servers[Math.floor(Math.random() * servers.length)]`",
       story: {
         id: "throws-dice",
         title: "The “round robin” is random",
@@ -40,7 +38,6 @@ export const tutorialRoundRobinPage: ProtocolPage = {
       },
     },
     "no-health-check": {
-      fails: "`servers[i++ % servers.length]`",
       story: {
         id: "no-health-check",
         title: "An unhealthy server still receives requests",
@@ -51,7 +48,6 @@ export const tutorialRoundRobinPage: ProtocolPage = {
       },
     },
     "counts-the-living": {
-      fails: "`up[i++ % up.length]`",
       story: {
         id: "counts-the-living",
         title: "A server recovers, and another is chosen twice",

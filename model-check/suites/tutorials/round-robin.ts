@@ -16,8 +16,9 @@ import {
 } from "../../../src/balance/index.ts"
 import { type AnyModel, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite, violated } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
+import { holds, violated } from "../rows.ts"
 import { showing } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialRoundRobinPage } from "./round-robin.page.ts"
@@ -102,10 +103,17 @@ export const tutorialRoundRobinSuite: Suite = suite({
   description: "The load balancer of tutorials, with random selection or a counter, and the fixes of its bugs",
   source: "common tutorial code, and the upstream module of nginx",
   constants,
+  // dprint-ignore
   configurations: [
-    holds("in-turn", { backends: 3 }, inTurn),
-    violated("throws-dice", { backends: 2 }, random, "evenly", 3),
-    violated("no-health-check", { backends: 2 }, noHealthCheck, "onlyHealthy", 2),
-    violated("counts-the-living", { backends: 3 }, filtered, "evenly", 5),
+    holds("in-turn", "All fixes; servers become unhealthy and crash", { constants: { backends: 3 }, model: inTurn }),
+    violated("throws-dice", "`servers[Math.floor(Math.random() * servers.length)]`", {
+      constants: { backends: 2 }, model: random, violates: "evenly", steps: 3,
+    }),
+    violated("no-health-check", "`servers[i++ % servers.length]`", {
+      constants: { backends: 2 }, model: noHealthCheck, violates: "onlyHealthy", steps: 2,
+    }),
+    violated("counts-the-living", "`up[i++ % up.length]`", {
+      constants: { backends: 3 }, model: filtered, violates: "evenly", steps: 5,
+    }),
   ],
 })

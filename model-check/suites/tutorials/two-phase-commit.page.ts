@@ -75,15 +75,7 @@ export const tutorialCommitPage: ProtocolPage = {
     abortsForCause: "abort only after a no vote or a failure",
   },
   configurations: {
-    "nothing-fails-2": { fails: "No faults" },
-    "repaired-2": { fails: "All fixes; a participant crashes permanently" },
-    "two-at-once-2": { fails: "All fixes; two concurrent transactions" },
-    "coordinator-crashes-2": {
-      fails: "All fixes; the coordinator crashes, so participants agree but can block",
-    },
-    "asks-again-2": { fails: "Participants can reject `commit`, so they can disagree, but none blocks" },
     "nobody-commits": {
-      fails: "`self.coordinator` is `None`",
       story: {
         id: "nobody-commits",
         title: "All participants prepare, and none commits",
@@ -93,10 +85,7 @@ export const tutorialCommitPage: ProtocolPage = {
         troubles: ["Deadlock or blocking"],
       },
     },
-    "commit-not-awaited": { fails: "`node.commit()` without `await`" },
-    "rollback-not-awaited": { fails: "`node.rollback()` without `await`" },
     "decides-again": {
-      fails: "Participants can reject `commit`",
       story: {
         id: "decides-again",
         title: "The client receives “aborted”, but a participant has committed",
@@ -106,10 +95,7 @@ export const tutorialCommitPage: ProtocolPage = {
         troubles: ["Partially committed transaction"],
       },
     },
-    "exception-escapes": { fails: "`gather` propagates an exception" },
-    "no-time-out": { fails: "A participant crashes, and there is no timeout" },
     "no-identifier": {
-      fails: "`commit` and `rollback` have no transaction identifier",
       story: {
         id: "no-identifier",
         title: "One transaction rolls back another",
@@ -121,7 +107,6 @@ export const tutorialCommitPage: ProtocolPage = {
       },
     },
     "no-log": {
-      fails: "All fixes; the coordinator crashes",
       story: {
         id: "no-log",
         title: "The coordinator reports a commit, and forgets it",
@@ -133,7 +118,6 @@ export const tutorialCommitPage: ProtocolPage = {
         troubles: ["Partially committed transaction"],
       },
     },
-    "no-log-of-participant": { fails: "All fixes; a participant crashes and recovers" },
   },
   next: {
     "commit/two-phase-commit": "a correct implementation",

@@ -8,9 +8,10 @@ import { abortsForCause, atomicCommitment, terminates } from "../../../spec/comm
 import { tutorialCommit, type TutorialCommitRules } from "../../../src/commit/index.ts"
 import { type Faults, fifo, names } from "../../../src/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
-import { holds, type Suite } from "../../suite-definition/suite.ts"
+import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
+import { holds } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { tutorialCommitPage } from "./two-phase-commit.page.ts"
 
@@ -72,29 +73,53 @@ export const tutorialCommitSuite: Suite = suite({
   description: "Two-phase commit as asyncio tutorials teach it, with its common bugs and their fixes",
   source: "common tutorial code, and the Python documentation, Coroutines and Tasks",
   constants,
+  // dprint-ignore
   configurations: [
-    holds(
-      "nothing-fails-2",
-      base,
-      modelWith({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, commitHonoured),
-    ),
-    holds("repaired-2", base, modelWith({ faults: stopping }, atomicCommitment, { terminates }, commitHonoured)),
-    holds("two-at-once-2", { ...base, coordinators: 2 }, modelWith({}, agreeing, { terminates })),
-    holds("coordinator-crashes-2", base, modelWith({ faults: forgetting }, atomicCommitment)),
-    holds(
-      "asks-again-2",
-      base,
-      modelWith({ rules: { commit: "asksAgain" } }, withoutAgreement, { terminates }, commitHonoured),
-    ),
+    holds("nothing-fails-2", "No faults", {
+      constants: base,
+      model: modelWith({ rules: { timeout: "none" } }, atomicCommitment, { abortsForCause }, commitHonoured),
+    }),
+    holds("repaired-2", "All fixes; a participant crashes permanently", {
+      constants: base, model: modelWith({ faults: stopping }, atomicCommitment, { terminates }, commitHonoured),
+    }),
+    holds("two-at-once-2", "All fixes; two concurrent transactions", {
+      constants: { ...base, coordinators: 2 }, model: modelWith({}, agreeing, { terminates }),
+    }),
+    holds("coordinator-crashes-2", "All fixes; the coordinator crashes, so participants agree but can block", {
+      constants: base, model: modelWith({ faults: forgetting }, atomicCommitment),
+    }),
+    holds("asks-again-2", "Participants can reject `commit`, so they can disagree, but none blocks", {
+      constants: base,
+      model: modelWith({ rules: { commit: "asksAgain" } }, withoutAgreement, { terminates }, commitHonoured),
+    }),
     // The object that should notify the participants is `None`.
-    violating("nobody-commits", base, "terminates", 6, { rules: { commit: "never" } }),
-    violating("commit-not-awaited", base, "kept", 6, { rules: { commit: "notAwaited" } }),
-    violating("rollback-not-awaited", base, "terminates", 6, { rules: { rollback: "notAwaited" } }),
-    violating("decides-again", base, "truthful", 12, { rules: { commit: "asksAgain" } }),
-    violating("exception-escapes", base, "terminates", 6, { rules: { exception: "escapes" } }),
-    violating("no-time-out", base, "terminates", 4, { rules: { timeout: "none" }, faults: stopping }),
-    violating("no-identifier", { ...base, coordinators: 2 }, "agreement", 10, { rules: { identifier: "none" } }),
-    violating("no-log", base, "kept", 10, { faults: forgetting }),
-    violating("no-log-of-participant", base, "kept", 10, { faults: { crashRecovery: { total: 1, of: ["p1"] } } }),
+    violating("nobody-commits", "`self.coordinator` is `None`", {
+      constants: base, scenario: { rules: { commit: "never" } }, violates: "terminates", steps: 6,
+    }),
+    violating("commit-not-awaited", "`node.commit()` without `await`", {
+      constants: base, scenario: { rules: { commit: "notAwaited" } }, violates: "kept", steps: 6,
+    }),
+    violating("rollback-not-awaited", "`node.rollback()` without `await`", {
+      constants: base, scenario: { rules: { rollback: "notAwaited" } }, violates: "terminates", steps: 6,
+    }),
+    violating("decides-again", "Participants can reject `commit`", {
+      constants: base, scenario: { rules: { commit: "asksAgain" } }, violates: "truthful", steps: 12,
+    }),
+    violating("exception-escapes", "`gather` propagates an exception", {
+      constants: base, scenario: { rules: { exception: "escapes" } }, violates: "terminates", steps: 6,
+    }),
+    violating("no-time-out", "A participant crashes, and there is no timeout", {
+      constants: base, scenario: { rules: { timeout: "none" }, faults: stopping }, violates: "terminates", steps: 4,
+    }),
+    violating("no-identifier", "`commit` and `rollback` have no transaction identifier", {
+      constants: { ...base, coordinators: 2 }, scenario: { rules: { identifier: "none" } },
+      violates: "agreement", steps: 10,
+    }),
+    violating("no-log", "All fixes; the coordinator crashes", {
+      constants: base, scenario: { faults: forgetting }, violates: "kept", steps: 10,
+    }),
+    violating("no-log-of-participant", "All fixes; a participant crashes and recovers", {
+      constants: base, scenario: { faults: { crashRecovery: { total: 1, of: ["p1"] } } }, violates: "kept", steps: 10,
+    }),
   ],
 })

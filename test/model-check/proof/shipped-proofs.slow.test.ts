@@ -76,8 +76,10 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
     const isMeant = (target, name, { receive }) =>
       target === "everybody" || name === target ||
       (!SINGLE.includes(target) && !SINGLE.includes(name) && (target === "a") === Object.hasOwn(receive, "Accept"))
-    export const proofs = bugs.filter(([, , property]) => ${JSON.stringify(claimsOf(proof))}.includes(property))
-      .map(([name, , , , target, change]) => typeof target === "string" ? { name, target, change } : { name, target: "a", ...target })
+    export const proofs = bugs.filter(([, , { violates: property }]) => ${
+    JSON.stringify(claimsOf(proof))
+  }.includes(property))
+      .map(([name, , { bug, quorums, target = "a" }]) => ({ name, target, change: bug, quorums }))
       .filter(({ change, quorums }) => change !== undefined && quorums === undefined)
       .map(({ change, name, target }) => {
         const broken = (process, name) =>

@@ -6,15 +6,7 @@ import { optionsFor } from "../../../model-check/check/configured-search.ts"
 import { differences, statusOf } from "../../../model-check/report/outcome/judgement.ts"
 import { extentOf } from "../../../model-check/suite-definition/extent.ts"
 import { pairwiseMatrix } from "../../../model-check/suite-definition/pairwise.ts"
-import {
-  covering,
-  fuzzed,
-  holds,
-  type Row,
-  shown,
-  suite,
-  violated,
-} from "../../../model-check/suite-definition/suite.ts"
+import { covering, fuzzed, type Row, shown, suite } from "../../../model-check/suite-definition/suite.ts"
 import type { Pairwise } from "../../../model-check/suite-definition/witness.ts"
 import { checkSuite } from "../../../model-check/testing/testing.ts"
 import { type Budget, type Faults, machine, named, system, unordered } from "../../../src/index.ts"
@@ -46,6 +38,19 @@ const two = { pings: 2 }
 const crashing = pinging({ crashRecovery: 1 }, 1)
 const stopping = pinging({ crashStop: { total: 1, of: ["b"] } })
 const WALKS = { walks: 200, depth: 10 }
+
+const holds = (
+  name: string,
+  constants: Constants,
+  model: Row<Constants>["model"],
+  distinct?: number,
+): Row<Constants> => ({
+  name,
+  constants,
+  model,
+  expected: { verdict: "holds", ...distinct !== undefined && { distinct } },
+})
+const violated: Row<Constants> = { ...holds("v", two, stopping), expected: { verdict: "violated", property: "few" } }
 
 const suiteOf = (configurations: ReadonlyArray<Row<Constants>>, excluded: Pairwise["excluded"] = {}) =>
   suite({
@@ -121,7 +126,7 @@ describe("a fuzzed configuration", () => {
 
 it("derives the matrix from the features and from the budgets of all configurations", () => {
   const long = { ...covering(holds("long", two, crashing), "second + crashRecovery"), long: true }
-  const rows = [fuzzed("f", two, crashing, WALKS, "loss + crashRecovery"), long, violated("v", two, stopping, "few")]
+  const rows = [fuzzed("f", two, crashing, WALKS, "loss + crashRecovery"), long, violated]
   const shownBy = { violated: "v" }
   expect(pairwiseMatrix(suiteOf(rows, { "loss + second": "Nothing is sent again.", crashStop: shownBy }))).toEqual([
     { names: ["second", "loss"], coveredBy: [], excluded: "Nothing is sent again." },
@@ -139,7 +144,7 @@ it.each<[string, Row<Constants>, Pairwise["excluded"]?]>([
     fuzzed("f", two, crashing, WALKS, "loss + crash"),
   ],
   [`has no feature or fault kind "los"`, holds("h", two, crashing), { los: "A typo." }],
-  ["has `covers` on v, which is not expected to hold", covering(violated("v", two, crashing, "few"), "loss")],
+  ["has `covers` on v, which is not expected to hold", covering(violated, "loss")],
   [`excludes "loss" without a reason`, holds("h", two, crashing), { loss: " " }],
   [`excludes "loss" without a reason`, holds("h", two, crashing), { loss: { violated: "h" } }],
   ["fuzzes f with walks=0; give a positive integer", fuzzed("f", two, crashing, { walks: 0, depth: 5 })],

@@ -63,10 +63,16 @@ it("builds a model from a system, a scenario and properties", () => {
   })
 })
 
+const small = { violates: "small", steps: 1 }
+const jumps = {
+  ...small,
+  constants: { counters: 1, most: 2 },
+  target: "p",
+  bug: { inputs: { add: () => next({ count: 7 }) } },
+}
+
 it("builds the row of a seeded bug, with the property that it violates", () => {
-  const row = broken("sabotage-forgets", { counters: 1, most: 2 }, "small", 1, "p", {
-    inputs: { add: () => next({ count: 7 }) },
-  })
+  const row = broken("sabotage-forgets", "The counter jumps", jumps)
   expect(row).toMatchObject({ name: "sabotage-forgets", constants: { counters: 1, most: 2 } })
   expect(row.expected).toEqual({ verdict: "violated", property: "small", steps: 1 })
   const model = row.model(row.constants)
@@ -75,20 +81,24 @@ it("builds the row of a seeded bug, with the property that it violates", () => {
 })
 
 it("builds the row of a system that violates a property without a seeded bug", () => {
-  const row = violating("crashes", { counters: 1, most: -1 }, "small", 0, { faults: { crashStop: 1 } })
+  const negative = { constants: { counters: 1, most: -1 }, scenario: { faults: { crashStop: 1 } }, steps: 0 }
+  const row = violating("crashes", "The bound is negative", { ...negative, violates: "small" })
   expect(row.expected).toEqual({ verdict: "violated", property: "small", steps: 0 })
   expect(found(row.model(row.constants)).properties).toEqual({ small: { verdict: "violated", steps: 0 } })
-  expect(() => violating("misspelt", row.constants, "smal", 0, {}).model(row.constants))
+  expect(() => violating("misspelt", "", { ...negative, violates: "smal" }).model(row.constants))
     .toThrow("there is no property smal")
 })
 
 it("repeats an earlier row's seeded bug with other constants", () => {
-  broken("sabotage-jumps", { counters: 1, most: 2 }, "small", 1, "p", { inputs: { add: () => next({ count: 7 }) } })
-  const row = again("sabotage-jumps-6", "sabotage-jumps", { most: 6 }, "small", 1)
+  broken("sabotage-jumps", "The counter jumps", jumps)
+  const repeated = { ...small, repeats: "sabotage-jumps" }
+  const row = again("sabotage-jumps-6", "It jumps over a higher bound", { ...repeated, constants: { most: 6 } })
   expect(row).toMatchObject({ name: "sabotage-jumps-6", constants: { counters: 1, most: 6 } })
   expect(found(row.model(row.constants)).properties).toEqual({ small: { verdict: "violated", steps: 1 } })
-  expect(() => again("other", "sabotage-jumps", {}, "smal", 1).model(row.constants)).toThrow(
+  expect(() => again("other", "", { ...repeated, violates: "smal" }).model(row.constants)).toThrow(
     "there is no property smal",
   )
-  expect(() => again("other", "sabotage-jump", {}, "small", 1)).toThrow("no earlier row sabotage-jump violates")
+  expect(() => again("other", "", { ...small, repeats: "sabotage-jump" })).toThrow(
+    "no earlier row sabotage-jump violates",
+  )
 })

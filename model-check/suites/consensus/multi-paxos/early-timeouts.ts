@@ -8,7 +8,7 @@ import { type LogMessage, majority } from "../../../../src/consensus/index.ts"
 import { andThen, type AnyModel, channelName, encode, type Properties } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { holds, violated } from "../../../suite-definition/suite.ts"
+import { holds, violated } from "../../rows.ts"
 import { type Change, next, sabotage } from "../../sabotage.ts"
 import { withTiming } from "../timers.ts"
 import { always, type constants, definitionOf, deployed, lemmas, serviceOf } from "./service.ts"
@@ -49,23 +49,30 @@ const modelOf = (heartbeats: number, change?: Change) => (given: ConstantsOf<typ
 const slowLink = { ...deployed, servers: 2, network: "fifo", losses: 1 } as const
 
 /** The rows of the suite. */
+// dprint-ignore
 export const earlyTimeouts = [
-  holds("early-heartbeats", slowLink, modelOf(3)),
-  { ...holds("early-election", { ...deployed, leaders: 2, network: "fifo" }, modelOf(1)), long: true },
-  // Every acknowledgement causes a retransmission, even of a proposal that was sent after the heartbeat.
+  holds("early-heartbeats", "Heartbeats queue behind data, and a message is lost", {
+    constants: slowLink, model: modelOf(3),
+  }),
+  holds("early-election", "Another server starts an election at any time", {
+    constants: { ...deployed, leaders: 2, network: "fifo" }, model: modelOf(1), long: true,
+  }),
   violated(
     "sabotage-resent-in-flight",
-    { ...slowLink, losses: 0 },
-    modelOf(1, { receive: { HeartbeatAck: (original, state, ack) => original(state, { ...ack, mark: undefined }) } }),
-    "oneCopyInFlight",
-    8,
+    "Every acknowledgement causes a retransmission, even of a proposal that was sent after the heartbeat",
+    {
+      constants: { ...slowLink, losses: 0 }, violates: "oneCopyInFlight", steps: 8,
+      model: modelOf(1, {
+        receive: { HeartbeatAck: (original, state, ack) => original(state, { ...ack, mark: undefined }) },
+      }),
+    },
   ),
-  // The bit never flips, so one lost message is retransmitted for each heartbeat in flight.
   violated(
     "sabotage-resent-per-heartbeat",
-    slowLink,
-    modelOf(2, { receive: { HeartbeatAck: (original, state) => andThen(original(), () => next(state)) } }),
-    "oneCopyInFlight",
-    10,
+    "The bit never flips, so one lost message is retransmitted for each heartbeat in flight",
+    {
+      constants: slowLink, violates: "oneCopyInFlight", steps: 10,
+      model: modelOf(2, { receive: { HeartbeatAck: (original, state) => andThen(original(), () => next(state)) } }),
+    },
   ),
 ]

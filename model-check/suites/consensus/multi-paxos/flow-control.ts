@@ -14,10 +14,10 @@ import {
 import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "../../../../src/consensus/index.ts"
 import { type StateOf, system } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { holds, violated } from "../../../suite-definition/suite.ts"
 import { omitting } from "../../configuration-rows.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { restricted } from "../../restriction.ts"
+import { holds, violated } from "../../rows.ts"
 import { type Sabotage, sabotage } from "../../sabotage.ts"
 import { always, base, type constants, definitionOf, deployed, leaderProgress, leadersApart } from "./service.ts"
 
@@ -76,68 +76,65 @@ const lagging = { ...base, servers: 2, leaders: 2, requests: 2 }
 const outvoted = { ...lagging, servers: 3, clients: 2, contacts: "own" } as const
 
 /** The rows of the suite. */
+// dprint-ignore
 export const flowControl = [
-  holds("acknowledged-heartbeats", { ...retrying, crashes: 1, losses: 1 }, acknowledged()),
-  holds("acknowledged-leader-change", { ...deployed, servers: 2, leaders: 2 }, acknowledged()),
-  holds("promise-in-batches", lagging, batched()),
-  holds("promise-in-batches-3", outvoted, leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed"))),
-  holds("acknowledged-ballots", { ...deployed, leaders: 2, requests: 0 }, acknowledged()),
-  holds("lagging-candidate", returning, yielding()),
-  // A server acknowledges every heartbeat, so a candidate takes over however far it lags.
+  holds("acknowledged-heartbeats", "A crash and a lost message, with acknowledged heartbeats", {
+    constants: { ...retrying, crashes: 1, losses: 1 }, model: acknowledged(),
+  }),
+  holds("acknowledged-leader-change", "Two candidates, with acknowledged heartbeats", {
+    constants: { ...deployed, servers: 2, leaders: 2 }, model: acknowledged(),
+  }),
+  holds("promise-in-batches", "A promise exceeds one message", { constants: lagging, model: batched() }),
+  holds("promise-in-batches-3", "A lagging candidate receives the votes in batches", {
+    constants: outvoted, model: leadersApart(omitting(batched(), "answersWhileLed", "learnsWhileLed")),
+  }),
+  holds("acknowledged-ballots", "Two of three servers compete, with acknowledged heartbeats", {
+    constants: { ...deployed, leaders: 2, requests: 0 }, model: acknowledged(),
+  }),
+  holds("lagging-candidate", "A candidate lacks more than one batch of the log", {
+    constants: returning, model: yielding(),
+  }),
   violated(
     "sabotage-lagging-candidate-acknowledged",
-    returning,
-    yielding({
-      target: "s",
-      property: "laggingCandidateYields",
-      change: {
-        receive: {
-          Heartbeat: (original, state, message) =>
-            original(state, { ...message, chosen: Math.max(message.chosen, state.log.length) }),
+    "A server acknowledges every heartbeat, so a candidate takes over however far it lags",
+    {
+      constants: returning, violates: "laggingCandidateYields", steps: 15,
+      model: yielding({
+        target: "s",
+        property: "laggingCandidateYields",
+        change: {
+          receive: {
+            Heartbeat: (original, state, message) =>
+              original(state, { ...message, chosen: Math.max(message.chosen, state.log.length) }),
+          },
         },
-      },
-    }),
-    "laggingCandidateYields",
-    15,
+      }),
+    },
   ),
-  violated(
-    "sabotage-heartbeats-unacknowledged",
-    { ...retrying, acknowledgedHeartbeats: false },
-    modelOf({}, "deafServerYields", { property: "deafServerYields" }),
-    "deafServerYields",
-    2,
-  ),
-  // A candidate starts a higher ballot on every timeout.
-  violated(
-    "sabotage-ballot-raised",
-    retrying,
-    acknowledged({
+  violated("sabotage-heartbeats-unacknowledged", "Heartbeats are not acknowledged", {
+    constants: { ...retrying, acknowledgedHeartbeats: false },
+    model: modelOf({}, "deafServerYields", { property: "deafServerYields" }), violates: "deafServerYields", steps: 2,
+  }),
+  violated("sabotage-ballot-raised", "A candidate starts a higher ballot on every timeout", {
+    constants: retrying, violates: "deafServerYields", steps: 2,
+    model: acknowledged({
       target: "s",
       property: "deafServerYields",
       change: { timers: { election: (original, state) => original({ ...state, role: { _tag: "Follower" } }) } },
     }),
-    "deafServerYields",
-    2,
-  ),
-  violated(
-    "sabotage-promise-too-large",
-    lagging,
-    modelOf({ batchBytes: Infinity }, "promisesFit", { property: "promisesFit" }),
-    "promisesFit",
-    12,
-  ),
-  // A candidate takes the first batch for the whole promise.
-  violated(
-    "sabotage-partial-promise-counted",
-    outvoted,
-    leadersApart(batched({
+  }),
+  violated("sabotage-promise-too-large", "The size of a promise is not limited", {
+    constants: lagging, model: modelOf({ batchBytes: Infinity }, "promisesFit", { property: "promisesFit" }),
+    violates: "promisesFit", steps: 12,
+  }),
+  violated("sabotage-partial-promise-counted", "A candidate takes the first batch for the whole promise", {
+    constants: outvoted, violates: "votes in slot 1", steps: 16,
+    model: leadersApart(batched({
       target: "s",
       property: "votes in slot 1",
       change: {
         receive: { PartialPromise: (original, state, message) => original(state, { ...message, _tag: "Promise" }) },
       },
     })),
-    "votes in slot 1",
-    16,
-  ),
+  }),
 ]

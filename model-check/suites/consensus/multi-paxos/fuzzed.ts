@@ -12,11 +12,11 @@ import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus
 import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { fuzzed } from "../../../suite-definition/suite.ts"
 import { account, hasFailure, withFailures } from "../../account.ts"
 import { omitting } from "../../configuration-rows.ts"
 import { acceptingDataLoss, isAfterDataLoss } from "../../data-loss.ts"
 import { somewhere } from "../../progress.ts"
+import { fuzzed } from "../../rows.ts"
 import { type SeededChange, withBug } from "../../sabotage.ts"
 import { always, consistentRetries, type constants, definitionOf, deployed } from "./service.ts"
 
@@ -107,36 +107,29 @@ const allFaults = {
 const effort = { walks: 30, depth: 1_600, scheduler: "profiles" } as const
 
 /** The rows of the suite. A test passes a bug to show that they find it. */
+// dprint-ignore
 export const fuzzedServices = (bug?: SeededChange) => [
-  fuzzed(
-    "all-faults-5",
-    allFaults,
-    modelOf({ batchBytes: 1 }, bug),
-    effort,
-    "leaderChange + crashStop + crashRecovery",
-  ),
-  fuzzed(
-    "all-faults-3",
-    { ...allFaults, servers: 3, stops: 0 },
-    modelOf({ batchBytes: 250, object: account, operations: [1, -1] }, bug),
-    effort,
-    "leaderChange + crashRecovery",
-  ),
+  fuzzed("all-faults-5", "Five servers under every kind of fault", {
+    constants: allFaults, model: modelOf({ batchBytes: 1 }, bug), fuzz: effort,
+    covers: ["leaderChange + crashStop + crashRecovery"],
+  }),
+  fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
+    constants: { ...allFaults, servers: 3, stops: 0 }, fuzz: effort, covers: ["leaderChange + crashRecovery"],
+    model: modelOf({ batchBytes: 250, object: account, operations: [1, -1] }, bug),
+  }),
   // Plain heartbeats are the default of bounded systems, so one configuration keeps them.
-  fuzzed(
-    "all-faults-client-crashes",
-    { ...allFaults, servers: 3, requests: 3, crashing: 0, acknowledgedHeartbeats: false },
-    modelOf({}, bug),
-    { ...effort, walks: 25 },
-    "leaderChange + clientRestart + crashRecovery + crashStop + loss + duplication",
-  ),
-  fuzzed(
-    "all-faults-client-disks",
-    { ...allFaults, servers: 3, clients: 2, requests: 3, crashing: 0 },
+  fuzzed("all-faults-client-crashes", "Clients restart, under every kind of fault", {
+    constants: { ...allFaults, servers: 3, requests: 3, crashing: 0, acknowledgedHeartbeats: false },
+    model: modelOf({}, bug), fuzz: { ...effort, walks: 25 },
+    covers: ["leaderChange + clientRestart + crashRecovery + crashStop + loss + duplication"],
+  }),
+  fuzzed("all-faults-client-disks", "Clients restart and lose their disks; a server crashes permanently", {
     // `validity` finds an entry's operation by its sequence number, and these clients skip numbers.
-    omitting(modelOf({ lostDisks: 4 }, bug), "validity"),
-    { ...effort, walks: 20 },
-    "leaderChange + clientRestart + crashRecovery + replacement",
-    "crashStop + loss + duplication + replacement",
-  ),
+    constants: { ...allFaults, servers: 3, clients: 2, requests: 3, crashing: 0 },
+    model: omitting(modelOf({ lostDisks: 4 }, bug), "validity"), fuzz: { ...effort, walks: 20 },
+    covers: [
+      "leaderChange + clientRestart + crashRecovery + replacement",
+      "crashStop + loss + duplication + replacement",
+    ],
+  }),
 ]

@@ -42,10 +42,11 @@ import {
   view,
 } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
-import { type Configuration, violated } from "../../../suite-definition/suite.ts"
+import type { Configuration } from "../../../suite-definition/suite.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { restricted } from "../../restriction.ts"
+import { violated, type Violation } from "../../rows.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
 import { ballotAbstraction, retransmissionCount, withLongTimeouts, withTiming } from "../timers.ts"
 
@@ -213,15 +214,15 @@ export const serve =
  */
 export const broken = (
   name: string,
-  constants: Constants,
-  property: string,
-  steps: number,
-  change: Change,
-  { believes = (definition) => definition, quorums = majority, target = "s" }: {
-    readonly believes?: (definition: Definition) => Definition
-    readonly quorums?: (servers: Servers) => QuorumSystem
-    readonly target?: "s" | "c"
-  } = {},
+  description: string,
+  { believes = (definition) => definition, bug = {}, quorums = majority, target = "s", ...row }:
+    & Violation<Constants>
+    & {
+      readonly bug?: Change
+      readonly believes?: (definition: Definition) => Definition
+      readonly quorums?: (servers: Servers) => QuorumSystem
+      readonly target?: "s" | "c"
+    },
 ) => {
   const model = (constants: Constants) => {
     const definition = definitionOf(constants, quorums)
@@ -237,12 +238,12 @@ export const broken = (
     ]
     const model = sabotage(
       service,
-      { target, change, property },
+      { target, change: bug, property: row.violates },
       (broken) => propertiesOf(constants, broken, definition, propertySets),
     )
     return timed(constants, model, definition)
   }
-  return violated(name, constants, model, property, steps)
+  return violated(name, description, { ...row, model })
 }
 
 /** All servers must vote, so any single server can take over. */

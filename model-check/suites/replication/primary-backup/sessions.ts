@@ -6,10 +6,10 @@
  */
 import { andThen, defer, fifo, ignore, names } from "../../../../src/index.ts"
 import { primaryBackup } from "../../../../src/replication/index.ts"
-import { holds, violated } from "../../../suite-definition/suite.ts"
 import { account } from "../../account.ts"
 import { restricted } from "../../restriction.ts"
-import { type Sabotage, sabotage } from "../../sabotage.ts"
+import { holds, violated, type Violation } from "../../rows.ts"
+import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
 
 /** With one session, a client may be rejected only if two others overtake it. */
 const inTurn = restricted(
@@ -38,23 +38,25 @@ const modelOf = (bug?: Sabotage) => ({ servers, writers }: typeof constants) => 
   return inTurn(bug === undefined ? service.model(properties(service)) : sabotage(service, bug, properties))
 }
 
-const broken = (name: string, steps: number, bug: Sabotage) =>
-  violated(name, constants, modelOf(bug), bug.property, steps)
+const broken = (
+  name: string,
+  description: string,
+  { bug, target, ...row }: Omit<Violation<unknown>, "constants"> & { readonly target: string; readonly bug: Change },
+) => violated(name, description, { ...row, constants, model: modelOf({ target, change: bug, property: row.violates }) })
 
 /** The rows of the suite. */
+// dprint-ignore
 export const sessionRows = [
-  holds("new-clients", constants, modelOf()),
-  // A new client starts just above the expired sessions.
-  broken("sabotage-live-sessions-ignored", 14, {
-    target: "c",
-    property: "admitsNewClients",
-    change: { receive: { SessionExpired: (original, state, { _tag, upTo }) => original(state, { _tag, upTo }) } },
+  holds("new-clients", "Operations throw, and new clients arrive as a session expires", {
+    constants, model: modelOf(),
   }),
-  // An exception aborts the step.
-  broken("sabotage-exception-uncaught", 3, {
-    target: "s",
-    property: "nobodyWaits",
-    change: {
+  broken("sabotage-live-sessions-ignored", "A new client starts just above the expired sessions", {
+    violates: "admitsNewClients", steps: 14, target: "c",
+    bug: { receive: { SessionExpired: (original, state, { _tag, upTo }) => original(state, { _tag, upTo }) } },
+  }),
+  broken("sabotage-exception-uncaught", "An exception aborts the step", {
+    violates: "nobodyWaits", steps: 3, target: "s",
+    bug: {
       receive: {
         Request: (original, _, __, { from }) =>
           andThen(

@@ -9,11 +9,11 @@ import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.
 import { sessionRules } from "../../../../spec/replication/raft-flow-rules.ts"
 import { type AnyModel, fifo, isQuiet, unordered } from "../../../../src/index.ts"
 import { raftClient } from "../../../../src/replication/index.ts"
-import { holds } from "../../../suite-definition/suite.ts"
 import type { PropertySource } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { acceptingDataLoss } from "../../data-loss.ts"
 import { stepsWhen } from "../../restriction.ts"
+import { holds } from "../../rows.ts"
 import { raftSabotage } from "./sabotage.ts"
 import {
   diverged,
@@ -222,27 +222,26 @@ const hasCommittedTwoChanges = ({ commitIndex, log = [] }: any) =>
   log.slice(0, commitIndex).filter(({ members }: any) => members !== null).length === 2
 
 /** The configurations, for the suite `replication/raft-cluster`. */
+// dprint-ignore
 export const withDefaultOptions = [
-  holds(
-    "defaults-later-log-leads",
-    { ...base, terms: [4, 0, 0] },
-    modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
-  ),
-  holds(
-    "defaults-longer-log-leads",
-    { ...base, terms: [0, 4, 0] },
-    modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
-  ),
-  holds("defaults-lost", ofThree, modelWith({ ...defaults, network: fifo({ loss: 1 }) }, safe, lemmas)),
-  holds(
-    "defaults-joins",
-    ofThree,
-    modelWith({ ...defaults, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
-  ),
-  holds(
-    "defaults-chunks-crash",
-    { ...base, terms: [2, 0], crashes: 1 },
-    modelWith(
+  holds("defaults-later-log-leads", "Logs have diverged, and the one with the latest term wins", {
+    constants: { ...base, terms: [4, 0, 0] },
+    model: modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
+  }),
+  holds("defaults-longer-log-leads", "Logs have diverged, and the longest one wins", {
+    constants: { ...base, terms: [0, 4, 0] },
+    model: modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
+  }),
+  holds("defaults-lost", "A message is lost", {
+    constants: ofThree, model: modelWith({ ...defaults, network: fifo({ loss: 1 }) }, safe, lemmas),
+  }),
+  holds("defaults-joins", "A server joins or leaves during a write", {
+    constants: ofThree,
+    model: modelWith({ ...defaults, members: ["s1", "s2"], changes: 1 }, safe, lemmas, changes, makesProgress),
+  }),
+  holds("defaults-chunks-crash", "A follower crashes during a snapshot transfer", {
+    constants: { ...base, terms: [2, 0], crashes: 1 },
+    model: modelWith(
       crashing({ ...defaultsAndLimited, of: ["s2"], past: lagging }),
       safe,
       lemmas,
@@ -250,35 +249,29 @@ export const withDefaultOptions = [
       makesProgress,
       reaching({ mayGetChunks }),
     ),
-  ),
-  holds(
-    "defaults-snapshots",
-    { ...base, terms: [2, 0], requests: 2, crashes: 1 },
-    modelWith(crashing({ ...defaults, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
-  ),
-  holds(
-    "defaults-crash",
-    { ...base, terms: [2, 2, 0], crashes: 1 },
-    modelWith(crashing(defaults), safe, lemmas, makesProgress, usesAll),
-  ),
-  {
-    ...holds(
-      "defaults-three-candidates",
-      { ...base, terms: [2, 2, 2], crashes: 1 },
-      modelWith(crashing({ ...defaults, timers: longTimeouts }), safe, lemmas, usesAll),
-    ),
-    long: true,
-  },
-  holds(
-    "defaults-three-candidates-one-term",
-    { ...base, terms: [1, 1, 1] },
-    modelWith({ ...defaults, timers: longTimeouts }, safe, lemmas, usesAll),
-  ),
-  holds("pipeline", burst, modelWith(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow }))),
-  holds(
-    "pipeline-reordered",
-    burst,
-    modelWith(
+  }),
+  holds("defaults-snapshots", "A server restarts from its snapshot", {
+    constants: { ...base, terms: [2, 0], requests: 2, crashes: 1 },
+    model: modelWith(crashing({ ...defaults, takesSnapshots: true }), safe, lemmas, makesProgress, usesAll),
+  }),
+  holds("defaults-crash", "A server crashes, with the default options", {
+    constants: { ...base, terms: [2, 2, 0], crashes: 1 },
+    model: modelWith(crashing(defaults), safe, lemmas, makesProgress, usesAll),
+  }),
+  holds("defaults-three-candidates", "Three candidates and a crash, with the default options", {
+    constants: { ...base, terms: [2, 2, 2], crashes: 1 },
+    model: modelWith(crashing({ ...defaults, timers: longTimeouts }), safe, lemmas, usesAll), long: true,
+  }),
+  holds("defaults-three-candidates-one-term", "Three candidates compete for one term, with the default options", {
+    constants: { ...base, terms: [1, 1, 1] },
+    model: modelWith({ ...defaults, timers: longTimeouts }, safe, lemmas, usesAll),
+  }),
+  holds("pipeline", "Concurrent writes fill the pipeline", {
+    constants: burst, model: modelWith(pipelined, safe, lemmas, makesProgress, sendsOnce, reaching({ mayFillWindow })),
+  }),
+  holds("pipeline-reordered", "Pipelined batches are reordered", {
+    constants: burst,
+    model: modelWith(
       { ...pipelined, network: unordered() },
       safe,
       lemmas,
@@ -286,12 +279,13 @@ export const withDefaultOptions = [
       followersCatchUp,
       reaching({ mayFillWindow }),
     ),
-  ),
-  holds("pipeline-lost", burst, modelWith(lossy, safe, lemmas, followersCatchUp, reaching({ mayFillWindow }))),
-  holds(
-    "learner-writes",
-    { ...base, terms: [1, 0, 0], requests: 2 },
-    modelWith(
+  }),
+  holds("pipeline-lost", "Pipelined batches are lost", {
+    constants: burst, model: modelWith(lossy, safe, lemmas, followersCatchUp, reaching({ mayFillWindow })),
+  }),
+  holds("learner-writes", "Clients write while a learner catches up", {
+    constants: { ...base, terms: [1, 0, 0], requests: 2 },
+    model: modelWith(
       { ...defaults, members: ["s1", "s2"], changes: 1, timers: adding("s3") },
       safe,
       lemmas,
@@ -300,11 +294,10 @@ export const withDefaultOptions = [
       followersCatchUp,
       reaching({ mayCommitWhileLearning: ({ commitIndex, role }) => commitIndex > role?.learner?.target }),
     ),
-  ),
-  holds(
-    "snapshot-retained",
-    { ...base, requests: 3 },
-    modelWith(
+  }),
+  holds("snapshot-retained", "The leader takes snapshots during a transfer", {
+    constants: { ...base, requests: 3 },
+    model: modelWith(
       compacting(3),
       safe,
       lemmas,
@@ -315,11 +308,10 @@ export const withDefaultOptions = [
         mayOutliveTwoSnapshots: ({ retained }) => retained?.outgoing !== undefined && retained.log.length === 2,
       }),
     ),
-  ),
-  holds(
-    "snapshot-outdated",
-    { ...base, requests: 3 },
-    modelWith(
+  }),
+  holds("snapshot-outdated", "A transfer outlasts the retained entries", {
+    constants: { ...base, requests: 3 },
+    model: modelWith(
       compacting(1),
       safe,
       lemmas,
@@ -330,22 +322,19 @@ export const withDefaultOptions = [
           role?.transfers?.s2.lastIncludedIndex < retained?.snapshot.lastIncludedIndex,
       }),
     ),
-  ),
-  holds(
-    "joined-leader-crashes",
-    twoCrashes,
-    modelWith(joining(true), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
-  ),
+  }),
+  holds("joined-leader-crashes", "A server joins, leads, removes itself and crashes", {
+    constants: twoCrashes,
+    model: modelWith(joining(true), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+  }),
   // Without pre-vote, futile elections use up the terms, so a leaderless cluster reaches a terminal state.
-  holds(
-    "joined-leader-no-pre-vote",
-    twoCrashes,
-    modelWith(joining(false), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
-  ),
-  holds(
-    "disk-replaced",
-    { ...base, terms: [1, 0, 0] },
-    modelWith(
+  holds("joined-leader-no-pre-vote", "A joined leader removes itself and crashes, without pre-vote", {
+    constants: twoCrashes,
+    model: modelWith(joining(false), safe, lemmas, changes, makesProgress, reaching({ mayLeadAfterLeaving })),
+  }),
+  holds("disk-replaced", "A follower is removed, wiped and added", {
+    constants: { ...base, terms: [1, 0, 0] },
+    model: modelWith(
       replacing("s3"),
       safe,
       changes,
@@ -353,76 +342,73 @@ export const withDefaultOptions = [
       followersCatchUp,
       reaching({ mayRejoin: hasCommittedTwoChanges }),
     ),
-  ),
-  holds(
-    "disk-replaced-leader",
-    { ...base, terms: [3, 3] },
-    modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
-  ),
-  holds("learner-wiped", { ...idle, terms: [1, 2, 0] }, modelWith(wipedLearner, safe, countsLostEntries)),
-  holds(
-    "client-disk-replaced",
-    base,
-    modelWith(
+  }),
+  holds("disk-replaced-leader", "The leader is removed, wiped and added", {
+    constants: { ...base, terms: [3, 3] },
+    model: modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
+  }),
+  holds("learner-wiped", "A learner is wiped while its acknowledgements are in flight", {
+    constants: { ...idle, terms: [1, 2, 0] }, model: modelWith(wipedLearner, safe, countsLostEntries),
+  }),
+  holds("client-disk-replaced", "A client loses its disk", {
+    constants: base,
+    model: modelWith(
       losingClientDisk(raftClient({ servers: [], operations: [], requests: 0, numbers: 2 })),
       safeIfSkipped,
       reaching({ mayWriteAgain: ({ sessions }) => sessions?.object === 2 }),
     ),
-  ),
-  holds(
-    "learner-joins-three",
-    ofFour,
-    modelWith(joiningThree, safe, lemmas, changes, makesProgress, reaching({ mayReachOnlyLearner })),
-  ),
-  holds("snapshot-overtaken", twoWrites, modelWith(overtakenSnapshot, safe, lemmas, makesProgress)),
-  holds(
-    "cluster-restarts",
-    restart,
-    modelWith(crashing(defaults), safe, lemmas, appliesLog, reaching({ mayApplyInherited })),
-  ),
-  holds("session-after-restart", secondTerm, modelWith(openingSession, safe, furtherRules, makesProgress)),
-  broken("sabotage-learner-counted", ofFour, "commitsWithMajority", 13, "s", sabotage.learnerCounted, joiningThree),
-  broken(
-    "sabotage-suffix-dropped",
-    twoWrites,
-    "keepsMatchingSuffix",
-    20,
-    "s",
-    sabotage.suffixDropped,
-    overtakenSnapshot,
-  ),
-  violating(
-    "sabotage-no-op-omitted",
-    restart,
-    "leaderAppliesLog",
-    24,
-    crashing({ ...defaults, options: { ...extended, leaderNoOp: false } }),
-  ),
-  broken(
-    "sabotage-session-opened-early",
-    secondTerm,
-    "reportsCurrentSessions",
-    8,
-    "s",
-    sabotage.probeAnsweredEarly,
-    openingSession,
-  ),
-  violating("sabotage-client-disk-blank", base, "linearizable", 17, losingClientDisk({})),
-  broken(
-    "sabotage-joined-never-campaigns",
-    twoCrashes,
-    "achievesWhileLed",
-    17,
-    "s",
-    sabotage.joinedNeverCampaigns,
-    joining(false),
-  ),
-  broken("sabotage-match-index-kept", idle, "learningEnds", 13, "s", sabotage.matchIndexKept, replacing("s2")),
-  broken("sabotage-gap-ignored", burst, "catchUp", 19, "s", sabotage.gapIgnored, lossy),
-  violating("sabotage-entries-resent", burst, "entriesAreSentOnce", 14, {
-    ...pipelined,
-    options: { ...extended, pipelining: false },
   }),
-  violating("sabotage-no-retention", base, "transferContinues", 8, compacting(0)),
-  violating("sabotage-change-repeated", idle, "membersStay", 9, { ...compacting(3), isIdempotent: false }),
+  holds("learner-joins-three", "A learner joins three members during a write", {
+    constants: ofFour,
+    model: modelWith(joiningThree, safe, lemmas, changes, makesProgress, reaching({ mayReachOnlyLearner })),
+  }),
+  holds("snapshot-overtaken", "A snapshot arrives after the entry that follows it", {
+    constants: twoWrites, model: modelWith(overtakenSnapshot, safe, lemmas, makesProgress),
+  }),
+  holds("cluster-restarts", "All servers restart", {
+    constants: restart, model: modelWith(crashing(defaults), safe, lemmas, appliesLog, reaching({ mayApplyInherited })),
+  }),
+  holds("session-after-restart", "A client opens its session with a new leader", {
+    constants: secondTerm, model: modelWith(openingSession, safe, furtherRules, makesProgress),
+  }),
+  broken("sabotage-learner-counted", "A learner counts towards a commit", {
+    constants: ofFour, scenario: joiningThree, violates: "commitsWithMajority", steps: 13,
+    target: "s", bug: sabotage.learnerCounted,
+  }),
+  broken("sabotage-suffix-dropped", "A follower discards its whole log for a snapshot", {
+    constants: twoWrites, scenario: overtakenSnapshot, violates: "keepsMatchingSuffix", steps: 20,
+    target: "s", bug: sabotage.suffixDropped,
+  }),
+  violating("sabotage-no-op-omitted", "A new leader appends no no-op", {
+    constants: restart, scenario: crashing({ ...defaults, options: { ...extended, leaderNoOp: false } }),
+    violates: "leaderAppliesLog", steps: 24,
+  }),
+  broken("sabotage-session-opened-early", "A new leader opens a session before it has applied its log", {
+    constants: secondTerm, scenario: openingSession, violates: "reportsCurrentSessions", steps: 8,
+    target: "s", bug: sabotage.probeAnsweredEarly,
+  }),
+  violating("sabotage-client-disk-blank", "A client that has lost its disk reuses its sequence numbers", {
+    constants: base, scenario: losingClientDisk({}), violates: "linearizable", steps: 17,
+  }),
+  broken("sabotage-joined-never-campaigns", "A restarted server overlooks that it had joined", {
+    constants: twoCrashes, scenario: joining(false), violates: "achievesWhileLed", steps: 17,
+    target: "s", bug: sabotage.joinedNeverCampaigns,
+  }),
+  broken("sabotage-match-index-kept", "The leader trusts the acknowledgements of a wiped server", {
+    constants: idle, scenario: replacing("s2"), violates: "learningEnds", steps: 13,
+    target: "s", bug: sabotage.matchIndexKept,
+  }),
+  broken("sabotage-gap-ignored", "The leader ignores a gap in the pipeline", {
+    constants: burst, scenario: lossy, violates: "catchUp", steps: 19, target: "s", bug: sabotage.gapIgnored,
+  }),
+  violating("sabotage-entries-resent", "Concurrent writes, without pipelining", {
+    constants: burst, scenario: { ...pipelined, options: { ...extended, pipelining: false } },
+    violates: "entriesAreSentOnce", steps: 14,
+  }),
+  violating("sabotage-no-retention", "The leader discards the snapshot that it is sending", {
+    constants: base, scenario: compacting(0), violates: "transferContinues", steps: 8,
+  }),
+  violating("sabotage-change-repeated", "An operator repeats a request that toggles membership", {
+    constants: idle, scenario: { ...compacting(3), isIdempotent: false }, violates: "membersStay", steps: 9,
+  }),
 ]

@@ -6,8 +6,8 @@
  */
 import { counter } from "../../../../spec/consensus/multi-paxos.ts"
 import { type AnyModel, fifo, isQuiet, unordered } from "../../../../src/index.ts"
-import { holds } from "../../../suite-definition/suite.ts"
 import { withTiming } from "../../consensus/timers.ts"
+import { holds } from "../../rows.ts"
 import { raftSabotage } from "./sabotage.ts"
 import { extended, lagging, tinyMessages } from "./scenarios.ts"
 import {
@@ -65,14 +65,34 @@ const mayMissChunk = ({ role }: any): boolean => role.probing !== undefined && r
 const claims = [safe, lemmas, sendsOnce, followersCatchUp]
 
 /** The configurations, for the suite `replication/raft-cluster`. */
+// dprint-ignore
 export const withSlowLinks = [
-  holds("slow-link", writing, modelWith(entries, ...claims, reaching({ mayProbe }))),
-  holds("slow-link-snapshot", idle, modelWith(snapshot, ...claims, reaching({ mayMissSnapshot }))),
-  holds("slow-link-chunks", idle, modelWith(chunks, ...claims, reaching({ mayMissChunk }))),
-  holds("slow-link-reordered", writing, modelWith(reordering(entries), safe, lemmas, reaching({ mayProbe }))),
-  holds("slow-link-chunks-reordered", idle, modelWith(reordering(chunks), safe, lemmas, reaching({ mayMissChunk }))),
-  violating("sabotage-heartbeat-resends", writing, "entriesAreSentOnce", 10, resending(entries)),
-  violating("sabotage-heartbeat-resends-snapshot", idle, "entriesAreSentOnce", 6, resending(snapshot)),
-  broken("sabotage-probe-skipped", writing, "entriesAreSentOnce", 17, "s", sabotage.probeSkipped, entries),
-  broken("sabotage-missing-chunk-ignored", idle, "catchUp", 11, "s", sabotage.missingChunkIgnored, chunks),
+  holds("slow-link", "Entries take longer than a heartbeat interval, or are lost", {
+    constants: writing, model: modelWith(entries, ...claims, reaching({ mayProbe })),
+  }),
+  holds("slow-link-snapshot", "A snapshot takes longer than a heartbeat interval, or is lost", {
+    constants: idle, model: modelWith(snapshot, ...claims, reaching({ mayMissSnapshot })),
+  }),
+  holds("slow-link-chunks", "Snapshot chunks take longer than a heartbeat interval, or are lost", {
+    constants: idle, model: modelWith(chunks, ...claims, reaching({ mayMissChunk })),
+  }),
+  holds("slow-link-reordered", "Heartbeats overtake entries, and a message is duplicated", {
+    constants: writing, model: modelWith(reordering(entries), safe, lemmas, reaching({ mayProbe })),
+  }),
+  holds("slow-link-chunks-reordered", "Heartbeats overtake snapshot chunks, and a message is duplicated", {
+    constants: idle, model: modelWith(reordering(chunks), safe, lemmas, reaching({ mayMissChunk })),
+  }),
+  violating("sabotage-heartbeat-resends", "Heartbeats resend the entries in flight", {
+    constants: writing, scenario: resending(entries), violates: "entriesAreSentOnce", steps: 10,
+  }),
+  violating("sabotage-heartbeat-resends-snapshot", "Heartbeats resend the snapshot in flight", {
+    constants: idle, scenario: resending(snapshot), violates: "entriesAreSentOnce", steps: 6,
+  }),
+  broken("sabotage-probe-skipped", "The leader resends entries after every rejection", {
+    constants: writing, scenario: entries, violates: "entriesAreSentOnce", steps: 17,
+    target: "s", bug: sabotage.probeSkipped,
+  }),
+  broken("sabotage-missing-chunk-ignored", "The leader never resends a lost chunk", {
+    constants: idle, scenario: chunks, violates: "catchUp", steps: 11, target: "s", bug: sabotage.missingChunkIgnored,
+  }),
 ]

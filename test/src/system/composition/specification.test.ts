@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../../model-check/check/check.ts"
-import { holds, shown, suite } from "../../../../model-check/suite-definition/suite.ts"
+import { shown, suite } from "../../../../model-check/suite-definition/suite.ts"
 import { primaryBackupSuite } from "../../../../model-check/suites/replication/primary-backup.ts"
 import {
   type AnyModel,
@@ -47,7 +47,7 @@ const evidence = (of: ReturnType<typeof dials>, allowed: ReadonlyArray<number>, 
     description: "d",
     source: "s",
     constants: {},
-    configurations: [holds("one", {}, model)],
+    configurations: [{ name: "one", constants: {}, model, expected: { verdict: "holds" } }],
   })
 }
 

@@ -1,6 +1,6 @@
 import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
-import { holds, suite } from "../../../../model-check/suite-definition/suite.ts"
+import { suite } from "../../../../model-check/suite-definition/suite.ts"
 import { suite as shippedSuite } from "../../../../model-check/suites/shipped-suite.ts"
 import { checkSuite } from "../../../../model-check/testing/testing.ts"
 import { composedProcess, composedSystem, fifo, machine, named, register, subsystem } from "../../../../src/index.ts"
@@ -20,7 +20,12 @@ const errorOf = (define: typeof suite, hasIdleHandler: boolean): string | undefi
   const own = process({ initial: {}, receive: hasIdleHandler ? { Cancel: (state) => next(state) } : {} })
   const processes = [named("orders", composedProcess({ own, client: store.roles.c1 }))]
   const { model } = composedSystem({ name: "shop", subsystems: [store], processes, network: fifo() })
-  const configurations = [holds("small", {}, () => model())]
+  const configurations = [{
+    name: "small",
+    constants: {},
+    model: () => model(),
+    expected: { verdict: "holds" },
+  }] as const
   const checked = checkSuite(define({ name: "shop", description: "", source: "", constants: {}, configurations }))
   return Effect.runSync(Effect.match(checked, { onSuccess: () => undefined, onFailure: ({ message }) => message }))
 }
