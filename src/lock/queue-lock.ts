@@ -14,7 +14,8 @@
  * heartbeats, and also expires a client that is paused or partitioned for long enough. That client holds the lock until
  * it learns of the expiry, so there can be two holders. For safety, the resource must check the node's number as a
  * fencing token; see {@link fencedLease}. The ensemble is a single process here, which recovers from its disk;
- * ZooKeeper replicates it. A client that restarts knows that it has run before.
+ * ZooKeeper replicates it. A client that restarts knows that it has run before. Any restart also needs a network of
+ * `connections`, which the runtime does not provide.
  *
  * **Does not guarantee** a bound on how long a client waits for a live holder.
  *

@@ -10,6 +10,7 @@
  */
 import { Schema } from "effect"
 import { machine } from "../system/process/shipped-machine.ts"
+import { withSubjects } from "../system/process/subjects.ts"
 
 /**
  * The messages between a resource and its users, by tag. Each response carries the token of its request.
@@ -74,7 +75,7 @@ export const resource = (fencing: Fencing) => {
     },
     messages: ResourceMessage,
   })
-  return process({
+  const rules = process({
     initial: { value: 0, token: 0 },
     receive: {
       /**
@@ -100,4 +101,6 @@ export const resource = (fencing: Fencing) => {
     },
     observed: ["value", "token"],
   })
+  // A client that uses a later token has given up its earlier leases.
+  return withSubjects(rules, ({ token }) => ({ name: "response", rank: token, upTo: token - 1 }))
 }

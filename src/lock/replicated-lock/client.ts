@@ -96,5 +96,5 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
     },
     observed: ["phase"],
   })
-  return withProbes(rules)
+  return withProbes(rules, "crashStop")
 }

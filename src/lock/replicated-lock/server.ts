@@ -129,7 +129,7 @@ export const replicatedLockServer = (
     },
   })
   return withSettings(
-    withProbes(rules),
+    withProbes(rules, "crashStop"),
     settings,
     (earlier): AnyProcess => replicatedLockServer(role, other, answers, { ...options, ...earlier }),
   )

@@ -39,7 +39,8 @@ export const sharedLockClient = (
   server: string,
   mode: SharedLockMode,
   term: number,
-  requests: number, /** @internal */
+  requests: number,
+  /** @internal */
   earlierRules: { readonly repeatsRequest?: boolean } = {},
 ) => {
   wholeTicks("the term of a lease", term, 1)

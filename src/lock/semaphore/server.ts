@@ -45,7 +45,8 @@ export type Admission = (held: ReadonlyArray<SharedLockMode>, mode: SharedLockMo
 export const sharedLockServer = (
   clients: ReadonlyArray<string>,
   admits: Admission,
-  lease: number, /** @internal */
+  lease: number,
+  /** @internal */
   earlierRules: { readonly limitsRenewals?: boolean } = {},
 ) => {
   wholeTicks("the lease of a lock", lease, 1)
