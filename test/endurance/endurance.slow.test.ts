@@ -1,4 +1,5 @@
 import { expect, it } from "vitest"
+import { withSubjects } from "../../src/system/process/subjects.ts"
 import { declaredMatrices } from "../fault-matrix/protocols.ts"
 import { agreement } from "./protocols/agreement.ts"
 import { locks } from "./protocols/locks.ts"
@@ -12,8 +13,6 @@ const protocols = [...agreement, ...locks, ...replication, ...services]
 const NOT_DEPLOYABLE = {
   "commit/three-phase-commit": "It is safe only with a fail-stop detector, which the runtime rejects.",
   "lock/database-lock": "It needs a network of connections, which the runtime rejects.",
-  "lock/queue-lock": "It needs a network of connections, which the runtime rejects.",
-  "lock/replicated-lock": "It makes progress only with an accurate detector, which the runtime rejects.",
 }
 
 // Every protocol with processes must have a fault matrix. The tutorials' protocols are flawed on purpose.
@@ -40,3 +39,15 @@ it.each(protocols.map((protocol) => [[protocol.suite, protocol.variant ?? []].fl
     expect(assumptions.filter((one) => !failures.some(({ excuse }) => excuse === one))).toEqual([])
   },
 )
+
+it.each([
+  ["replication/heartbeat", "watcher is down"],
+  ["commit/two-phase-commit", "coordinator is down"],
+])("finds the backlog of %s without subjects, if the %s", (suite, scenario) => {
+  const row = protocols.find((one) => one.suite === suite && one.system.definition.network.loss === 0)!
+  const { definition } = row.system
+  const processes = definition.processes.map((one) => ({ ...one, process: withSubjects(one.process, () => undefined) }))
+  const trial = new Trial({ ...row, system: { definition: { ...definition, processes } } })
+  new Map(scenariosOf(row)).get(scenario)!(trial)
+  expect([...trial.failures.keys()]).toEqual(["backlog"])
+})

@@ -11,6 +11,9 @@ export const PERIOD = 100
 /** The bytes that a request may take besides its value. */
 const OVERHEAD = 1_000
 
+/** The messages that may wait for an absent peer, besides those of a row's `backlogPerRequest`. */
+const BACKLOG = 20
+
 /** What a trial can find wrong. */
 export type Check = "stop" | "safety" | "availability" | "recovery" | "stability" | "backlog" | "bytes" | "memory"
 
@@ -92,21 +95,28 @@ export class Trial extends Deployment {
    * this checks instead that the messages which wait for `absent` do not grow with time.
    */
   outage(absent: string, isTolerated: boolean, repair: () => void): void {
-    const [lastSent, backlogs] = [new Map<string, number>(), new Map<string, Set<number>>()]
+    const [lastSent, backlogs] = [new Map<string, number>(), new Map<string, Map<number, string>>()]
     const before = this.served + this.failed
     this.onSend = (from, to, frame) =>
       to === absent && lastSent.set(from, Math.max(lastSent.get(from) ?? 0, numberOf(frame)))
     this.run(4_000)
     this.serves("availability", 8_000, isTolerated ? 0.4 : 0)
-    const allowed = 20 + (this.#protocol.backlogPerRequest ?? 0) * (this.served + this.failed - before)
+    const allowed = BACKLOG + (this.#protocol.backlogPerRequest ?? 0) * (this.served + this.failed - before)
     this.onSend = () => {}
     this.onDelivery = (from, to, frame) =>
       to === absent && numberOf(frame) <= lastSent.get(from)! &&
-      backlogs.set(from, (backlogs.get(from) ?? new Set<number>()).add(numberOf(frame)))
+      backlogs.set(from, (backlogs.get(from) ?? new Map()).set(numberOf(frame), JSON.parse(frame).instance))
     repair()
     this.run(1_000)
     this.onDelivery = () => {}
-    for (const [from, { size }] of backlogs) this.expect("backlog", size <= allowed, `${from} kept ${size} messages`)
+    for (const [from, kept] of backlogs) {
+      this.expect("backlog", kept.size <= allowed, `${from} kept ${kept.size} messages`)
+      if (!this.#protocol.hasInstances) continue
+      // The allowance for many requests would hide the retries of one.
+      for (const [instance, { length }] of Map.groupBy(kept.values(), (instance) => instance)) {
+        this.expect("backlog", length <= BACKLOG, `${from} kept ${length} messages of ${instance}`)
+      }
+    }
   }
 
   /** Expects the throughput to return, ends the load, and checks the data and the costs. */

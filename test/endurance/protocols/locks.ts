@@ -119,6 +119,35 @@ export const locks: ReadonlyArray<Protocol> = [
     assumptions: [{ text: "Message delay is bounded.", brokenBy: /cut link/, forfeits: ["safety"] }],
   },
   {
+    suite: "lock/replicated-lock",
+    system: lock.replicatedLock({ clients: 2, answers: "afterCopy", requests: "unbounded", detector: "unreliable" }),
+    milliseconds: () => 1_000,
+    roles: ["c1", "replica", "primary"],
+    spare: ["primary"],
+    workload: competing(clients),
+    assumptions: [
+      { text: "A client that restarts makes no further request.", brokenBy: /^c1/, forfeits: ["recovery"] },
+      { text: "The replica does not fail.", brokenBy: /^replica/, forfeits: ["recovery"] },
+      { text: "No primary is wrongly suspected.", brokenBy: /cut link/, forfeits: ["availability", "recovery"] },
+    ],
+  },
+  {
+    suite: "lock/queue-lock",
+    system: lock.queueLock({ clients: 2, entries: MANY, network: fifo(), detector: "unreliable" }),
+    milliseconds: () => 1_000,
+    roles: ["ensemble", "c1"],
+    spare: ["c1"],
+    workload: competing(clients),
+    assumptions: [
+      {
+        text: "A crash closes connections, which the runtime lacks.",
+        brokenBy: /restarts|is down/,
+        forfeits: ["recovery"],
+      },
+      { text: "A session expires only if its client is down.", brokenBy: /cut link/, forfeits: ["recovery"] },
+    ],
+  },
+  {
     suite: "lock/optimistic-lock",
     system: lock.optimisticLock({ updates: [1, 10], maxAttempts: 2, network: fifo() }),
     milliseconds,
