@@ -44,8 +44,8 @@ describe("a checkpoint", () => {
     const options = { memory: process.memoryUsage.rss() + 2 ** 28, checkpoint: { folder } }
     return {
       folder,
-      resume: (limits = {}) => Effect.runPromise(check(searches[name], { ...options, ...limits })),
-      rulesIfSampled: () => rulesOf(searches[name], options, 1),
+      resume: (limits = {}) => Effect.runPromise(check(searches[name] ?? runs[name], { ...options, ...limits })),
+      rulesIfSampled: () => rulesOf(searches[name] ?? runs[name], options, 1),
     }
   }
 
@@ -68,6 +68,16 @@ describe("a checkpoint", () => {
     const { resume } = stored("semaphore")
     await resume({ maxDepth: 7 })
     expect(await resume()).toMatchObject({ verdict: "holds", release: "0.10.0", distinct: 69, generated: 138 })
+  })
+
+  it.each([
+    { name: "failover", distinct: 404, generated: 890 },
+    { name: "raft", distinct: 10, generated: 26 },
+  ])("of $name resumes with the settings of its release, to the same counterexample", async ({ name, ...counts }) => {
+    const { folder, resume, rulesIfSampled } = stored(name)
+    expect(rulesIfSampled()).toBe("0.10.0")
+    expect(await resume()).toMatchObject({ verdict: "violated", release: "0.10.0", ...counts })
+    expect(readdirSync(folder)).not.toContain(SET_ASIDE)
   })
 
   it.each(["semaphore", "idempotency"])("of the corrected %s is searched again if its audit is a sample", (name) => {
