@@ -17,7 +17,7 @@ export type PageOfFile = (file: string) => string | undefined
 const FRONT_MATTER = /^---\n[^]*?\n---\n/
 
 /** The sections of these guides rank below those that are written for users. */
-const MINOR = new Set(["CHANGELOG.md", "CONTRIBUTING.md", "docs/engine.md"])
+const MINOR = new Set(["CHANGELOG.md", ...GUIDES.Contributing.map(({ file }) => file)])
 
 /** The page of a guide. Each section is a search entry of its own. */
 export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pageOfFile: PageOfFile): Page => {

@@ -45,7 +45,7 @@ export const GUIDES = {
     guide("protocols", "Catalogue", "protocols"),
     guide("balancers", "Load balancers", "load balancing", "choose a load balancer"),
     guide("runtime", "Running a protocol", "runtime"),
-    guide("case-studies", "Case studies", "findings"),
+    guide("case-studies", "Case studies"),
   ],
   "Test your code": [
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
@@ -88,7 +88,6 @@ export const GUIDES = {
       "out of memory",
       "checkpoint",
       "symmetry reduction",
-      "obsolete messages",
       "partial-order reduction",
       "BDD",
     ),
@@ -105,10 +104,15 @@ export const GUIDES = {
   ],
   Contributing: [
     guide("CONTRIBUTING.md", "Contributing", "mutation testing"),
-    guide("engine", "Engine internals", "engine", "architecture"),
+    guide("internals/engine", "Engine internals", "engine", "architecture"),
+    guide("internals/audits", "How the audits work"),
+    guide("internals/measurements", "Measurements"),
   ],
   [ADVANCED]: [
     guide("fault-injection", "Fault injection", "chaos testing", "nemesis"),
+    guide("appendix/system-reference", "Reference of systems"),
+    guide("appendix/large-searches", "Details of large searches", "obsolete messages"),
+    guide("appendix/npm-packages", "Findings in npm packages", "findings"),
   ],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }
 

@@ -33,6 +33,12 @@ export const FAULT_KINDS: ReadonlyArray<string> = [
  * The features of a protocol, for pairwise coverage. Fault kinds are not declared: they are those for which some
  * configuration of the suite has a budget.
  *
+ * - Each combination, such as `"extension + loss"`, becomes a `reachable` property. Its witness is a `progress` step
+ *   that comes after all faults of the combination have occurred. Each feature of the combination must be true in the
+ *   state just before that step, or in the state just after it.
+ * - The property adds no states, because it reads the remaining fault budgets. These must therefore be finite. The
+ *   command omits the property if you change the constants with `--set`.
+ *
  * @typeParam K - the constants of the suite.
  * @category Suites
  */

@@ -18,6 +18,13 @@ import type { Answer, NondeterministicObject, SequentialObject } from "./sequent
 /**
  * A value was mutated after it was recorded, no copy can replace it, and the sequential specification depends on it.
  *
+ * A change to a value that cannot be copied is harmless unless the check uses the changed part. The check applies each
+ * operation that holds an instance to the initial state, with the instance's earlier fields and with its current ones.
+ * If the outcomes differ, it throws `MutatedValue`.
+ *
+ * A copy has another identity, so `judge` also throws this error if a comparison by `===` then changes an outcome. An
+ * `OnlineJudge` uses the mutated object instead, and sets `uncopied`.
+ *
  * @category Errors
  */
 export class MutatedValue extends Data.TaggedError("MutatedValue")<{

@@ -11,6 +11,21 @@ import { withRegisters } from "./registers.ts"
 /**
  * A deterministic sequential specification (a *model* in Knossos and Porcupine), against which histories are checked.
  *
+ * Your own object, or your own algorithm in `balanced`, gets the verdict that it has in plain JavaScript:
+ *
+ * - **It may change its state in place.** Each call is first made on a copy, and then repeated. That takes time in
+ *   proportion to the state, so give a large object a `part`.
+ * - **An impure result is an error.** A field of the state may be impure, such as a timestamp, until a result depends
+ *   on it.
+ * - **A query should not change the state.** If it does, `judge` throws, and an `OnlineJudge` treats it as an update.
+ * - **Insertion order counts,** so an LRU cache may be a `Map`. Results are compared regardless of that order.
+ * - **Aliases within a state count,** as in `state.draft === state.saved`, and so does the sign of a zero. Neither
+ *   counts in a result, and `judge` ignores a query's effect on them.
+ * - **The number of insertion orders is limited,** since concurrent insertions multiply them. Beyond 24 orders of one
+ *   state, or 2,000 in all, the check treats states that differ only in order as equal. `judge` does the same for
+ *   orders that a query changes. Each call is then repeated on two other orders, and the verdict has `mergedOrders:
+ *   true`. If an outcome differs, `judge` starts again with all orders, and an `OnlineJudge` throws.
+ *
  * @category Histories
  */
 export interface SequentialObject<S, Operation, Result> {

@@ -1,5 +1,5 @@
 /**
- * A simulator of systems, written from the guide (docs/systems.md) and from nothing else.
+ * A simulator of systems, written from the guide (docs/systems.md) and its reference page, and from nothing else.
  *
  * It knows nothing of models: a state is a plain object, and {@link simulator} gives the initial one and all steps from any
  * other, event by event in the order of the guide. Two states are equal if their variables have the same {@link text}. Whatever systems compile into must reach the same states by the same events.

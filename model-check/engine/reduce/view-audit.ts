@@ -11,6 +11,9 @@
  * Half of the budget goes to a breadth-first search, which finds the shortest counterexample. The rest goes to random
  * walks, which go deeper and so reach higher counter values. Both halves are deterministic.
  *
+ * Separately from this audit, each call of an action or property is repeated under six renumberings: shifted by 1 to 5
+ * and by a million, with wide and uneven gaps, and with the `nothing` numbers equal or in either order.
+ *
  * @module
  */
 import type { AnyState, DependentParameters } from "../../../src/model/actions/action.ts"

@@ -5,6 +5,12 @@
  * time, and the other threads wait for it at the end of each level. So it helps only if the remaining work takes much
  * longer than learning.
  *
+ * By default the command uses one thread per core, up to 8, if each has a free GiB. Each new thread must memoise the
+ * model's calls anew. So the command adds threads only if the rest of the search, which it extrapolates from the widths
+ * of the levels, would take at least three times as long as that learning, or if it has resumed a checkpoint. It stays
+ * on one thread with `--memory` or `--max-states`, and if the suite expects a violation or fewer than two million
+ * states.
+ *
  * @module
  */
 

@@ -10,6 +10,13 @@
  * action result counts as a miss, so the extra calls that audits make do not affect the walks. `check/order-review.ts`
  * relies on that to repeat the same walks with different audits.
  *
+ * All walks are those of `swarm` in these cases:
+ *
+ * - `profiles` rejects the model.
+ * - The model has a liveness property, a refinement, or a property whose parameters use `each` or depend on each other.
+ * - Some `reachable` property has not been reached yet.
+ * - Every behaviour ends before the depth.
+ *
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"

@@ -12,6 +12,9 @@ import type { Walk } from "./walk.ts"
  * Creates a pure function that turns *choices*, which are integers, into a walk of a model. Use it to replay the
  * choices in a report, or to supply your own. For fuzzing, prefer `behaviours` from `touchstone/fast-check`.
  *
+ * A choice ranks the enabled steps by a hash of their names and arguments, so it selects the same step when earlier
+ * choices are removed. These walks do not check liveness, nor do those of `guidedWalks`.
+ *
  * @param model - the model; it may be infinite.
  * @returns a function that makes a walk from lists of choices, called *segments*. The first choice of each segment
  *   makes some actions rarer, and each further choice takes a step. The very first choice also selects the initial

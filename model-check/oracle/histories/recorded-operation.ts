@@ -315,6 +315,13 @@ const outcomeOf = <Result>(event: HistoryEvent<unknown, Result>, at: number): Op
  * Records the history of a real system, for linearizability checking. An operation without a response is `Unknown`, and
  * after an `Unknown` outcome its process may invoke another.
  *
+ * If a recorded value is mutated later, a copy of its earlier contents replaces it. An object that is never mutated
+ * keeps its identity.
+ *
+ * Some values cannot be copied: functions, circular values, instances with `#private` members or of a class that the
+ * check cannot compare, and getters or mutable objects in symbol-keyed or non-enumerable fields. The check sees their
+ * mutations, and its verdict names them in `uncopied`.
+ *
  * @example
  * ```ts
  * import { HistoryRecorder, judge } from "touchstone/oracle"

@@ -93,6 +93,13 @@ const validateOwners = ({ variables }: AnyModel, numbers: CounterAbstraction, pe
  * {@link UnsoundView} that names the function. A difference that appears only at a number that neither test reaches
  * is missed.
  *
+ * A step that only raises an abstracted number counts for fairness, and strong fairness applies to the renumbered
+ * arguments.
+ *
+ * The following applies with `per`. A number without an owner is an error, so keep the owner's name in the same value,
+ * also in a message between two owners. A function that compares the numbers of two owners, or stores a number under
+ * another owner, fails with `UnsoundView`.
+ *
  * @param numbers - the abstraction for each counter. Names match variables and fields at any depth.
  * @throws {@link InvalidDefinition}
  *

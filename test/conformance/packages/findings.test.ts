@@ -3,8 +3,8 @@ import { expect, it } from "vitest"
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8")
 
-it("docs/case-studies.md names the versions that are tested", () => {
-  const page = read("../../../docs/case-studies.md")
+it("docs/appendix/npm-packages.md names the versions that are tested", () => {
+  const page = read("../../../docs/appendix/npm-packages.md")
   const tested = Object.entries<string>({
     ...JSON.parse(read("package.json")).dependencies,
     effect: JSON.parse(read("../../../package.json")).devDependencies.effect,
@@ -20,8 +20,10 @@ it("docs/case-studies.md names the versions that are tested", () => {
   }
 })
 
-it("docs/case-studies.md names the affected and fixed versions that are simulated", () => {
-  const rows = read("../../../docs/case-studies.md").matchAll(/^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm)
+it("docs/appendix/npm-packages.md names the affected and fixed versions that are simulated", () => {
+  const rows = read("../../../docs/appendix/npm-packages.md").matchAll(
+    /^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm,
+  )
   const named = Array.from(rows).flatMap(([, name, affected, fixed]) => [
     [`${name}-affected`, `npm:${name}@${affected}`],
     [`${name}-fixed`, `npm:${name}@${fixed}`],

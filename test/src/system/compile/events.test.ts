@@ -1,4 +1,4 @@
-/** One test for each row of the tables in the guide to systems (docs/systems.md). */
+/** One test for each row of the tables in docs/appendix/system-reference.md. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { showAction } from "../../../../model-check/report/text/value.ts"
