@@ -74,7 +74,8 @@ export const profiledSearch = (
       return bottleneck === undefined ? report : { ...report, bottleneck }
     },
     // The variables of a system are not the user's to declare.
-    unsplit: () => calls === undefined || model.processes !== undefined ? [] : unsplitVariables(calls.layout),
+    unsplit: () =>
+      calls === undefined || model.processes !== undefined ? [] : unsplitVariables(model.variables, calls.layout),
     get loading() {
       return search.loading ?? 0
     },

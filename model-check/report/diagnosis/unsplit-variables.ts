@@ -5,6 +5,7 @@
  * @module
  */
 import { isPlain } from "../../../src/model/values/plain.ts"
+import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
 import type { UnsplitVariable } from "../../engine/report.ts"
 import type { Layout } from "../../engine/state/layout.ts"
 
@@ -20,13 +21,18 @@ const isSet = (value: unknown): value is ReadonlySet<unknown> => value instanceo
 const isMap = (value: unknown): value is ReadonlyMap<unknown, unknown> => value instanceof Map
 const isKey = (value: unknown): boolean => typeof value === "string" || typeof value === "number"
 const membersOf = (all: ReadonlyArray<Iterable<unknown>>): Values => all.flatMap((one) => [...one])
+const keyText = (key: string): string => /^[a-z_]\w*$/i.test(key) ? key : JSON.stringify(key)
+
+const recordText = (keys: Values, entry: string): string => {
+  const listed = keys.slice(0, MAX_KEYS + 1).map((key, at) => at < MAX_KEYS ? JSON.stringify(key) : "…")
+  return `record([${listed.join(", ")}], ${entry})`
+}
 
 /** The fields of records as an object literal, if all of them have the same keys. */
 const fieldsOf = (all: ReadonlyArray<Fields>, domainOf: (values: Values) => string): string | undefined => {
   const keys = [...new Set(all.flatMap(Object.keys))]
   if (keys.length === 0 || all.some((one) => Object.keys(one).length < keys.length)) return undefined
-  const field = (key: string): string =>
-    `${/^[a-z_]\w*$/i.test(key) ? key : JSON.stringify(key)}: ${domainOf(all.map((one) => one[key]))}`
+  const field = (key: string): string => `${keyText(key)}: ${domainOf(all.map((one) => one[key]))}`
   return `{ ${keys.map(field).join(", ")} }`
 }
 
@@ -37,6 +43,7 @@ const schemaOf = (all: Values): string => {
   if (all.every((one) => typeof one === "string")) return "Schema.String"
   if (all.every((one) => typeof one === "boolean")) return "Schema.Boolean"
   if (all.every(Array.isArray)) return `Schema.Array(${schemaOf(membersOf(all))})`
+  if (all.every(isSet)) return `Schema.ReadonlySet(${schemaOf(membersOf(all))})`
   const fields = all.every(isPlain) ? fieldsOf(all, schemaOf) : undefined
   return fields === undefined ? "Schema.Unknown" : `Schema.Struct(${fields})`
 }
@@ -45,16 +52,15 @@ const schemaOf = (all: Values): string => {
 const recordOf = (all: ReadonlyArray<ReadonlyMap<unknown, unknown>>): string | undefined => {
   const keys = [...new Set(membersOf(all.map((one) => one.keys())))]
   if (keys.length === 0 || !keys.every(isKey)) return undefined
-  const listed = keys.slice(0, MAX_KEYS + 1).map((key, at) => at < MAX_KEYS ? JSON.stringify(key) : "…")
   const absent = all.some(({ size }) => size < keys.length) ? [null] : []
-  return `record([${listed.join(", ")}], ${partOf([...membersOf(all.map((one) => one.values())), ...absent])})`
+  return recordText(keys, partOf([...membersOf(all.map((one) => one.values())), ...absent]))
 }
 
 /** An array whose rows keep their places and their identifiers is a table, and any other is a list. */
 const arrayOf = (all: ReadonlyArray<Values>): string | undefined => {
   const longest = all.reduce((one, other) => other.length > one.length ? other : one)
   const column = (rows: Values, key: string): Values => rows.map((row) => Object(row)[key])
-  const id = Object.keys(isPlain(longest[0]) ? longest[0] : {}).find((key) => {
+  const id = Object.keys(longest.length > 1 && isPlain(longest[0]) ? longest[0] : {}).find((key) => {
     const ids = column(longest, key)
     return new Set(ids).size === ids.length && all.every((rows) => column(rows, key).every((id, at) => id === ids[at]))
   })
@@ -75,17 +81,50 @@ const declarationOf = (all: Values): string | undefined => {
 
 const partOf = (all: Values): string => declarationOf(all) ?? schemaOf(all)
 
-/** The variables that can be declared in parts, those with the most values so far first. */
-export const unsplitVariables = (layout: Layout): ReadonlyArray<UnsplitVariable> => {
-  const found = layout.slots.flatMap(({ kind, name, place }, slot) => {
-    const count = layout.discovered(slot)
-    if (kind !== "value" || place !== undefined || count < 2) return []
-    const length = Math.min(count, MAX_VALUES)
-    const declaration = declarationOf(
-      Array.from({ length }, (_, at) => layout.value(layout.valueField[slot], Math.floor(at * count / length))),
-    )
-    return declaration === undefined ? [] : [{ count, variable: { name, declaration } }]
+/** A declaration, and the number of value combinations in the slots that it splits. */
+interface Split {
+  readonly declaration: string
+  readonly count: number
+}
+
+const combinations = (all: ReadonlyArray<{ readonly count: number }>): number =>
+  all.reduce((product, { count }) => product * count, 1)
+
+/** Splits the slots of one Schema. There are several inside a `record`, whose entries share their declaration. */
+const splitSlots = (layout: Layout, slots: ReadonlyArray<number>): Split | undefined => {
+  const fields = slots.map((slot) => ({ field: layout.valueField[slot], count: layout.discovered(slot) }))
+  if (combinations(fields) < 2) return undefined
+  const declaration = declarationOf(fields.flatMap(({ count, field }) => {
+    const length = Math.min(count, Math.ceil(MAX_VALUES / slots.length))
+    return Array.from({ length }, (_, at) => layout.value(field, Math.floor(at * count / length)))
+  }))
+  return declaration === undefined ? undefined : { declaration, count: combinations(fields) }
+}
+
+/** Splits those of the variables, or of a struct's fields, that can be split. Their names are at `depth` in the paths. */
+const splitFields = (layout: Layout, fields: Variables, slots: ReadonlyArray<number>, depth: number) =>
+  Object.entries(fields).flatMap(([name, variable]) => {
+    const found = split(layout, variable, slots.filter((slot) => layout.slots[slot].path[depth] === name), depth + 1)
+    return found === undefined ? [] : [{ name: keyText(name), ...found }]
   })
-  if (found.reduce((product, { count }) => product * count, 1) < MIN_COMBINATIONS) return []
-  return found.toSorted((one, other) => other.count - one.count).slice(0, MAX_VARIABLES).map(({ variable }) => variable)
+
+const split = (layout: Layout, variable: Variable, slots: ReadonlyArray<number>, depth: number): Split | undefined => {
+  if (!("kind" in variable)) return splitSlots(layout, slots)
+  if (variable.kind === "record") {
+    const entry = split(layout, variable.of, slots, depth + 1)
+    return entry && { ...entry, declaration: recordText(variable.keys, entry.declaration) }
+  }
+  if (variable.kind !== "struct") return undefined
+  const fields = splitFields(layout, variable.fields, slots, depth)
+  if (fields.length === 0) return undefined
+  const texts = fields.map(({ declaration, name }) => `${name}: ${declaration}`)
+  if (fields.length < Object.keys(variable.fields).length) texts.push("…")
+  return { declaration: `struct({ ${texts.join(", ")} })`, count: combinations(fields) }
+}
+
+/** The variables that can be declared in parts, those with the most values so far first. */
+export const unsplitVariables = (variables: Variables, layout: Layout): ReadonlyArray<UnsplitVariable> => {
+  const found = splitFields(layout, variables, [...layout.slots.keys()], 0)
+  if (combinations(found) < MIN_COMBINATIONS) return []
+  return found.toSorted((one, other) => other.count - one.count).slice(0, MAX_VARIABLES)
 }
