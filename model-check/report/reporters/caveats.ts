@@ -71,10 +71,12 @@ export const unreachedLines = ({ properties, verdict }: TextReport, paint: Paint
 export const remarkLines = ({ report: { remarks = [] }, subjects }: TextOutcome): ReadonlyArray<string> =>
   grouped(remarks, subjects).map((remark) => `  ${remark}`)
 
+const isStandard = (description: string): boolean => STANDARD_FAIRNESS.some(([, standard]) => standard === description)
+
 /** The assumptions on which the verdicts depend. Those of every system are listed only if `verbose`. */
 export const assumptionLines = ({ assumptions = [] }: TextReport, verbose = false): ReadonlyArray<string> =>
   assumptions
-    .filter(({ description }) => verbose || STANDARD_FAIRNESS.every(([, standard]) => standard !== description))
+    .filter(({ description }) => verbose || !isStandard(description))
     .map(({ description, kind }) => `  assumes (${kind}): ${description}`)
 
 /** The rules that differ from a deployment's, and the corrections for which a checkpoint was searched again. */
@@ -93,7 +95,9 @@ export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | u
     ...remarkLines(outcome),
     ...(outcome.report.rules?.some(hasReducedProfile) ? ruleLines(outcome.report) : []),
     // The bounds of a system alone are no reason to single it out: its definition states them.
-    ...(outcome.report.assumptions?.some(({ kind }) => kind !== "bound") ? assumptionLines(outcome.report) : []),
+    ...(outcome.report.assumptions?.some(({ description, kind }) => kind !== "bound" && !isStandard(description))
+      ? assumptionLines(outcome.report)
+      : []),
   ]
   return lines.length === 0 ? undefined : [paint("bold", nameOf(outcome)), ...lines, ""].join("\n")
 }

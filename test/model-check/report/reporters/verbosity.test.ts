@@ -1,7 +1,9 @@
 import { Effect, Schema } from "effect"
 import { expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { outcomeText } from "../../../../model-check/report/reporters/outcome-text.ts"
+import { renderOutcome } from "../../../../model-check/report/outcome/rendered.ts"
+import { renderedWarnings } from "../../../../model-check/report/reporters/caveats.ts"
+import { outcomeText, textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import { plain } from "../../../../model-check/report/text/paint.ts"
 import { machine, named, system, unordered } from "../../../../src/index.ts"
 
@@ -31,4 +33,5 @@ it("shows the text that is the same for most runs only in a verbose report", () 
     expect(outcomeText(outcome, plain)).not.toContain(text)
   }
   expect(outcomeText(outcome, plain)).toContain("assumes (bound)")
+  expect(renderedWarnings(renderOutcome(outcome, textRenderer), plain), "in a summary").toBeUndefined()
 })
