@@ -57,6 +57,7 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * Defines an action: an atomic state transition, with its guard and its effect in one pure function.
    *
    * The function receives the state and returns only the variables that change, or `false` if the action is disabled.
+   * `null` and `undefined` disable it too.
    * Optional parameters come first and express nondeterminism: the checker tries every combination of arguments.
    *
    * @example

@@ -640,7 +640,7 @@ export const naiveReplay = (
       return `${action} has no such arguments`
     }
     const update: unknown = taken.run(state, parameters)
-    if (typeof update !== "object") return `${action} is not enabled`
+    if (typeof update !== "object" || update === null) return `${action} is not enabled`
     ;[before, state] = [state, updated(variables, state, update)]
     if (text(state) !== text(buildAll(variables, reported))) return `${action} leads elsewhere`
   }
