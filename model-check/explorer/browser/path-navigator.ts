@@ -41,10 +41,10 @@ export class PathNavigator {
   }
 
   /** Shows the path in the URL, or else the starting point. */
-  open({ forever, way }: StartingPoint): void {
+  open({ ahead = [], forever, way }: StartingPoint): void {
     const hasPath = location.hash !== ""
     if (!hasPath) history.replaceState(null, "", fragmentOf(way))
-    void this.#load(pathInUrl(), [], hasPath ? undefined : forever)
+    void this.#load(pathInUrl(), hasPath ? [] : ahead, hasPath ? undefined : forever)
   }
 
   /** Shows the path in the URL again, after the URL or the model has changed. */
