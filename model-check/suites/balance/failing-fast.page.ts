@@ -44,8 +44,9 @@ export const failingFastPage: ProtocolPage = {
     start: ({ after }) => `${brokenOf(after)} is broken, and responds immediately.`,
     request: (event) => {
       const [chosen, broken] = [chosenIn(event), brokenOf(event.after)]
+      const ejection = event.after.ejections.ejected.includes(broken) ? " It is ejected." : ""
       return chosen === undefined
-        ? `${broken} receives a request, and fails it immediately.`
+        ? `${broken} receives a request, and fails it immediately.${ejection}`
         : `${chosen} receives a request, and starts work.`
     },
     release: balancerStyle.words.release,

@@ -23,7 +23,7 @@ export const powerOfTwoChoicesPage: ProtocolPage = {
   costs: "Two random samples and one comparison per request.",
   good: {
     configuration: "anything-3",
-    title: "Two servers are sampled, and one is idle",
+    title: "The second request avoids the busy server",
     reaches: (s) => s.load.b1 === 1 && s.load.b2 === 1,
   },
   claims: {

@@ -26,7 +26,7 @@ export const rendezvousPage: ProtocolPage = {
   costs: "No state, and one hash per server and request.",
   good: {
     configuration: "anything-3",
-    title: "A server becomes unhealthy, and the others share its keys",
+    title: "A server becomes unhealthy, and only its keys move",
     reaches: (s) => s.status.b1 === "unhealthy" && s.load.b2 === 1,
   },
   claims: { ...style.claims, highestScore: "the highest score wins" },

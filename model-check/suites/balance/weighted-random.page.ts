@@ -22,7 +22,7 @@ export const weightedRandomPage: ProtocolPage = {
   costs: "One random choice per request, and no state.",
   good: {
     configuration: "anything-2-1-1",
-    title: "A typical run, in which b1 has twice the weight",
+    title: "b1 has twice the weight, but a request can go to any server",
     reaches: (s) => s.load.b1 === 1 && s.load.b3 === 1,
   },
   configurations: {

@@ -17,7 +17,8 @@ export const pessimisticLockPage: ProtocolPage = {
     "The server grants the lock with an owner token and a time to live. The client tracks the lease on its own clock, and stops before it expires.",
   surprise: "A paused client does not notice that its lease has expired.",
   promises: "At most one client believes that it holds the lock, provided that the assumptions hold.",
-  assumes: "Clock drift is bounded. No client is paused between checking its clock and doing its work.",
+  assumes:
+    "No client is paused between checking its clock and doing its work. Clock drift is bounded, and the server's lease outlasts the client's term: `lease > rate.max × ⌈(term + late) / rate.min⌉`, where timers fire up to `late` ticks late. {@link minLease} adds skew and jumps.",
   doesNotPromise: "A paused client is not excluded. There is no queue, so a client can starve.",
   costs: "2 messages to acquire the lock, and 2 to release it.",
   good: {
@@ -87,7 +88,7 @@ export const pessimisticLockPage: ProtocolPage = {
         why:
           "The lease must outlast the client's term, which includes the messages before the work. Here it is one tick shorter.",
         end: "Both clients believe that they hold the lock.",
-        rule: "Make the lease longer than the work plus the maximum message delay.",
+        rule: "Make the lease at least `minLease(term, clock)`.",
         troubles: ["Two clients hold the lock"],
       },
     },

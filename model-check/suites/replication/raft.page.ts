@@ -26,7 +26,7 @@ export const raftPage: ProtocolPage = {
   doesNotPromise: "There may be no leader, since votes can split. Without a majority, nothing is committed.",
   good: {
     configuration: "3-terms",
-    title: "A leader fails, and the next one continues",
+    title: "A new leader commits its predecessor's entry",
     reaches: ({ committed, leaders: [first, second] }) =>
       first?.server !== second?.server && committed[0]?.term === 1 && committed[1]?.term === 2,
   },

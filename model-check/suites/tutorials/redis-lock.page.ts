@@ -33,7 +33,10 @@ export const tutorialLockPage: ProtocolPage = {
   words: {
     start: "The lock is free.",
     lock: ({ process }) => `${process} requests the lock.`,
-    Set: ({ from }) => `The server responds to the SET of ${from}.`,
+    Set: ({ after, from }) =>
+      after.state.server.owner === from
+        ? `The server sets the key for ${from}.`
+        : `The server rejects the SET of ${from}.`,
     Ok: ({ process }) => `${process} receives OK, and starts its work.`,
     Nil: ({ after, process }) =>
       after.phase[process] === "holding"

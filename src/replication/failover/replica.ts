@@ -41,9 +41,15 @@ export const replica = (definition: {
     /** Send `Join`, and take no part until a `State` arrives. */
     restart: primaryBackup.restart,
     receive: {
-      /** As in primary-backup: apply it, send `Copy`, and respond once all replicas have confirmed. */
+      /**
+       * Defer it if `view` is newer. As the primary, unless it is a duplicate, apply it, increment `count`, and send
+       * `Copy` to the replicas. Respond once all have confirmed `count`.
+       */
       Request: primaryBackup.receive["Request"],
-      /** As in primary-backup: respond to the confirmed requests. Send `Complete` once all members have the state. */
+      /**
+       * If `view` is current, record `count`, and respond to the requests that all replicas have confirmed. Once all
+       * new members have confirmed the state, send `Complete`.
+       */
       Copied: primaryBackup.receive["Copied"],
       /** Unless the view is older, adopt it with `sessions` and `count`, reply `Copied`, and monitor its primary. */
       State: (state, transfer, { from }): Reaction<State> =>
@@ -51,13 +57,14 @@ export const replica = (definition: {
         transfer.view.number < state.view.number
           ? ignore
           : andThen(installState(state, transfer, from, manager), watch),
-      /** As in primary-backup: reply `HasState` as soon as it has a state. */
+      /** Reply `HasState`. Without a state, record the query in `queried`, and reply when the state arrives. */
       StateQuery: primaryBackup.receive["StateQuery"],
-      /** As in primary-backup: apply the next request of the current view, and reply `Copied`. */
+      /** If it is the next request of the current view, apply it, and reply `Copied`. Defer a later request or view. */
       Copy: primaryBackup.receive["Copy"],
       /**
        * If the view is newer: as a replica with a state, adopt it, and monitor its primary. As a joining member, wait
-       * for `State`. Otherwise lead the view or send `Join`, as in primary-backup.
+       * for `State`. As its primary with a state, send `State` to the replicas. Otherwise discard everything, and send
+       * `Join`.
        */
       NewView: (state, announcement, context): Reaction<State> => {
         const { view } = announcement

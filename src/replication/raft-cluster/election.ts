@@ -153,7 +153,8 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       receive: {
         /**
          * Reject an earlier `term`. If `votedFor` is null or the candidate, and the candidate's log is at least as up
-         * to date, set `votedFor`, grant the `Vote`, and restart the election timer.
+         * to date, set `votedFor`, grant the `Vote`, and restart the election timer. A log is *at least as up to date*
+         * if its last entry has a later term, or the same term and at least the same index.
          *
          * @extension stickiness - As the leader, or while `isLoyal`, neither grant nor reject the vote.
          * @extension leases - While `isLoyal`, neither grant nor reject the vote.
