@@ -15,7 +15,7 @@ const GUIDES = readdirSync("docs").filter((file) => /^conformance.*\.md$/.test(f
 export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = {
   Lock: ["lock/pessimistic-lock", "lock/fenced-lease", "lock/redlock", "tutorials/redis-lock"],
   "Optimistic lock": ["lock/optimistic-lock"],
-  Idempotency: ["service/idempotency-key"],
+  Idempotency: ["service/idempotency-key", "replication/redundant-workers"],
   "Atomic commit": ["commit/two-phase-commit", "commit/presumed-abort", "tutorials/two-phase-commit"],
   Consensus: ["consensus/single-decree-paxos", "tutorials/paxos"],
   "Replicated store": [

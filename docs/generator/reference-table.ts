@@ -4,12 +4,11 @@
  *
  * @module
  */
-import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
-import { fuzzedModel, PLANS } from "../../test/fuzz/references.ts"
+import { fuzzedProperties, fuzzedSize } from "../../test/fuzz/references.ts"
 import { largeEnough } from "./evidence.ts"
 import { kitOf } from "./kit-section.ts"
 import { provedOf } from "./subject.ts"
@@ -17,9 +16,12 @@ import { provedOf } from "./subject.ts"
 /** A row: the protocol's suite, its label, and the properties that a reader would look for first. */
 export type Reference = readonly [suite: string, label: string, ...properties: ReadonlyArray<string>]
 
-const REFERENCES: ReadonlyArray<Reference> = [
+/** The rows of the table. */
+export const REFERENCES: ReadonlyArray<Reference> = [
   ["commit/two-phase-commit", "Two-phase commit (2PC)", "agreement", "validity", "terminates"],
   ["consensus/single-decree-paxos", "Paxos", "agreement", "validity", "decides"],
+  ["consensus/multi-paxos", "Multi-Paxos", "prefixAgreement", "linearizable"],
+  ["replication/raft-cluster", "Raft", "electionSafety", "leaderCompleteness", "linearizable"],
   ["lock/optimistic-lock", "Optimistic lock", "noLostUpdate", "oneSucceeds"],
   ["lock/pessimistic-lock", "Pessimistic lock", "exclusive", "becomesFree"],
   ["balance/round-robin", "Round robin", "onlyHealthy", "evenly"],
@@ -36,6 +38,8 @@ const REFERENCES: ReadonlyArray<Reference> = [
 
 /** The main limits of the proofs. A protocol's page has the whole scope. */
 const PROOF_LIMITS: { readonly [suite: string]: string } = {
+  "consensus/multi-paxos": "plain heartbeats; no batches",
+  "replication/raft-cluster": "fixed membership",
   "balance/round-robin": "fixed membership",
   "balance/uniform-random": "fixed membership; not uniformity",
   "service/idempotency-key": "no expiry; one request per client; a counting object",
@@ -66,11 +70,9 @@ const checkedCell = (suite: Suite, properties: ReadonlyArray<string>): string =>
   }).join(", ")
 
 const fuzzedCell = (suite: Suite, properties: ReadonlyArray<string>): string => {
-  const checked = fuzzedModel(suite).properties
-  const fuzzed = properties.filter((name) => name in checked && isDecidedByWalks(checked[name]))
-  const size = Object.entries(PLANS[suite.name].size)
-    .map(([name, value]) => `${Array.isArray(value) ? value.length : value} ${name}`)
-  return fuzzed.length === 0 ? "no" : `${size.join(", ")}: ${names(fuzzed)}`
+  const checked = fuzzedProperties(suite)
+  const fuzzed = properties.filter((name) => checked.includes(name))
+  return fuzzed.length === 0 ? "no" : `${fuzzedSize(suite)}: ${names(fuzzed)}`
 }
 
 const provedCell = (suite: Suite): string => {

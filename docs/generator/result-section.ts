@@ -7,6 +7,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { extentOf } from "../../model-check/suite-definition/extent.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
+import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantWords } from "./scope.ts"
@@ -57,6 +58,19 @@ const fuzzed = (subject: Subject): ReadonlyArray<string> => {
       rows,
       "Fuzzed configurations",
     ),
+  )]
+}
+
+const fastChecked = ({ name, suite }: Subject): ReadonlyArray<string> => {
+  if (suite === undefined || !(name in PLANS)) return []
+  const [{ configuration, depth }, properties] = [PLANS[name], fuzzedProperties(suite)]
+  return [folded(
+    "fast-check properties",
+    `Fuzzed with ${fuzzedSize(suite)}.`,
+    `<p><a href="../guides/fuzzing.html#with-fast-check">fast-check</a> generates at least ${RUNS} behaviours of
+${code(configuration)} at that size, each of up to ${depth} steps. All must satisfy ${properties.map(code).join(", ")}.
+Run this in a checkout:</p>${codeMarkup(`npm run fuzz -- -t ${name}`, "sh")}`,
+    ` id="fast-check"`,
   )]
 }
 
@@ -112,6 +126,7 @@ export const resultSection = (subject: Subject): Section | undefined =>
     "Configurations",
     ...explored(subject),
     ...fuzzed(subject),
+    ...fastChecked(subject),
     ...Object.keys(FAILURE_KINDS).flatMap((kind) => violated(subject, kind as FailureKind)),
     ...assumptions(subject),
     `<p class="after">These are the results that the suite expects. To confirm them, run this in a checkout of Touchstone, or in a project that has <a href="../guides/installation.html">installed it</a>:</p>`,

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { describe, expect, it } from "vitest"
-import { checking, evidenceFor, evidenceWords, strongest } from "../../docs/generator/evidence.ts"
+import { checking, evidenceFor, evidenceWords, headlineOf, strongest } from "../../docs/generator/evidence.ts"
 import { violationsOf, violationsWithin } from "../../docs/generator/large-enough.ts"
 import { scopeOf } from "../../docs/generator/scope.ts"
 import { modelOf } from "../../docs/generator/subject.ts"
@@ -35,6 +35,10 @@ describe("the evidence for a protocol", () => {
     expect(largest.nodes[1]).toBeGreaterThan(faultiest.nodes[1])
     expect(faultiest.faults).toBeGreaterThan(largest.faults)
     expect(faultiest.isFuzzed).toBe(false)
+  })
+
+  it.each(["single-decree-paxos", "multi-paxos", "raft-cluster"])("of %s has a headline with crashes", (name) => {
+    expect(headlineOf(suiteOf(name))?.words).toContain("crash")
   })
 
   it("includes an exhaustive configuration with every default on", () => {

@@ -1,6 +1,13 @@
+import { Effect } from "effect"
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { type Reference, referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { largeEnough } from "../../docs/generator/evidence.ts"
+import { type Reference, REFERENCES, referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { CORE_SUITES, isCore } from "../../model-check/cli/check/core-selection.ts"
+import { flagConflict } from "../../model-check/cli/check/flag-options.ts"
+import { plainCheck } from "../../model-check/cli/check/plain-check.ts"
+import { plan } from "../../model-check/cli/load/selection.ts"
+import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 
@@ -25,6 +32,23 @@ describe("the README", () => {
 
   it("counts the suites that have proofs", () => {
     expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["16", 16])
+  })
+})
+
+describe("--core", () => {
+  const selected = Effect.runSync(plan(suites, CORE_SUITES, {}, false)).planned.filter(isCore)
+
+  it.each(REFERENCES)("fuzzes %s, and searches each listed property where it could fail", (name, _, ...properties) => {
+    const suite = suites.find((suite) => suite.name === name)!
+    const own = selected.filter(({ suite }) => suite === name)
+    const searched = own.filter(({ expected }) => !isFuzzed(expected)).map(({ configuration }) => configuration)
+    const isSearched = (property: string) => largeEnough(suite, property).some(({ name }) => searched.includes(name))
+    expect(own.length - searched.length).toBe(1)
+    expect(properties.filter(isSearched)).toEqual(properties)
+  })
+
+  it.each([{ targets: ["lock/redlock"] }, { quick: true }, { all: true }])("is rejected with %j", (other) => {
+    expect(flagConflict({ ...plainCheck([]), core: true, ...other })).toContain("--core is a selection of its own")
   })
 })
 

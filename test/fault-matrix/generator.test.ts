@@ -109,6 +109,8 @@ it.each(["unordered + loss", "fifo + loss", "connections + disconnects"])(
 
 it("shows on the page which assumption a cell breaks, with its counterexample", () => {
   const section = faultMatrixSection({ name: "commit/two-phase-commit" })!.markup
-  expect(section).toMatch(/1\. coordinator stops<\/th><td><b class="blocks">blocks<\/b><span[^>]*>.<\/span><a href="#assumption-1-A">/)
+  expect(section).toMatch(
+    /1\. coordinator stops<\/th><td><b class="blocks">blocks<\/b><span[^>]*>.<\/span><a href="#assumption-1-A">/,
+  )
   expect(section).toContain("<li>coordinator crashes permanently</li>")
 })

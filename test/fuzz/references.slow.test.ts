@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest"
 import { suites } from "../../model-check/suites/index.ts"
 import { replay } from "../support/replay.ts"
 import { search } from "./fuzz.ts"
-import { fuzzedModel, PLANS, RUNS } from "./references.ts"
+import { fuzzedModel, fuzzedProperties, fuzzedSize, PLANS, RUNS } from "./references.ts"
 
 /** A search continues until it has reached its witnesses or its bug, so that any seed passes. */
 const MAX_RUNS = 20_000
@@ -11,7 +11,7 @@ describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { dept
   const suite = suites.find((suite) => suite.name === name)!
   const effort = { walks: MAX_RUNS, depth, seed: replay.seed }
 
-  it("violates no property, and reaches every witness", () => {
+  it(`${fuzzedSize(suite)} satisfy ${fuzzedProperties(suite).join(", ")}, and reach every witness`, () => {
     const { counterexample, unreached, walks } = search(fuzzedModel(suite), { ...effort, enough: RUNS, shrinks: true })
     expect(counterexample?.toString()).toBeUndefined()
     expect(unreached).toEqual([])

@@ -1,9 +1,10 @@
 /**
- * How each protocol of the README's table is fuzzed with fast-check. `references.slow.test.ts` runs this plan, and the
- * table reports it.
+ * How each protocol of the README's table is fuzzed with fast-check. `npm run fuzz` runs this plan, and the table and
+ * the protocols' pages report it.
  *
  * @module
  */
+import { isDecidedByWalks } from "../../model-check/engine/walk/walk.ts"
 import type { ConstantsOf } from "../../model-check/suite-definition/constant.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import type { AnyModel } from "../../src/index.ts"
@@ -16,6 +17,8 @@ interface Plan {
   readonly configuration: string
   /** The one constant that the table shows. It replaces the configuration's own. */
   readonly size: ConstantsOf
+  /** The noun for the size, if that is not the name of its constant. */
+  readonly unit?: string
   /** The maximum number of steps in a behaviour. */
   readonly depth: number
 }
@@ -24,6 +27,13 @@ interface Plan {
 export const PLANS: { readonly [suite: string]: Plan } = {
   "commit/two-phase-commit": { configuration: "all-faults-4", size: { participants: 5 }, depth: 80 },
   "consensus/single-decree-paxos": { configuration: "all-faults-5", size: { acceptors: 5 }, depth: 120 },
+  "consensus/multi-paxos": { configuration: "all-faults-5", size: { servers: 5 }, depth: 120 },
+  "replication/raft-cluster": {
+    configuration: "store-all-faults-5",
+    size: { terms: [9, 9, 9, 9, 9] },
+    unit: "servers",
+    depth: 120,
+  },
   "lock/optimistic-lock": { configuration: "loses-and-crashes-5", size: { updates: [1, 2, 4, 8, 16] }, depth: 80 },
   "lock/pessimistic-lock": { configuration: "all-faults-5", size: { clients: 5 }, depth: 100 },
   "balance/round-robin": { configuration: "anything", size: { backends: 10 }, depth: 60 },
@@ -54,4 +64,15 @@ export const fuzzedModel = ({ configurations, name }: Suite): AnyModel => {
   const model = configuration.model({ ...constants, ...plan.size })
   const properties = Object.entries(model.properties).filter(([name]) => !covers.includes(name))
   return { ...model, properties: Object.fromEntries(properties) }
+}
+
+/** The properties of that model that a generated behaviour can violate. */
+export const fuzzedProperties = (suite: Suite): ReadonlyArray<string> =>
+  Object.entries(fuzzedModel(suite).properties)
+    .filter(([, property]) => property.sought === "counterexample" && isDecidedByWalks(property)).map(([name]) => name)
+
+/** The size of that model in words: `5 participants`. */
+export const fuzzedSize = ({ name }: Suite): string => {
+  const [[constant, value]] = Object.entries(PLANS[name].size)
+  return `${Array.isArray(value) ? value.length : value} ${PLANS[name].unit ?? constant}`
 }

@@ -27,15 +27,16 @@ const isQuick = ({ configuration, expected, suite }: Planned): boolean =>
   !SLOW.has(`${suite}/${configuration}`) &&
   (expected.verdict === "violated" || (expected.fuzz === undefined && (expected.generated ?? 0) <= MAX_GENERATED))
 
-/** Leaves out the fuzzed and the large configurations, unless there are no others. */
+/** Keeps some configurations, by default those that are neither fuzzed nor large. If there are none, it keeps all. */
 export const quickSelection = (
   planned: ReadonlyArray<Planned>,
   whole: ReadonlyArray<WholeSuite>,
+  isKept = isQuick,
 ): { readonly planned: ReadonlyArray<Planned>; readonly whole: ReadonlyArray<WholeSuite> } => {
-  if (!planned.some(isQuick)) return { planned, whole }
-  const partial = new Set(planned.filter((one) => !isQuick(one)).map(({ suite }) => suite))
+  if (!planned.some(isKept)) return { planned, whole }
+  const partial = new Set(planned.filter((one) => !isKept(one)).map(({ suite }) => suite))
   return {
-    planned: planned.filter(isQuick),
+    planned: planned.filter(isKept),
     whole: whole.map((suite) => ({ ...suite, isPart: suite.isPart || partial.has(suite.name) })),
   }
 }

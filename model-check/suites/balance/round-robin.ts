@@ -9,7 +9,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { holds } from "../rows.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { backendEvents, balancing, weighted } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin.page.ts"
 
@@ -56,6 +56,10 @@ export const roundRobinSuite: Suite = suite({
     holds("joining", "Servers join", { constants: base, model: joining(["b1"], "join") }),
     holds("anything", "Servers leave, rejoin, become unhealthy and crash", {
       constants: { ...base, inFlight: 2 }, model: joining([], "fail", "die", "join"), covers: ["unhealthy + removed"],
+    }),
+    fuzzed("anything-10", "Ten servers leave, rejoin, become unhealthy and crash", {
+      constants: { backends: 10, inFlight: 2 }, model: joining([], "fail", "die", "join"),
+      fuzz: { walks: 50, depth: 60 }, covers: ["unhealthy + removed"],
     }),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.

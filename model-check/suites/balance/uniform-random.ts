@@ -10,7 +10,7 @@ import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
-import { holds } from "../rows.ts"
+import { fuzzed, holds } from "../rows.ts"
 import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random.page.ts"
 
@@ -50,6 +50,9 @@ export const uniformRandomSuite: Suite = suite({
   configurations: [
     holds("anything", "Servers leave, rejoin, become unhealthy and crash", {
       constants: { backends: 3 }, model: allEvents, covers: ["unhealthy + removed"],
+    }),
+    fuzzed("anything-10", "Ten servers leave, rejoin, become unhealthy and crash", {
+      constants: { backends: 10 }, model: allEvents, fuzz: { walks: 50, depth: 60 }, covers: ["unhealthy + removed"],
     }),
     holds("fair-dice", "No faults; the random choice is fair", {
       constants: { backends: 3 },

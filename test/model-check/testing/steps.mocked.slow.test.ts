@@ -28,6 +28,12 @@ type System = ReturnType<typeof system>
 
 const PROTOCOLS = suites.filter(({ name }) => name in PLANS && !name.startsWith("balance/"))
 
+/** All bugs of the replicated logs would take minutes, so only these are tried. They do not count towards the rates. */
+const SAMPLES: Record<string, ReadonlyArray<string>> = {
+  "consensus/multi-paxos": ["sabotage-promise-broken", "sabotage-votes-ignored"],
+  "replication/raft-cluster": ["sabotage-vote-forgotten", "sabotage-any-log-wins"],
+}
+
 /** The bugs that are seeded through an option: the row with the correct system, and the affected processes. */
 const TWINS: Record<string, readonly [row: string, roles: RegExp]> = {
   ...Object.fromEntries(
@@ -70,7 +76,10 @@ const pairOf = ({ configurations }: Suite, row: Row): readonly [System, Processe
   return [correct, processes.filter(({ process }, at) => process !== correct.definition.processes[at].process)]
 }
 
-const bugsOf = (suite: Suite) => suite.configurations.filter(({ name }) => name.startsWith("sabotage") || name in TWINS)
+const bugsOf = (suite: Suite) =>
+  suite.configurations.filter(({ name }) =>
+    SAMPLES[suite.name]?.includes(name) ?? (name.startsWith("sabotage") || name in TWINS)
+  )
 
 /** The most visible way in which a process differs from a run. */
 const differenceOf = ({ definition }: System, { name, process }: Processes[number], steps: ReadonlyArray<RoleStep>) => {
@@ -104,20 +113,26 @@ it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", (su
   }
 })
 
+/** The kinds of difference that 100 runs find in a seeded bug. */
+const searchFor = (suite: Suite, row: Row) => {
+  const [reference, broken] = pairOf(suite, row)
+  const found = new Set<string | undefined>()
+  for (const role of broken) {
+    if (found.has("output")) break
+    const agrees = (steps: ReadonlyArray<RoleStep>) => !found.add(differenceOf(reference, role, steps)).has("output")
+    fc.check(fc.property(stepsOf(reference, role.name), agrees), { seed: replay.seed, endOnFailure: true })
+  }
+  return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
+}
+
+it.each(PROTOCOLS.filter(({ name }) => name in SAMPLES))("100 runs find the sampled bugs of $name", (suite) => {
+  const found = bugsOf(suite).filter((row) => searchFor(suite, row).found.has("output"))
+  expect(new Set(found.map(({ name }) => name))).toEqual(new Set(SAMPLES[suite.name]))
+})
+
 it("100 runs find 90 % of the seeded bugs by whole steps, and 75 % by sends and replies", () => {
-  const bugs = PROTOCOLS.flatMap((suite) =>
-    bugsOf(suite).map((row) => {
-      const [reference, broken] = pairOf(suite, row)
-      const found = new Set<string | undefined>()
-      for (const role of broken) {
-        if (found.has("output")) break
-        const agrees = (steps: ReadonlyArray<RoleStep>) =>
-          !found.add(differenceOf(reference, role, steps)).has("output")
-        fc.check(fc.property(stepsOf(reference, role.name), agrees), { seed: replay.seed, endOnFailure: true })
-      }
-      return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
-    })
-  )
+  const bugs = PROTOCOLS.filter(({ name }) => !(name in SAMPLES))
+    .flatMap((suite) => bugsOf(suite).map((row) => searchFor(suite, row)))
   const byOutput = bugs.filter(({ found }) => !found.has("output"))
   const bySteps = byOutput.filter(({ found }) => !found.has("internal"))
   expect(bugs.length).toBeGreaterThan(100)
