@@ -21,7 +21,7 @@ const claimsOf = (proof: Proof) =>
 
 const MULTI_PAXOS = "consensus/multi-paxos"
 
-/** Multi-Paxos takes minutes, and so runs only each night. */
+/** Multi-Paxos takes over a minute, and so runs only each night. */
 const seedsOf = ({ name }: Proof): ReadonlyArray<number> =>
   name === MULTI_PAXOS ? all ? [0, 1, 2] : [] : all ? [0, 1, 2, 3, 4] : [0]
 
@@ -152,11 +152,14 @@ describe("a seeded bug in the source", () => {
       "(_, { candidates }) => equallyLikely(candidates.map(({ name }) => name))",
       "({ members }) => equallyLikely(members)",
     ],
-  ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
-    const result = await plainResultOf(await seeded(name, `src/${name}${part}.ts`, right, wrong), { maxStates: 1 })
-    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
-    expect(result).not.toHaveProperty("counterexample.contradictsSolver")
-  })
+  ].filter(([name]) => all || !/saga|round-robin/.test(name)))(
+    "is refuted by the solver: %s, if %s",
+    async (name, _, part, right, wrong) => {
+      const result = await plainResultOf(await seeded(name, `src/${name}${part}.ts`, right, wrong), { maxStates: 1 })
+      expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
+      expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+    },
+  )
 
   long("fails the proof of Multi-Paxos, if a candidate drops the reported votes", async () => {
     const roles = [`src/${MULTI_PAXOS}/server.ts`]
