@@ -10,7 +10,6 @@ import type * as FastCheck from "fast-check"
 import { runProperty } from "../property-runner.ts"
 import type { SimulationOptions, SimulationResult, World } from "../simulation/index.ts"
 import { loadFastCheck } from "../simulation/search/fast-check.ts"
-import { invalid } from "../simulation/simulation-error.ts"
 import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import type { KitResult } from "./result.ts"
@@ -59,9 +58,9 @@ const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 /** The share of the budget on a real server, where a step costs several times as much as in memory. */
 const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
 
-const IN_PROCESS = "the lock never calls its store, and the kit's clients are separate programs. An in-process lock " +
+const IN_PROCESS = "The lock never calls its store, and the kit's clients are separate programs. An in-process lock " +
   "belongs in store, as in { store: () => new Mutex(), remote: { callbacks: false }, client: (mutex) => " +
-  "({ withLock: (section) => mutex.runExclusive(section) }) }"
+  "({ withLock: (section) => mutex.runExclusive(section) }) }."
 
 /** The limit of a kit whose subject may have `sharedClient`. */
 export const sharingLimit = (sharing: Sharing | undefined): string =>
@@ -198,8 +197,9 @@ const runWithControls = async <Case extends string, Plan>(
     ["progress"],
     expiry && { control: expiry.plan && kit.scenario(expiry.plan) },
   )
-  if (result.property !== "mutualExclusion" || controls.isStoreUsed || settings.replay !== undefined) return result
-  throw invalid(IN_PROCESS)
+  if (result.property !== "mutualExclusion" || controls.isStoreUsed) return result
+  // The violation stands, since the lock may be meant to exclude other programs.
+  return { ...result, report: `${result.report}\n${IN_PROCESS}` }
 }
 
 /** Runs a kit for clients of a store. */

@@ -114,6 +114,8 @@ export interface Environment {
   holdStep(): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
   readClock(actor: Actor): number
+  /** Counts a short timeout of a package, and returns whether it belongs to a heartbeat. */
+  noteShortTimeout(site: PackageSite): boolean
   /** The date at the virtual time 0, for user code. */
   readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */

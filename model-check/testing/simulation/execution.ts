@@ -27,7 +27,7 @@ import type { Scenario } from "./scenario.ts"
 import type { SimulatedFault } from "./simulated-fault.ts"
 import type { SimulationError } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
-import { atPlace, captureLazily, captureStack, isInProject } from "./source-place.ts"
+import { atPlace, captureLazily, captureStack, isInProject, type PackageSite } from "./source-place.ts"
 import { addStep } from "./state-key.ts"
 import type { Timeline } from "./timeline.ts"
 import { Trace } from "./trace.ts"
@@ -89,6 +89,10 @@ export class Execution implements Controller {
   isTearingDown = false
   /** The timers of packages that were pending at the final check. */
   unfired: ReadonlyArray<PackageTimer> = []
+  /** The time at which nothing but such timers first kept the execution alive. */
+  settledAt: number | undefined
+  /** The number of short timeouts that packages have set, by place. */
+  readonly shortTimeouts = new Map<string, number>()
   isLookingAhead = false
   /** Whether the scenario has ended the execution early. */
   isStopped = false
@@ -257,6 +261,12 @@ export class Execution implements Controller {
     this.agenda.isClockRead ||= this.isScheduling
     this.agenda.mayHaveLease = true
     return this.agenda.now
+  }
+
+  noteShortTimeout(site: PackageSite): boolean {
+    this.shortTimeouts.set(site.place, (this.shortTimeouts.get(site.place) ?? 0) + 1)
+    // A replay knows no heartbeats at first, and must have the same choices while the processes run.
+    return this.isScheduling && this.population.haveEnded && this.session.packageTimers.isHeartbeat(site)
   }
 
   readStart(): number {

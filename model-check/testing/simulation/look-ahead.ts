@@ -6,14 +6,19 @@
  */
 import { type PendingEvent, receiverOf } from "./actor.ts"
 import type { Execution } from "./execution.ts"
-import { isPackageTimer, type PackageTimer } from "./package-timers.ts"
+import { HORIZON, isPackageTimer, MAX_TIMERS, type PackageTimer } from "./package-timers.ts"
 
 /** A chain of timers is abandoned after this many in a row have led to no request. */
 const QUIET_TIMERS = 4
 
-/** A longer chain is endless. */
-const MAX_TIMERS = 25
+/** A chain with more steps is endless. */
 const MAX_STEPS = 1_000
+
+/** What follows from a timer until the next one from the same place fires. */
+interface Round {
+  readonly timer: PackageTimer
+  requests: number
+}
 
 /** The end of a connection is never delivered here, since it would free a lock that has leaked. */
 const isClosing = ({ kind, message }: PendingEvent): boolean =>
@@ -42,49 +47,80 @@ const take = async (execution: Execution, event: PendingEvent): Promise<boolean>
   return hasThrown || event.kind === "request"
 }
 
-/** Follows a timer and all that it causes. Returns the timers that have led to work, unless that does not end. */
-const follow = async (execution: Execution, first: PackageTimer): Promise<Array<PackageTimer> | "endless"> => {
-  const { agenda } = execution
+const isWithinHorizon = ({ settledAt }: Execution, { timer }: PackageTimer): boolean =>
+  timer.due <= settledAt! + HORIZON
+
+/** Records an endless chain, whose later half counts as idle. Returns its timers up to the last that has found work. */
+const workOfEndless = (execution: Execution, rounds: ReadonlyArray<Round>): Array<PackageTimer> => {
+  const { packageTimers } = execution.session
+  const idle = Math.max(...rounds.slice(Math.floor(rounds.length / 2)).map(({ requests }) => requests))
+  for (const { timer } of rounds) packageTimers.addEndless(timer, idle)
+  const last = rounds.findLastIndex(({ requests, timer }) => requests > idle && isWithinHorizon(execution, timer))
+  return rounds.slice(0, last + 1).map(({ timer }) => timer)
+}
+
+/**
+ * Follows a timer and all that it causes, and returns the timers that have led to work. It leaves only timers behind.
+ *
+ * @param firesAll - continues even if the first round is known to be idle.
+ */
+const follow = async (execution: Execution, first: PackageTimer, firesAll: boolean): Promise<Array<PackageTimer>> => {
+  const { agenda, session: { packageTimers } } = execution
   const others = new Set(agenda.events.filter((event) => event !== first))
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event))
   const fired: Array<PendingEvent> = []
+  const rounds: Array<Round> = []
   let working = 0
   try {
     for (let steps = 0, next; !execution.hasFailed && (next = caused().filter(isEnabled).toSorted(byDueTime)[0]);) {
       if (next.kind === "timer" && fired.push(next) > working + QUIET_TIMERS) break
-      if (fired.length > MAX_TIMERS || ++steps > MAX_STEPS) return "endless"
-      if (await take(execution, next)) working = fired.length
+      if (fired.length > MAX_TIMERS || ++steps > MAX_STEPS) return workOfEndless(execution, rounds)
+      if (isPackageTimer(next) && next.housekeeper.place === first.housekeeper.place) {
+        if (!firesAll && rounds.length === 1 && packageTimers.isIdle(first, rounds[0].requests)) return []
+        rounds.push({ timer: next, requests: 0 })
+      }
+      if (!await take(execution, next)) continue
+      working = fired.length
+      rounds.at(-1)!.requests++
     }
     const work = fired.slice(0, working).filter(isPackageTimer)
     // A periodic flush falls quiet, but does not end.
     const pending = new Set(caused().filter(isPackageTimer).map(({ housekeeper }) => housekeeper.place))
-    return work.some(({ housekeeper }) => pending.has(housekeeper.place)) ? "endless" : work
+    return work.some(({ housekeeper }) => pending.has(housekeeper.place)) ? workOfEndless(execution, rounds) : work
   } finally {
-    for (const event of caused()) agenda.remove(event)
+    for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
   }
 }
 
-/** Fires timers, and returns those that do work. The execution keeps its time, its trace and its violation. */
-export const lookAhead = async (
-  execution: Execution,
-  timers: ReadonlyArray<PackageTimer>,
-): Promise<Array<PackageTimer>> => {
+/**
+ * Fires the unfired timers, and returns those that do work. The execution keeps its time, its trace and its violation.
+ *
+ * @param firesAll - also follows the endless timers that seem idle.
+ */
+export const lookAhead = async (execution: Execution, firesAll: boolean): Promise<Array<PackageTimer>> => {
   const { agenda, current, now, session, trace, violation } = execution
   const lines = trace?.steps.length ?? 0
   const work: Array<PackageTimer> = []
+  const earlier = new Set(agenda.events)
+  const leftBehind = (): Array<PackageTimer> => agenda.events.filter(isPackageTimer).filter((one) => !earlier.has(one))
   execution.violation = undefined
   execution.isScheduling = execution.isLookingAhead = true
-  for (const timer of timers.toSorted(byDueTime)) {
-    const found = await follow(execution, timer)
-    if (found === "endless") {
-      session.packageTimers.addEndless(timer)
+  for (const timer of execution.unfired.toSorted(byDueTime)) {
+    if (!firesAll && session.packageTimers.isEndless(timer) && !isWithinHorizon(execution, timer)) continue
+    const found = await follow(execution, timer, firesAll)
+    const { name } = timer.housekeeper
+    work.push(...found)
+    if (session.packageTimers.isEndless(timer)) {
       execution.assume(
-        `Executions end although a periodic timer of ${timer.housekeeper.name} causes requests; a process that sleeps ` +
-          "lets it fire.",
+        `Executions end although a periodic timer of ${name} causes requests; a process that sleeps lets it fire.`,
       )
-    } else if (found.length > 0) work.push(...found)
-    else execution.assume(`Executions end before the timers of ${timer.housekeeper.name} that cause no request.`)
+    } else if (found.length === 0) {
+      execution.assume(`Executions end before the timers of ${name} that cause no request.`)
+    }
   }
+  // A timer may have made work for one that was followed before it, as a relay does for a worker.
+  if (firesAll) { for (const timer of leftBehind()) await follow(execution, timer, false) }
+  for (const timer of leftBehind()) agenda.remove(timer)
   execution.isScheduling = execution.isLookingAhead = false
   execution.violation = violation
   execution.current = current

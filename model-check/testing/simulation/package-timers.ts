@@ -7,7 +7,8 @@
  *
  * - quiet: it leads to no request, and is ignored;
  * - work: it leads to requests, which end. The search restarts, and waits for such timers;
- * - endless: it leads to requests, and keeps firing. It is ignored.
+ * - endless: it leads to requests, and keeps firing. It is ignored, unless its next rounds have more requests than its
+ *   later ones, as when a poller finds a job. Then the search restarts, and waits for those rounds.
  *
  * The result names each package whose timers were ignored.
  *
@@ -15,6 +16,12 @@
  */
 import type { PendingEvent, PendingTimer } from "./actor.ts"
 import type { PackageSite } from "./source-place.ts"
+
+/** A chain of more timers than this is endless. */
+export const MAX_TIMERS = 25
+
+/** How long an execution may wait for endless timers, in milliseconds. A queue's own maintenance comes later. */
+export const HORIZON = 10_000
 
 /** A timer that may only do a package's housekeeping. */
 export type PackageTimer = PendingTimer & { readonly housekeeper: PackageSite }
@@ -28,28 +35,58 @@ class Restart extends Error {}
 
 const keyOf = ({ housekeeper, timer }: PackageTimer): string => `${housekeeper.place} ${timer.delay}`
 
+const raise = (maxima: Map<string, number>, key: string, value: number): void =>
+  void maxima.set(key, Math.max(value, maxima.get(key) ?? 0))
+
 /** What the executions of a simulation have learnt about the timers of packages. */
 export class PackageTimers {
   /** The longest delay of work at each place. A debouncer sets its timer again for the time that remains. */
   readonly #work = new Map<string, number>()
-  readonly #endless = new Set<string>()
+  /** For each place of an endless timer, how long after `settledAt` it has set one that found work. */
+  readonly #polls = new Map<string, number>()
+  /** The most requests in an idle round of each endless timer. */
+  readonly #endless = new Map<string, number>()
+  /** The places whose short timeouts have kept an execution alive until `maxSteps`. */
+  readonly #heartbeats = new Set<string>()
 
-  readonly isAwaited = (event: PendingEvent): boolean =>
-    isPackageTimer(event) && event.timer.delay <= (this.#work.get(event.housekeeper.place) ?? 0) &&
-    !this.isEndless(event)
+  /** @param settledAt - the time at which the execution would have ended without the timers of packages. */
+  isAwaited(event: PendingEvent, settledAt: number): boolean {
+    if (!isPackageTimer(event)) return false
+    const { housekeeper: { place }, timer: { delay, due } } = event
+    if (due <= settledAt + HORIZON && due - delay <= settledAt + (this.#polls.get(place) ?? -Infinity)) return true
+    return delay <= (this.#work.get(place) ?? 0) && !this.isEndless(event)
+  }
 
   isEndless(timer: PackageTimer): boolean {
     return this.#endless.has(keyOf(timer))
   }
 
-  addEndless(timer: PackageTimer): void {
-    this.#endless.add(keyOf(timer))
+  /** Whether a round of a timer is known to have this many requests without any work. */
+  isIdle(timer: PackageTimer, requests: number): boolean {
+    return requests <= (this.#endless.get(keyOf(timer)) ?? -1)
+  }
+
+  addEndless(timer: PackageTimer, idleRequests: number): void {
+    raise(this.#endless, keyOf(timer), idleRequests)
+  }
+
+  isHeartbeat({ place }: PackageSite): boolean {
+    return this.#heartbeats.has(place)
+  }
+
+  /** Restarts the search if the short timeouts of an execution that was cut off, counted by place, show a new heartbeat. */
+  findHeartbeats(timeouts: ReadonlyMap<string, number>): void {
+    const known = this.#heartbeats.size
+    for (const [place, count] of timeouts) if (count > MAX_TIMERS) this.#heartbeats.add(place)
+    if (this.#heartbeats.size > known) throw new Restart()
   }
 
   /** Restarts the search, which then waits for timers like these. */
-  restartWith(timers: ReadonlyArray<PackageTimer>): never {
-    for (const { housekeeper: { place }, timer } of timers) {
-      this.#work.set(place, Math.max(timer.delay, this.#work.get(place) ?? 0))
+  restartWith(timers: ReadonlyArray<PackageTimer>, settledAt: number): never {
+    for (const event of timers) {
+      const { housekeeper: { place }, timer: { delay, due } } = event
+      if (this.isEndless(event)) raise(this.#polls, place, due - delay - settledAt)
+      else raise(this.#work, place, delay)
     }
     throw new Restart()
   }

@@ -94,8 +94,8 @@ const checkHistories = (execution: Execution): string | undefined => {
 /** Restarts the search if the execution has ended before a timer that does work. */
 const checkUnfired = async (execution: Execution): Promise<void> => {
   const { packageTimers } = execution.session
-  const work = await lookAhead(execution, execution.unfired.filter((timer) => !packageTimers.isEndless(timer)))
-  if (work.length > 0 && execution.session.error === undefined) packageTimers.restartWith(work)
+  const work = await lookAhead(execution, false)
+  if (work.length > 0 && execution.session.error === undefined) packageTimers.restartWith(work, execution.settledAt!)
 }
 
 /** Runs all phases before the teardown. */
@@ -119,6 +119,7 @@ const runPhases = async (execution: Execution, firesAll: boolean): Promise<Endin
     await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
   }
   if (stop === "abandoned") return { type: "abandoned" }
+  if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
   if (stop === "finished" && !execution.isStopped) {
     execution.unfired = agenda.events.filter(isPackageTimer)
     for (const line of linesIn(execution)) line.checkForLeak()
@@ -126,7 +127,7 @@ const runPhases = async (execution: Execution, firesAll: boolean): Promise<Endin
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
-  if (firesAll) await lookAhead(execution, execution.unfired)
+  if (firesAll) await lookAhead(execution, true)
   if (stop === "finished" && check !== undefined) await runCheck(execution, check)
   const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
   if (!firesAll && execution.unfired.length > 0) await checkUnfired(execution)

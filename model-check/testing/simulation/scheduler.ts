@@ -53,7 +53,7 @@ export class Scheduler {
     if (execution.isStopped) return "finished"
     // Both may restart nodes, whose microtasks must drain before the next step.
     if (population.startProbes()) return undefined
-    const haveEnded = population.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
+    const { haveEnded } = population
     // Under endless faults, some heartbeat would always be in flight.
     if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
     const { isRepeatable } = execution.timeline
@@ -64,9 +64,10 @@ export class Scheduler {
     }
 
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
-    const { isAwaited } = execution.session.packageTimers
-    if (haveEnded && !agenda.events.some(keepsAlive) && !agenda.events.some(isAwaited)) return "finished"
-    return this.#choose()
+    if (!haveEnded || agenda.events.some(keepsAlive)) return this.#choose()
+    const { packageTimers } = execution.session
+    const settledAt = execution.settledAt ??= agenda.now
+    return agenda.events.some((event) => packageTimers.isAwaited(event, settledAt)) ? this.#choose() : "finished"
   }
 
   /** Lets the strategy choose a step, and takes it. */

@@ -158,7 +158,7 @@ const replayed = async (session: Session, { checksum, granularity, plan, schedul
     // The search may have waited for a timer that does work in other schedules only.
     const timers = execution.unfired.filter((timer) => !session.packageTimers.isEndless(timer))
     const [next] = timers.toSorted((one, other) => one.timer.due - other.timer.due)
-    if (next !== undefined) session.packageTimers.restartWith([next])
+    if (next !== undefined) session.packageTimers.restartWith([next], execution.settledAt!)
     throw invalid(
       "the replay token does not fit this scenario: the scenario has changed, or a correction in a later version of " +
         "Touchstone removed the schedule; search again without it",

@@ -265,6 +265,11 @@ export class Population {
     return true
   }
 
+  /** Whether all processes but daemons have returned or crashed. */
+  get haveEnded(): boolean {
+    return this.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
+  }
+
   /** Whether a remote or handler has done real I/O. */
   get hasRealServer(): boolean {
     return this.remotes.values().some(({ isReal }) => isReal) ||

@@ -16,7 +16,7 @@ import { inCurrentContext } from "./tasks.ts"
 /** Node's `TIMEOUT_MAX`. A longer delay becomes 1 ms, as does one below 1 ms. */
 const TIMEOUT_MAX = 2 ** 31 - 1
 
-/** A shorter timeout of a package counts as work: a reconnection, a retry, or the flush of a batch. */
+/** A shorter timeout of a package counts as work, such as a retry, until it turns out to be a heartbeat. */
 const HOUSEKEEPING = 1_000
 
 /** Node's `Timeout` and `Immediate`. An immediate has no delay. */
@@ -80,12 +80,15 @@ export class VirtualTimer {
       return this
     }
     this.#cancel()
+    const site = this.#package
     this.#event = {
       actor,
       serial: actor.nextSerial(),
       stack: this.#stack,
       isBackground: !this.#hasRef,
-      housekeeper: this.#repeats || (delay ?? 0) >= HOUSEKEEPING ? this.#package : undefined,
+      housekeeper: site && (this.#repeats || delay! >= HOUSEKEEPING || environment.noteShortTimeout(site))
+        ? site
+        : undefined,
       run: () => this.#fire(),
       describe: () => `${actor.name}: ${delay === undefined ? "immediate" : `timer of ${delay} ms`} fires`,
       ...delay === undefined

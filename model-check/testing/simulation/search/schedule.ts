@@ -116,12 +116,14 @@ export const unrepeatable = async (
   const next = execution.fresh.map((event) => `\n  ${event.describe()}${atPlace(event.stack)}`).join("")
   // The usual cause in a handler, and one whose effects the user must know of.
   const realIo = session.warnings.list(false).filter(({ kind }) => kind === "realIo")
+  // The test's own pool would have a virtual timer in the first execution only.
+  const when = execution.hasServer ? ", before world.server" : ""
   return new SimulationError({
     reason: "unrepeatable",
     message: `the same choices led to a different execution than before. It differs after ${after}` +
       `${next === "" ? "." : `, which now leads to:${next}`}\n` +
       realIo.map(({ message }) => `${message}\n`).join("") +
-      "Create all state inside the scenario, and reset real servers there. If only generated values differ, such as " +
-      "ids, give the remote { volatile: true }.",
+      `Create all state inside the scenario, and reset real servers there${when}. If only generated values differ, ` +
+      "such as ids, give the remote { volatile: true }.",
   })
 }

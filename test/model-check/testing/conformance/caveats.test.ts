@@ -77,10 +77,10 @@ it.each([[1, undefined], [2, ["duplicateEvent"]]])(
   },
 )
 
-it("an in-process lock is sent to store, where it passes", async () => {
+it("an in-process lock does not exclude other programs, but passes as the store", async () => {
   const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
   await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
-    .rejects.toThrow("An in-process lock belongs in store")
+    .resolves.toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("belongs in store") })
   await assertLock({ store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
 })
 
