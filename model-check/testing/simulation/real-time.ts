@@ -24,6 +24,9 @@ interface Probe {
 const SLICE = 50
 const POLL = 2
 
+/** The longest real wait for a package's timer that is already due, in milliseconds. */
+const MAX_PERIOD = 2_000
+
 /** More immediates than this within one step, or timers within the setup, are an endless loop. */
 const CALLBACKS = 100_000
 
@@ -31,6 +34,10 @@ const isInProgress = ({ connection, nested }: OpenCall): boolean => connection.r
 
 const isOwnTimer = (event: PendingEvent): boolean =>
   event.kind === "timer" && event.actor.kind !== "process" && keepsAlive(event)
+
+/** A poller that is nearly due gets a whole period, or it would run its job during the I/O of the final check. */
+const realWaitFor = ({ housekeeper, timer: { delay, due } }: PendingTimer, now: number): number =>
+  Math.max(due - now, housekeeper === undefined ? 0 : Math.min(delay, MAX_PERIOD))
 
 const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> => {
   for (const { connection } of calls) if (!await connection.options.blocked!()) return false
@@ -116,7 +123,7 @@ export class RealTime {
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
       if (mayHang && !this.hasIo && !this.#agenda.events.some(isOwnTimer)) return undefined
-      const remaining = timer === undefined ? Infinity : timer.timer.due - this.#agenda.now - idle
+      const remaining = timer === undefined ? Infinity : realWaitFor(timer, this.#agenda.now) - idle
       if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
         idle = 0
         this.#agenda.now = Math.max(this.#agenda.now, timer.timer.due)
