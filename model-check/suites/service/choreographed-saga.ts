@@ -92,9 +92,11 @@ export const choreographedSagaSuite: Suite = suite({
     holds<OrderConstants>("lock-on-fifo", "Two sagas compete for a semantic lock on ordered channels", {
       constants: { ...accepted, orders: 2 }, model: lockOnFifo(true),
     }),
-    violated<OrderConstants>("sabotage-waiting-blocks-channel", "A waiting event stays at the head of an ordered channel", {
-      constants: { ...accepted, orders: 2 }, model: lockOnFifo(false), violates: "ends", steps: 4,
-    }),
+    violated<OrderConstants>(
+      "sabotage-waiting-blocks-channel",
+      "A waiting event stays at the head of an ordered channel",
+      { constants: { ...accepted, orders: 2 }, model: lockOnFifo(false), violates: "ends", steps: 4 },
+    ),
     violating("never-up-together", "Two services are never up at the same time", {
       constants: rejectedEarly, scenario: { faults: { crashRecovery: "unbounded" } }, violates: "ends", steps: 6,
     }),
