@@ -10,8 +10,21 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { json } from "./agreement.ts"
 import type { Expected } from "./expected-event.ts"
+import type { TraceEvent } from "./trace-event.ts"
+import type { TraceVerdict } from "./trace-verdict.ts"
 
-const DELIVERY = /^deliver(AndCrash|AndStop)?$/
+const isDelivery = ({ action }: TraceEvent): boolean => /^deliver(AndCrash|AndStop)?$/.test(action ?? "")
+
+/** Whether a trace is rejected at a delivery, which may be that of a duplicate. */
+export const rejectsDelivery = (verdict: TraceVerdict): boolean =>
+  verdict.verdict === "inconsistent" && verdict.nearest.some(({ next }) => next.some(({ event }) => isDelivery(event)))
+
+/**
+ * Whether an event is a delivery that names only its ordered channel. The channel's next delivery will repeat it, so a
+ * growing log that waited for that would restart its search at each duplicate.
+ */
+export const willBeRepeated = (event: TraceEvent): boolean =>
+  isDelivery(event) && event.parameters?.["channel"] !== undefined && event.receives === undefined
 
 /** Whether a model is a system in which duplication is an action of its own. */
 export const redelivers = ({ actions, processes }: AnyModel): boolean =>
@@ -20,8 +33,9 @@ export const redelivers = ({ actions, processes }: AnyModel): boolean =>
 /** Sets `isRepeated` of each delivery that its own log repeats later, or that another log has too. */
 export const markRepeated = (logs: ReadonlyArray<ReadonlyArray<Expected>>): void => {
   const deliveries = logs.flatMap((events, log) =>
-    events.filter(({ event }) => DELIVERY.test(event.action ?? "")).map((expected) => ({ expected, log }))
+    events.filter(({ event }) => isDelivery(event)).map((expected) => ({ expected, log }))
   )
+  for (const { expected } of logs.length === 1 ? deliveries : []) expected.isRepeated = willBeRepeated(expected.event)
   const byMessage = Map.groupBy(
     deliveries,
     ({ expected: { event: { parameters = {}, receives = [] } } }) => encode(json([parameters, receives])),

@@ -1,15 +1,16 @@
 /** Logs as other people's systems write them: every message is a `deliver`, even if it is ignored or a duplicate. */
-import { Struct } from "effect"
+import { Schema, Struct } from "effect"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { Random } from "../../../../model-check/engine/walk/random.ts"
 import { appendLog } from "../../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
+import { TraceSearch } from "../../../../model-check/oracle/traces/trace-search.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
-import { fifo, loggedAction, names, unordered } from "../../../../src/index.ts"
+import { fifo, loggedAction, machine, named, names, system, unordered } from "../../../../src/index.ts"
 import { optimisticLock, pessimisticLock } from "../../../../src/lock/index.ts"
 import { failover, redundantWorkers } from "../../../../src/replication/index.ts"
 import * as service from "../../../../src/service/index.ts"
@@ -134,6 +135,36 @@ it.each(["Paxos", ...slowRows(Object.keys(SYSTEMS).slice(1, all ? undefined : 4)
     }
   },
 )
+
+describe("a long log", () => {
+  const { next, process, send, setTimer } = machine({ messages: Schema.TaggedUnion({ Beat: {} }), timers: ["beat"] })
+  const heart = process({
+    initial: {},
+    start: () => next({}, setTimer("beat", 1)),
+    timers: { beat: () => next({}, send("p", { _tag: "Beat" }), setTimer("beat", 1)) },
+    receive: { Beat: () => next({}) },
+  })
+  const model = system({ name: "heart", processes: [named("p", heart)], network: fifo({ duplication: "unbounded" }) })
+    .model()
+  const beat = { action: "timeout" }
+  const deliver = { action: "deliver", parameters: { channel: { from: "p", to: "p" } } }
+  const times = (length: number, ...events: Array<TraceEvent>) => Array.from({ length }, () => events).flat()
+
+  it("without duplicates needs little memory, and is not blamed for a copy of a discarded delivery", () => {
+    const [oracle, log] = [new Oracle(model, { bytes: 2 ** 21 }), times(2_000, beat, deliver)]
+    expect(oracle.judge(log).verdict).toBe("consistent")
+    oracle.begin()
+    expect(oracle.recordAll(log).verdict).toBe("consistent")
+    expect(oracle.record(deliver)).toMatchObject({ verdict: "unknown", reached: "memory" })
+  })
+
+  it("restarts its search only at the first duplicate", () => {
+    const [oracle, searches] = [new Oracle(model), vi.spyOn(TraceSearch.prototype, "judge")]
+    onTestFinished(() => searches.mockRestore())
+    for (const event of times(30, beat, deliver, deliver)) expect(oracle.record(event).verdict).toBe("consistent")
+    expect(searches).toHaveBeenCalledOnce()
+  })
+})
 
 describe("a wrong log", () => {
   const deliver = (_tag: string, to = "p1") => ({
