@@ -25,7 +25,6 @@ import { writeFailurePage } from "../report/reporters/failure-page.ts"
 import { tracePage } from "../report/reporters/page.ts"
 import { showAction, showValue } from "../report/text/value.ts"
 import { traceLines } from "../report/trace/trace.ts"
-import { defaultDepth } from "./default-depth.ts"
 import { NotAsExpected, promised } from "./not-as-expected.ts"
 import { hasObservations, mismatches, observable, type ObservedState } from "./observation.ts"
 import type { SystemActions } from "./system-actions.ts"
@@ -122,6 +121,10 @@ interface Difference {
   readonly lines: ReadonlyArray<string>
 }
 
+/** The default depths. A system takes a step for each message, so two rounds of Paxos alone exceed the first. */
+const DEPTH = 20
+const SYSTEM_DEPTH = 100
+
 /** The time budget for shrinking, in milliseconds. Test runners allow a test only a few seconds. */
 const SHRINK_MILLISECONDS = 2_000
 
@@ -191,6 +194,7 @@ const drive = Effect.fnUntraced(function*(
   onSeen: (seen: { readonly [name: string]: unknown }) => void = () => {},
 ) {
   const different = (after: number, ...lines: ReadonlyArray<string>): Difference => ({ after, lines })
+  const variables = observable(model)
   const created = yield* callSystem(system, milliseconds)
   if (Result.isFailure(created)) return different(0, `creating the system ${created.failure}`)
   if (release !== undefined) {
@@ -210,12 +214,26 @@ const drive = Effect.fnUntraced(function*(
     }
     const seen = yield* callSystem(() => observe(created.success), milliseconds)
     if (Result.isFailure(seen)) return different(after, `observe ${seen.failure}`)
-    const lines = yield* runEngine(model, () => [...mismatches(observable(model), state, seen.success)])
+    const lines = yield* runEngine(model, () => [...mismatches(variables, state, seen.success)])
     if (lines.length > 0) return different(after, ...lines)
     onSeen(seen.success)
   }
   return undefined
 }, Effect.scoped)
+
+/**
+ * Makes one walk of a run. Users store seeds and lists of unreachable actions that are valid for `DEPTH` steps. So a
+ * deeper default only continues that walk, and stops before such an action.
+ */
+const walkOf = (guided: GuidedWalker, options: AnyOptions, index: number, maxSteps: number): Trace => {
+  const { depth = DEPTH, seed = 0, unreachable = {} } = options
+  const choices = numbersOf(seed, index, maxSteps)
+  const start = guided.walk(choices.slice(0, depth + 1))
+  if (depth === maxSteps) return start.trace
+  const { trace } = guided.walker.walk([...start.segments, choices.slice(depth)])
+  const end = trace.steps.findIndex(({ action }, at) => at > start.length && Object.hasOwn(unreachable, action!))
+  return end < 0 ? trace : { ...trace, steps: trace.steps.slice(0, end) }
+}
 
 /** Shrinks a diverging walk within the time budget, and returns the failure message. */
 const shrinkAndReport = Effect.fnUntraced(function*(
@@ -291,7 +309,8 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
   options: ConformanceOptions<V, A, S, F, R, Q>,
 ): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
   Effect.gen(function*() {
-    const { depth = defaultDepth(model), replay, seed = 0, unreachable = {}, walks = 100 } = options
+    const { replay, unreachable = {}, walks = 100 } = options
+    const depth = options.depth ?? (model.processes === undefined ? DEPTH : SYSTEM_DEPTH)
     const guided = yield* runEngine(model, () => {
       validate(model, options)
       return new GuidedWalker({ ...withoutView(model), properties: {} }, Infinity, undefined, true)
@@ -301,19 +320,19 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
     let steps = 0
     const observed = new Map<string, boolean>()
     for (let made = 0; made < walkCount; made++) {
-      const { length, trace } = yield* runEngine(
+      const trace = yield* runEngine(
         model,
-        () => replay === undefined ? guided.walk(numbersOf(seed, made, depth)) : guided.walker.walk([replay]),
+        () => replay === undefined ? walkOf(guided, options, made, depth) : guided.walker.walk([replay]).trace,
       )
       const difference = yield* drive(model, options, trace, (seen) => {
         for (const [name, value] of Object.entries(seen)) {
-          observed.set(name, observed.get(name) === true || hasObservations(observable(model)[name], value))
+          observed.set(name, observed.get(name) === true || hasObservations(model.variables[name], value))
         }
       })
       if (difference !== undefined) {
         return yield* new NotAsExpected({ message: yield* shrinkAndReport(model, options, guided, difference) })
       }
-      steps += length
+      steps += trace.steps.length - 1
       for (const { action } of trace.steps.slice(1)) times.set(String(action), (times.get(String(action)) ?? 0) + 1)
     }
     const taken = Object.fromEntries(times)

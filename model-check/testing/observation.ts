@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Record, Schema } from "effect"
+import { Record, Schema, SchemaAST } from "effect"
 import type { AnyModel } from "../../src/model/model.ts"
 import { invalid } from "../../src/model/validation/definition.ts"
 import { encode, encoder } from "../../src/model/values/encoding.ts"
@@ -58,10 +58,33 @@ const partsOf = (variable: Variable): Variables | undefined => {
   return Object.fromEntries(variable.keys.map((key: string | number) => [key, variable.of as Variable]))
 }
 
-/** The variables of a model as a test observes them: each field of a process is a variable of its own. */
+/** The state of a process, of which a test may observe only some fields. */
+class ProcessFields {
+  readonly kind = "struct"
+  readonly fields: Schema.Struct.Fields
+  readonly #compared = new Set<string>()
+
+  constructor({ fields }: Schema.Struct<Schema.Struct.Fields>) {
+    this.fields = fields
+  }
+
+  /**
+   * Adds `undefined` for each field that the system seems to have lost: one that was observed earlier, or any field if
+   * the observation is empty or has all required ones.
+   */
+  completed(seen: Values): Values {
+    const [all, given] = [Object.keys(this.fields), Object.keys(seen)]
+    const isWhole = given.length === 0 ||
+      all.every((name) => given.includes(name) || SchemaAST.isOptional(this.fields[name].ast))
+    for (const name of isWhole ? all : given) this.#compared.add(name)
+    return { ...Record.fromIterableWith(this.#compared, (name) => [name, undefined]), ...seen }
+  }
+}
+
+/** The variables of a model as one walk observes them: each field of a process is a variable of its own. */
 export const observable = ({ processes, variables }: AnyModel): Variables => {
   if (processes === undefined) return variables
-  const byField = ({ fields }: Schema.Struct<any>) => ({ kind: "struct", fields })
+  const byField = (state: Schema.Struct<any>) => new ProcessFields(state)
   return { ...variables, state: { kind: "struct", fields: Record.map(variables["state"].fields, byField) } }
 }
 
@@ -99,7 +122,8 @@ export function* mismatches(variables: Variables, state: Values, seen: unknown, 
     }
     const parts = partsOf(variable)
     if (parts !== undefined) {
-      yield* mismatches(parts, state[key] as Values, value, name)
+      const observed = variable instanceof ProcessFields && isPlain(value) ? variable.completed(value) : value
+      yield* mismatches(parts, state[key] as Values, observed, name)
       continue
     }
     if ("kind" in variable && (variable.kind === "set" || variable.kind === "bag")) {

@@ -38,7 +38,7 @@ export interface FuzzedBehaviour<S = PlainState> extends Trace<S> {
  * @category Fuzzing
  */
 export interface BehaviourOptions {
-  /** The maximum number of steps. Default: 100, but 20 for the `commands` of a model without processes. */
+  /** The maximum number of steps. Default: 100 for `behaviours`, 20 for `commands`. */
   readonly depth?: number
   /**
    * Whether a behaviour may continue an earlier one from a state that was new. This finds deeper bugs, but a value then

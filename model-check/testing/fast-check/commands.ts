@@ -9,7 +9,6 @@ import { withoutView } from "../../../src/model/reduction/counter-abstraction.ts
 import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import type { Plain, Variables } from "../../../src/model/variables/variable.ts"
 import { showAction } from "../../report/text/value.ts"
-import { defaultDepth } from "../default-depth.ts"
 import { type ObservingActions, performStep } from "../perform-step.ts"
 import { BehaviourArbitrary, type BehaviourOptions, validateArguments } from "./behaviours.ts"
 
@@ -72,7 +71,7 @@ export const commands = <V extends Variables, A, S>(
   if (missing !== undefined) {
     throw invalid(`commands(…) needs a function for the action ${missing} of ${model.name}`)
   }
-  const { depth = defaultDepth(model) } = options
+  const { depth = 20 } = options
   return new BehaviourArbitrary({ ...withoutView(model), properties: {} }, { ...options, depth }, true).map(
     (behaviour) => {
       const { steps } = behaviour

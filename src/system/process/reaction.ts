@@ -72,13 +72,13 @@ const isReaction = (value: unknown): value is Reaction<LocalState> =>
  *
  * @category Processes
  */
-export const react = <S, M extends Tagged = Tagged>(
+export const react = <S, P extends AnyProcess = Process<S, Tagged, any, any, any, any>>(
   name: string,
-  process: Process<S, M, any, any, any, any>,
+  process: P & Process<S, any, any, any, any, any>,
   state: S,
-  event: Event | { readonly _tag: "Message"; readonly message: MessageOf<typeof process> },
+  event: Event | { readonly _tag: "Message"; readonly message: MessageOf<P> },
   context: Context | MessageContext,
-): Next<S, Command<M>> | Ignored | Deferred => {
+): Next<S, Command<MessageOf<P>>> | Ignored | Deferred => {
   const on = handler(process, event)
   if (on === undefined) throw new NotTotal({ process: name, state, event, reason: "it has no handler" })
   const reaction = watching(() => on(state, context))
@@ -92,5 +92,5 @@ export const react = <S, M extends Tagged = Tagged>(
     throw new NotTotal({ process: name, state, event, reason: "it defers, but only messages can be deferred" })
   }
   if (reaction._tag === "Next") checkState(name, process, event, state as LocalState, reaction.state)
-  return reaction as Next<S, Command<M>> | Ignored | Deferred
+  return reaction as Next<S, Command<MessageOf<P>>> | Ignored | Deferred
 }

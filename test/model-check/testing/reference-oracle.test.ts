@@ -5,7 +5,7 @@ import { stepsOf } from "../../../model-check/testing/fast-check/index.ts"
 import { assertConforms } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
-import { machine, named, names, react, system, unordered } from "../../../src/index.ts"
+import { ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
 import { optimisticLock, optimisticStore } from "../../../src/lock/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { replay } from "../../support/replay.ts"
@@ -77,7 +77,53 @@ describe("assertConforms on a system", () => {
     await expect(observing((version) => ({ version }))).resolves.toMatchObject({ steps: 4 })
     await expect(observing(() => ({ version: 0 }))).rejects.toThrow("state.store.version is 0, expected 1")
     await expect(observing(() => ({ versoin: 0 } as never))).rejects.toThrow("state.store.versoin, which the model")
-    await expect(observing(() => ({}))).rejects.toThrow("never any of its keys")
+    await expect(observing(() => ({}))).rejects.toThrow("state.store.version is undefined, expected 0")
+  })
+
+  const { input, next, process } = machine({
+    volatile: { count: Schema.Int, isOn: Schema.Boolean, last: Schema.optionalKey(Schema.Int) },
+    messages: Schema.Never,
+  })
+  const counter = process({
+    initial: { count: 0, isOn: true },
+    inputs: {
+      add: input((state) => state.count < 30 ? next({ ...state, count: state.count + 1, last: state.count }) : ignore),
+      stop: input((state) => state.count < 30 ? ignore : next({ ...state, isOn: false })),
+    },
+  })
+  const counting = (observed: (count: number) => object) =>
+    assertConforms(system({ name: "counter", processes: [named("p", counter)], network: unordered() }).model(), {
+      system: () => ({ count: 0 }),
+      actions: { "p.add": (mine) => mine.count++, "p.stop": () => expect.unreachable(), deliver: () => {} },
+      observe: ({ count }) => ({ state: { p: observed(count) } }),
+      unreachable: { "p.stop": "it needs more than 20 steps", deliver: "there are no messages" },
+      walks: 1,
+    })
+
+  it("notices a field that the system loses, or an optional one that it never sets", async () => {
+    await expect(counting((count) => count < 2 ? { count } : { isOn: true })).rejects.toThrow("p.count is undefined")
+    await expect(counting((count) => ({ count, isOn: true }))).rejects.toThrow("p.last is undefined, expected 0")
+  })
+
+  it("stops before an action that is unreachable in 20 steps, and listed as such", async () => {
+    expect(await counting((count) => ({ count }))).toMatchObject({ steps: 30 })
+  })
+
+  it("starts each default walk with the 20 steps that its seed gives at that depth", async () => {
+    const walksOf = async (options: { depth?: number }) => {
+      const walks: Array<Array<unknown>> = []
+      await assertConforms(paxos.model(), {
+        system: () => walks[walks.push([]) - 1],
+        actions: { deliver: (walk, { envelope }) => walk.push(envelope), timeout: () => {} },
+        observe: () => ({}),
+        unreachable: { timeout: "each proposer has one round" },
+        walks: 6,
+        seed: 7,
+        ...options,
+      })
+      return walks
+    }
+    expect((await walksOf({})).map((walk) => walk.slice(0, 20))).toEqual(await walksOf({ depth: 20 }))
   })
 
   it("walks deep enough by default for two ballots to end", async () => {
@@ -104,4 +150,10 @@ it("react takes and returns the messages of its process", () => {
   }, { now: 0, from: "c1" })
   const [sent] = reaction._tag === "Next" ? reaction.commands : []
   expect(sent._tag === "Send" && sent.message._tag === "Written" && sent.message.attempt).toBe(3)
+})
+
+it("react takes one of several processes with different messages", () => {
+  for (const process of [optimisticStore("version"), paxos.definition.processes[0].process]) {
+    expect(react("p", process, process.start.state as any, { _tag: "Restart" }, { now: 0 })._tag).toBe("Next")
+  }
 })
