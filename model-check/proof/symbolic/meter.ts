@@ -45,7 +45,8 @@ export const meteredCall = (callee: Function, self: unknown, args: ReadonlyArray
 
 /** Runs rewritten code, to find out whether the real code ends. */
 export const dryRun = (body: () => unknown, assuming: Assumptions = []): DryRun => {
-  const run = current = { operations: 0, isCutOff: false as boolean, assuming }
+  const run = { operations: 0, isCutOff: false, assuming }
+  current = run
   try {
     body()
   } catch (error) {
