@@ -52,7 +52,7 @@ export const uniformRandomSuite: Suite = suite({
       constants: { backends: 3 }, model: allEvents, covers: ["unhealthy + removed"],
     }),
     fuzzed("anything-10", "Ten servers leave, rejoin, become unhealthy and crash", {
-      constants: { backends: 10 }, model: allEvents, fuzz: { walks: 50, depth: 60 }, covers: ["unhealthy + removed"],
+      constants: { backends: 10 }, model: allEvents, fuzz: { walks: 200, depth: 30 }, covers: ["unhealthy + removed"],
     }),
     holds("fair-dice", "No faults; the random choice is fair", {
       constants: { backends: 3 },
