@@ -28,7 +28,7 @@ export interface ServiceWorkloads<Plan> {
 }
 
 /** A kit whose subject has a store, and calls remote services. */
-export interface ServiceKit<Case extends string, Plan extends ServicePlan>
+interface ServiceKit<Case extends string, Plan extends ServicePlan>
   extends Omit<Kit<Case>, "faults" | "limits">, ServiceWorkloads<Plan>
 {
   readonly connector: StoreConnector

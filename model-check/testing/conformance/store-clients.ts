@@ -32,7 +32,7 @@ export interface Workload<Plan> {
 }
 
 /** A kit for clients of a store. Its scenarios reach `success` when an operation works as it does on a new store. */
-export interface ClientKit<Case extends string, Plan> extends Kit<Case> {
+interface ClientKit<Case extends string, Plan> extends Kit<Case> {
   readonly connector: StoreConnector
   /** The simplest first. Replay tokens refer to them by position, so add new ones at the end. */
   readonly fixed: ReadonlyArray<Workload<Plan>>

@@ -11,10 +11,10 @@ export const IMPORT = "$mport"
 const DEFAULT = "$default"
 
 /** A name, and the export that it stands for. Without an export, it is the namespace. */
-export type Binding = readonly [name: string, exported?: string]
+type Binding = readonly [name: string, exported?: string]
 
 /** A declaration that names another module. */
-export interface ModuleRequest {
+interface ModuleRequest {
   readonly specifier: string
   readonly imports?: ReadonlyArray<Binding>
   readonly exports?: ReadonlyArray<Binding>
