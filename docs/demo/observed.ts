@@ -4,8 +4,8 @@
  * @module
  */
 import { setTimeout as pause } from "node:timers/promises"
+import { readHistory } from "../../model-check/experiment/index.ts"
 import { type HistoryVerdict, judge, type RecordedOperation } from "../../model-check/oracle/index.ts"
-import { readHistory } from "../../model-check/testing/experiment/index.ts"
 import type { Cluster } from "./cluster.ts"
 import { type Fault, injectFaults } from "./nemesis.ts"
 

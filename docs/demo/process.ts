@@ -5,7 +5,7 @@
  */
 import { setTimeout as pause } from "node:timers/promises"
 import { draw } from "../../model-check/engine/walk/random.ts"
-import { HistoryFile } from "../../model-check/testing/experiment/history-file.ts"
+import { HistoryFile } from "../../model-check/experiment/history-file.ts"
 import { run, type RunningNode } from "../../src/runtime/index.ts"
 import { deploymentOf, type Settings } from "./settings.ts"
 

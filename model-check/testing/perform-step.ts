@@ -7,8 +7,8 @@ import { Effect } from "effect"
 import type { Model } from "../../src/model/model.ts"
 import type { Trace, TraceStep } from "../../src/model/trace.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
+import { NotAsExpected } from "../report/outcome/not-as-expected.ts"
 import { traceLines } from "../report/trace/trace.ts"
-import { NotAsExpected } from "./not-as-expected.ts"
 import { mismatches, observable, type ObservedState } from "./observation.ts"
 
 /**

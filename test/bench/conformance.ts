@@ -5,22 +5,18 @@
  *
  * @module
  */
-import { balancers } from "../model-check/testing/conformance/subjects/balancers.ts"
-import { commits } from "../model-check/testing/conformance/subjects/commits.ts"
-import { consensus } from "../model-check/testing/conformance/subjects/consensus.ts"
-import {
-  handlerDesigns,
-  lockDesigns,
-  optimisticLockDesigns,
-} from "../model-check/testing/conformance/subjects/designs.ts"
-import type { Family } from "../model-check/testing/conformance/subjects/family.ts"
-import { handlers } from "../model-check/testing/conformance/subjects/handlers.ts"
-import { locks } from "../model-check/testing/conformance/subjects/locks.ts"
-import { optimisticLocks } from "../model-check/testing/conformance/subjects/optimistic-locks.ts"
-import { outboxes } from "../model-check/testing/conformance/subjects/outboxes.ts"
-import { rafts } from "../model-check/testing/conformance/subjects/raft.ts"
-import { sagas } from "../model-check/testing/conformance/subjects/sagas.ts"
-import { stores } from "../model-check/testing/conformance/subjects/stores.ts"
+import { balancers } from "../model-check/conformance/subjects/balancers.ts"
+import { commits } from "../model-check/conformance/subjects/commits.ts"
+import { consensus } from "../model-check/conformance/subjects/consensus.ts"
+import { handlerDesigns, lockDesigns, optimisticLockDesigns } from "../model-check/conformance/subjects/designs.ts"
+import type { Family } from "../model-check/conformance/subjects/family.ts"
+import { handlers } from "../model-check/conformance/subjects/handlers.ts"
+import { locks } from "../model-check/conformance/subjects/locks.ts"
+import { optimisticLocks } from "../model-check/conformance/subjects/optimistic-locks.ts"
+import { outboxes } from "../model-check/conformance/subjects/outboxes.ts"
+import { rafts } from "../model-check/conformance/subjects/raft.ts"
+import { sagas } from "../model-check/conformance/subjects/sagas.ts"
+import { stores } from "../model-check/conformance/subjects/stores.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, budgetSeconds: number, families: ReadonlyArray<Family>]> = [
   ["lock", 5, [...locks, ...lockDesigns]],

@@ -7,7 +7,7 @@
  *
  * @module
  */
-import type { Family } from "../model-check/testing/conformance/subjects/family.ts"
+import type { Family } from "../model-check/conformance/subjects/family.ts"
 import { twoPhaseCommit } from "./hit-rate/atomic-commit.ts"
 import { balancers } from "./hit-rate/balancer.ts"
 import { paxos } from "./hit-rate/consensus.ts"

@@ -7,8 +7,8 @@
 import { readFileSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { runInThisContext } from "node:vm"
-import { assertConsensus, withProgram } from "../../model-check/testing/conformance/index.ts"
-import { PAXOS, python } from "../model-check/testing/conformance/subjects/programs.ts"
+import { assertConsensus, withProgram } from "../../model-check/conformance/index.ts"
+import { PAXOS, python } from "../model-check/conformance/subjects/programs.ts"
 
 const options = { duplicates: true, effort: Number(process.argv[2] ?? 0.2) }
 const guide = readFileSync(new URL("../../docs/conformance-clusters.md", import.meta.url), "utf8")

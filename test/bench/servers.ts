@@ -7,7 +7,7 @@
 import { createRequire } from "node:module"
 import { Client, Pool } from "pg"
 import { median } from "simple-statistics"
-import { simulate, type World } from "../../model-check/testing/simulation/index.ts"
+import { simulate, type World } from "../../model-check/simulation/index.ts"
 import { postgresServer } from "../conformance/servers/postgres.ts"
 import { redisServer } from "../conformance/servers/redis.ts"
 

@@ -9,7 +9,7 @@
  */
 import * as fc from "fast-check"
 import { median } from "simple-statistics"
-import { simulate, type SimulationOptions } from "../../model-check/testing/simulation/index.ts"
+import { simulate, type SimulationOptions } from "../../model-check/simulation/index.ts"
 
 /** The part of a `World` that both tools provide. */
 interface Stage {

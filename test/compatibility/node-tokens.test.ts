@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import * as kits from "../../model-check/testing/conformance/index.ts"
-import { simulate } from "../../model-check/testing/simulation/index.ts"
+import * as kits from "../../model-check/conformance/index.ts"
+import { simulate } from "../../model-check/simulation/index.ts"
 
 const { checksOf } = await import(new URL("0.7.0/nodes.mjs", import.meta.url).href)
 const stored = readFileSync(new URL("0.7.0/node-tokens.jsonl", import.meta.url), "utf8").trim().split("\n")

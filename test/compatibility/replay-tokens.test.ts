@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { type Scenario, simulate } from "../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate } from "../../model-check/simulation/index.ts"
 
 /** A violation that a release found, with the notes that its scenario logged. */
 interface Stored {

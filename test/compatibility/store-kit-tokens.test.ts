@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import * as kits from "../../model-check/testing/conformance/index.ts"
+import * as kits from "../../model-check/conformance/index.ts"
 
 /** A violation that 0.7.0 found, with the virtual time of each line of its schedule. */
 interface Stored {

@@ -5,12 +5,7 @@
  */
 import { Pool } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import {
-  checkOutbox,
-  checkSaga,
-  type OutboxSubject,
-  type Publish,
-} from "../../model-check/testing/conformance/index.ts"
+import { checkOutbox, checkSaga, type OutboxSubject, type Publish } from "../../model-check/conformance/index.ts"
 import { all } from "../support/replay.ts"
 import { postgresServer } from "./servers/postgres.ts"
 

@@ -7,7 +7,7 @@ import { createClient } from "@redis/client"
 import { transform } from "esbuild"
 import { readFileSync } from "node:fs"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { type Scenario, simulate } from "../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate } from "../../model-check/simulation/index.ts"
 import { redisServer } from "./servers/redis.ts"
 
 const connect = (port: number) => createClient({ socket: { host: "127.0.0.1", port } }).connect()

@@ -6,7 +6,7 @@
 import assert from "node:assert"
 import { Client } from "pg"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { type Scenario, simulate, waitsForLock } from "../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, waitsForLock } from "../../model-check/simulation/index.ts"
 import { postgresServer } from "./servers/postgres.ts"
 
 const used = new AsyncDisposableStack()

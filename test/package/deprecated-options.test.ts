@@ -1,7 +1,7 @@
 import { Result } from "effect"
 import { describe, expect, it } from "vitest"
+import { experiment } from "../../model-check/experiment/index.ts"
 import { OnlineJudge } from "../../model-check/oracle/index.ts"
-import { experiment } from "../../model-check/testing/experiment/index.ts"
 import { loadBalancing } from "../../spec/balance/index.ts"
 import { backends, uniformRandom } from "../../src/balance/index.ts"
 import * as consensus from "../../src/consensus/index.ts"

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkAtomicCommit, type CommitState } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkAtomicCommit, type CommitState } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 type Decision = "committed" | "aborted"
 

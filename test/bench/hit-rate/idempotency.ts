@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkIdempotency } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkIdempotency } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 const HOUR = 3_600_000
 const TTL = 24 * HOUR

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkLock } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkLock } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 const LEASE = 1000
 const PERMITS = 2

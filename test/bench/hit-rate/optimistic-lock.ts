@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkOptimisticLock } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkOptimisticLock } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 const ATTEMPTS = 3
 

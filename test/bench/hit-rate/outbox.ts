@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkOutbox } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkOutbox } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 const BATCH = 10
 const LEASE = 5000

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkReplicatedStore } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkReplicatedStore } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 const ignore = () => {}
 

@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { checkSaga } from "../../../model-check/testing/conformance/index.ts"
-import { family } from "../../model-check/testing/conformance/subjects/family.ts"
+import { checkSaga } from "../../../model-check/conformance/index.ts"
+import { family } from "../../model-check/conformance/subjects/family.ts"
 
 type Phase = "running" | "completed" | "aborting" | "aborted"
 

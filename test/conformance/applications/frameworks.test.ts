@@ -14,8 +14,8 @@ import { createRequire } from "node:module"
 import { setTimeout as sleep } from "node:timers/promises"
 import { forkJoin, from, isObservable, lastValueFrom, switchMap } from "rxjs"
 import { describe, expect, it } from "vitest"
-import type { FetchHandler } from "../../../model-check/testing/simulation/index.ts"
-import { logsOf } from "../../model-check/testing/simulation/outcomes.ts"
+import type { FetchHandler } from "../../../model-check/simulation/index.ts"
+import { logsOf } from "../../model-check/simulation/outcomes.ts"
 
 // Express has no types of its own.
 const express = createRequire(import.meta.url)("express")

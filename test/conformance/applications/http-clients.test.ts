@@ -15,9 +15,9 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { Stripe } from "stripe"
 import { Client, request } from "undici"
 import { afterAll, describe, expect, it } from "vitest"
-import { type FetchHandler, simulate } from "../../../model-check/testing/simulation/index.ts"
-import { listening } from "../../model-check/testing/simulation/loopback.ts"
-import { logsOf } from "../../model-check/testing/simulation/outcomes.ts"
+import { type FetchHandler, simulate } from "../../../model-check/simulation/index.ts"
+import { listening } from "../../model-check/simulation/loopback.ts"
+import { logsOf } from "../../model-check/simulation/outcomes.ts"
 
 // Express has no types of its own.
 const [express4, express5] = ["express4", "express"].map((name) => createRequire(import.meta.url)(name))

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
-import { simulate } from "../../../model-check/testing/simulation/index.ts"
-import { listening } from "../../model-check/testing/simulation/loopback.ts"
+import { simulate } from "../../../model-check/simulation/index.ts"
+import { listening } from "../../model-check/simulation/loopback.ts"
 
 /** A schedule that 0.7.0 found, with the notes that its scenario logged. */
 interface Stored {

@@ -14,7 +14,7 @@ import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Client, DatabaseError, Pool, type PoolClient, type PoolConfig, Query } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
+import { simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { postgresServer } from "../servers/postgres.ts"
 
 const used = new AsyncDisposableStack()

@@ -9,7 +9,7 @@ import { copyFileSync, symlinkSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
-import { simulate } from "../../../model-check/testing/simulation/index.ts"
+import { simulate } from "../../../model-check/simulation/index.ts"
 import { emptyFolder } from "../../package/packed-package.ts"
 import { declare } from "./runner-cases.ts"
 
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const root = join(import.meta.dirname, "../../..")
   await build({
     entryPoints: {
-      "testing/simulation/index": join(root, "model-check/testing/simulation/index.ts"),
+      "model-check/simulation/index": join(root, "model-check/simulation/index.ts"),
       cases: join(import.meta.dirname, "runner-cases.ts"),
     },
     outdir: folder,
@@ -56,7 +56,7 @@ it.each([
     /pass 15\n.*fail 0/,
   ],
 ])("%s", (_, args, body, expected) => {
-  const imports = `import { declare } from "./cases.js"; import { simulate } from "./testing/simulation/index.js"`
+  const imports = `import { declare } from "./cases.js"; import { simulate } from "./model-check/simulation/index.js"`
   writeFileSync(join(folder, "cases.test.js"), `${imports}\n${body}`)
   const { status, stderr, stdout } = spawnSync(process.execPath, args, {
     cwd: folder,

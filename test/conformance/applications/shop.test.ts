@@ -6,7 +6,7 @@
 import assert from "node:assert"
 import { devNull } from "node:os"
 import { afterAll, beforeAll, expect, it, vi } from "vitest"
-import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { postgresServer } from "../servers/postgres.ts"
 
 const used = new AsyncDisposableStack()

@@ -3,11 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import {
-  checkReplicatedStore,
-  type NodeKitOptions,
-  withProgram,
-} from "../../../model-check/testing/conformance/index.ts"
+import { checkReplicatedStore, type NodeKitOptions, withProgram } from "../../../model-check/conformance/index.ts"
 import { all } from "../../support/replay.ts"
 import { compileGo } from "../servers/debian.ts"
 

@@ -11,7 +11,7 @@ import { describe, expect, it } from "vitest"
 import weighted from "weighted"
 import Peers from "weighted-round-robin"
 import Pool from "wrr-pool"
-import { type BalancerSubject, checkBalancer } from "../../../model-check/testing/conformance/index.ts"
+import { type BalancerSubject, checkBalancer } from "../../../model-check/conformance/index.ts"
 
 // Its types declare a default export that its CommonJS build lacks.
 const wrr = createRequire(import.meta.url)("wrr")

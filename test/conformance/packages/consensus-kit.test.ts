@@ -8,7 +8,7 @@ import Log from "@markwylde/liferaft/log.js"
 import memdown from "memdown"
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { checkConsensus, type KitOptions } from "../../../model-check/testing/conformance/index.ts"
+import { checkConsensus, type KitOptions } from "../../../model-check/conformance/index.ts"
 
 // The in-memory database would use the `setImmediate` that it saved when it was loaded.
 for (const { prototype } of [memdown, memdown.MemIterator]) {

@@ -4,8 +4,8 @@
  * @module
  */
 import { describe, expect, it } from "vitest"
+import { experiment, pause } from "../../../model-check/experiment/index.ts"
 import { leased, mutex } from "../../../model-check/oracle/index.ts"
-import { experiment, pause } from "../../../model-check/testing/experiment/index.ts"
 import "../../../model-check/testing/vitest.ts"
 import { postgresServer } from "../servers/postgres.ts"
 import { redisServer } from "../servers/redis.ts"

@@ -12,7 +12,7 @@ import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 
 const DOCS = join(import.meta.dirname, "../../../docs")
-const KITS = new URL("../../../model-check/testing/conformance/index.ts", import.meta.url)
+const KITS = new URL("../../../model-check/conformance/index.ts", import.meta.url)
 
 const examples = globSync("conformance*.md", { cwd: DOCS }).toSorted()
   .flatMap((page) => Array.from(readFileSync(join(DOCS, page), "utf8").matchAll(/^```ts\n([^]*?)^```/gm)))

@@ -4,7 +4,7 @@
  * @module
  */
 import { setTimeout } from "node:timers/promises"
-import type { Client } from "../../../model-check/testing/experiment/index.ts"
+import type { Client } from "../../../model-check/experiment/index.ts"
 
 /** The address of a server on 127.0.0.1. */
 export interface Address {

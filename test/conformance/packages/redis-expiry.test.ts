@@ -6,7 +6,7 @@
 import * as fc from "fast-check"
 import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, expect, it } from "vitest"
-import { simulate } from "../../../model-check/testing/simulation/index.ts"
+import { simulate } from "../../../model-check/simulation/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all } from "../../support/replay.ts"
 import { redisServer } from "../servers/redis.ts"

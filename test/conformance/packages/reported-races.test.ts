@@ -11,7 +11,7 @@ import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { promisify } from "node:util"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import { connectTo } from "./redis-connections.ts"
 

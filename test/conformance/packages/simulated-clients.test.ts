@@ -14,7 +14,7 @@ import {
   type SimulationOptions,
   type SimulationResult,
   type World,
-} from "../../../model-check/testing/simulation/index.ts"
+} from "../../../model-check/simulation/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { Server } from "../servers/server.ts"
 import { libraries } from "./redis-libraries.ts"

@@ -16,12 +16,7 @@ import Redlock from "redlock"
 import { createLock, createRedlock, IoredisAdapter } from "redlock-universal"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { mutex } from "../../../model-check/oracle/index.ts"
-import {
-  type Scenario,
-  simulate,
-  type SimulationOptions,
-  type World,
-} from "../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, type SimulationOptions, type World } from "../../../model-check/simulation/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import { connectTo } from "./redis-connections.ts"
 

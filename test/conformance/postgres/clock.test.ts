@@ -7,7 +7,7 @@ import assert from "node:assert"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Pool } from "pg"
 import { beforeAll, describe, expect, it } from "vitest"
-import { type PostgresOptions, simulate } from "../../../model-check/testing/simulation/index.ts"
+import { type PostgresOptions, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS, usePostgres } from "./database.ts"
 
 const newPool = usePostgres(`

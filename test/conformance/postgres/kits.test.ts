@@ -6,7 +6,7 @@
 import { createClient } from "@redis/client"
 import { Client, Pool } from "pg"
 import { beforeAll, describe, expect, it } from "vitest"
-import { checkLock, checkOptimisticLock, type StoreOptions } from "../../../model-check/testing/conformance/index.ts"
+import { checkLock, checkOptimisticLock, type StoreOptions } from "../../../model-check/conformance/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import { listening, urlOf, usePostgres } from "./database.ts"
 

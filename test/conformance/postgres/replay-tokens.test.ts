@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs"
 import type { Pool } from "pg"
 import { beforeAll, expect, it } from "vitest"
-import { type Scenario, simulate } from "../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { usePostgres } from "./database.ts"
 
 /** A schedule that a release ran, with the notes that its scenario logged. */

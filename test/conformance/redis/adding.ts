@@ -5,7 +5,7 @@
  */
 import { createClient } from "@redis/client"
 import { setTimeout as pause } from "node:timers/promises"
-import type { Client } from "../../../model-check/testing/experiment/index.ts"
+import type { Client } from "../../../model-check/experiment/index.ts"
 import { Lock } from "./lock.ts"
 import type { Scenario } from "./sleeper.ts"
 

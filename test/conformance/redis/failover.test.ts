@@ -1,7 +1,7 @@
 import { createClient } from "@redis/client"
 import { expect, test } from "vitest"
+import { experiment, kill } from "../../../model-check/experiment/index.ts"
 import { mutex } from "../../../model-check/oracle/index.ts"
-import { experiment, kill } from "../../../model-check/testing/experiment/index.ts"
 import "../../../model-check/testing/vitest.ts"
 import { redisSentinel } from "../servers/redis.ts"
 

@@ -5,7 +5,7 @@
  */
 import { createClient } from "@redis/client"
 import { setTimeout as pause } from "node:timers/promises"
-import type { Client } from "../../../model-check/testing/experiment/index.ts"
+import type { Client } from "../../../model-check/experiment/index.ts"
 
 const connected = (port: number) => createClient({ socket: { host: "127.0.0.1", port } }).connect()
 

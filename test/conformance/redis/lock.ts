@@ -5,7 +5,7 @@
  */
 import type { RedisClientType } from "@redis/client"
 import { randomUUID } from "node:crypto"
-import type { Client } from "../../../model-check/testing/experiment/index.ts"
+import type { Client } from "../../../model-check/experiment/index.ts"
 
 /** The last fix that is applied. */
 export type LockKind = "SET" | "SET NX" | "compare and delete" | "fencing token"

@@ -1,7 +1,7 @@
 import { createClient } from "@redis/client"
 import { expect, test } from "vitest"
+import { type Clients, experiment, type InjectedFault, pause } from "../../../model-check/experiment/index.ts"
 import { judge, type JudgedObject, leased, mutex, sharedCounter } from "../../../model-check/oracle/index.ts"
-import { type Clients, experiment, type InjectedFault, pause } from "../../../model-check/testing/experiment/index.ts"
 import { redisServer } from "../servers/redis.ts"
 import type { LockKind } from "./lock.ts"
 import type { Scenario } from "./sleeper.ts"

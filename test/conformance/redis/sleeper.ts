@@ -9,7 +9,7 @@
  */
 import { createClient } from "@redis/client"
 import { setTimeout as pause } from "node:timers/promises"
-import type { Client } from "../../../model-check/testing/experiment/index.ts"
+import type { Client } from "../../../model-check/experiment/index.ts"
 import { Lock, type LockKind } from "./lock.ts"
 
 /** The settings that the test stores under the key `story`. */

@@ -11,7 +11,7 @@ import { connect, type Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout } from "node:timers/promises"
-import type { Server as ServerUnderTest } from "../../../model-check/testing/experiment/index.ts"
+import type { Server as ServerUnderTest } from "../../../model-check/experiment/index.ts"
 import { freePorts } from "../../src/runtime/free-ports.ts"
 import { program } from "./debian.ts"
 

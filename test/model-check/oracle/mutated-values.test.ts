@@ -14,7 +14,7 @@ import {
 } from "../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../model-check/oracle/traces/oracle.ts"
 import { explainTrace } from "../../../model-check/oracle/traces/trace-explanation.ts"
-import { simulate } from "../../../model-check/testing/simulation/index.ts"
+import { simulate } from "../../../model-check/simulation/index.ts"
 import { encode, register, UnencodableValue, variables } from "../../../src/index.ts"
 import { capturedWarnings } from "../../support/warnings.ts"
 

@@ -2,7 +2,7 @@ import type { Redis } from "ioredis"
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Pool } from "pg"
 import { describe, expect, it } from "vitest"
-import { simulate, type World } from "../../../../model-check/testing/simulation/index.ts"
+import { simulate, type World } from "../../../../model-check/simulation/index.ts"
 import { LIMITS } from "../../postgres/database.ts"
 import { increment, useServers } from "./servers.ts"
 

@@ -2,7 +2,7 @@ import { once } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
 import { createClient } from "redis5"
 import { describe, expect, it } from "vitest"
-import type { Scenario } from "../../../../model-check/testing/simulation/index.ts"
+import type { Scenario } from "../../../../model-check/simulation/index.ts"
 import { increment, useServers } from "./servers.ts"
 
 const { count, explore, newPool, newRedis, real } = useServers()

@@ -6,7 +6,7 @@
 import { Redis } from "ioredis"
 import { Client, Pool, type PoolConfig } from "pg"
 import { afterAll, beforeAll, vi } from "vitest"
-import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/testing/simulation/index.ts"
+import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/simulation/index.ts"
 import { LIMITS, listening } from "../../postgres/database.ts"
 import { postgresServer } from "../../servers/postgres.ts"
 import { redisServer } from "../../servers/redis.ts"

@@ -1,0 +1,219 @@
+/**
+ * The reference protocols pass their own kits, and the seeded bugs of their suites fail them. The bugs that are left out
+ * break a property that no kit has, or need a fault that the kit does not inject, such as a crash of the store.
+ *
+ * @module
+ */
+import { describe, expect, it, vi } from "vitest"
+import type { BalancerSubject } from "../../../model-check/conformance/index.ts"
+import { keyValueStore } from "../../../model-check/oracle/index.ts"
+import { suites } from "../../../model-check/suites/index.ts"
+import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
+import { raftReadsSabotage } from "../../../model-check/suites/replication/raft-reads/sabotage.ts"
+import type { Workload } from "../../../model-check/suites/replication/workload.ts"
+import { all } from "../../support/replay.ts"
+import { long } from "../../support/slow.ts"
+import * as references from "./references.ts"
+import { balancerOf, bugOf, seeded, unchanged } from "./seeded-references.ts"
+
+vi.hoisted(() => vi.resetModules())
+vi.mock("../../../model-check/suites/sabotage.ts", { spy: true })
+vi.mock("../../../spec/balance/load-balancing.ts", { spy: true })
+
+const effort = all ? 1 : 0.03
+
+/** Bugs that take seconds to find. */
+const nightly = <const Name>(...names: Array<Name>) => all ? names : []
+
+/** The bugs that violate each property. */
+type Bugs = Record<string, Array<string>>
+const rowsOf = (bugs: Bugs) =>
+  Object.entries(bugs).flatMap(([property, names]) => names.map((name) => [name, property] as const))
+
+describe.each<[string, references.Reference, Bugs]>([
+  ["commit/two-phase-commit", references.twoPhaseCommit, {
+    agreement: ["unlogged-commit", "second-thoughts", "forgotten-vote", "impatient-abort", "bad-advice"],
+    validity: ["one-vote-missing", "presumed-commit", "hasty-answer"],
+    nonTriviality: ["misheard-vote"],
+    progress: ["asked-once"],
+  }],
+  ["consensus/single-decree-paxos", references.paxos, {
+    agreement: [
+      "promise-broken",
+      "votes-ignored",
+      "lower-vote-taken",
+      "votes-volatile",
+      ...nightly("promise-volatile", "ballot-repeated"),
+    ],
+    progress: ["retry-forgotten", "reply-lost", "given-up"],
+  }],
+  ["lock/fenced-lease", references.fencedLease, { mutualExclusion: ["released-by-anybody"], progress: ["no-lease"] }],
+  ["lock/redlock", references.redlock, {
+    mutualExclusion: ["deletes-anothers", "sets-anothers"],
+    progress: ["no-expiry"],
+  }],
+  ["lock/optimistic-lock", references.optimisticLock, {
+    noLostUpdate: ["stale-retry", "same-version"],
+    progress: ["refusing", "nobody-succeeds", "silent-refusal"],
+  }],
+  ["service/idempotency-key", references.idempotencyKey, { atMostOnce: ["look-then-charge"] }],
+])("%s", (suite, reference, bugs) => {
+  it("passes its kit", async () => {
+    expect((await reference(unchanged, { effort })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
+    expect((await reference(bugOf(suite, bug))).property).toBe(property)
+  })
+})
+
+describe("replication/primary-backup", () => {
+  type Setup = readonly [nodes?: number, workload?: Workload]
+  const threeServers: Setup = [4]
+  const inChunks: Setup = [3, { chunkLength: 100 }]
+  const oneSession: Setup = [3, { maxSessions: 1 }]
+
+  const found: Record<string, readonly [property: string, setup?: Setup]> = {
+    "answers-early-stopped": ["linearizability"],
+    "answers-early-slow": ["linearizability"],
+    "reads-alone-stopped": ["linearizability"],
+    "reads-alone-slow": ["linearizability"],
+    "gap-taken": ["linearizability"],
+    "not-fenced": ["linearizability"],
+    "promoted-without-state": ["linearizability"],
+    "one-backup-is-enough": ["linearizability", threeServers],
+    "no-deduplication": ["linearizability"],
+    "numbers-reused": ["linearizability"],
+    "expired-executed-again": ["linearizability", oneSession],
+    "everybody-leads": ["progress"],
+    "asks-once": ["progress"],
+    "join-dropped": ["progress"],
+    "complete-lost": ["progress"],
+    "chunks-volatile": ["progress", inChunks],
+  }
+  /** Their schedules take seconds to shrink. */
+  const heavy = new Set([
+    "gap-taken",
+    "one-backup-is-enough",
+    "numbers-reused",
+    "expired-executed-again",
+    "chunks-volatile",
+  ])
+
+  /** No client of this store can observe these. */
+  const unobservable = [
+    // Each client shares a node with a server, whose restart leads to the announcement of a new view.
+    "view-forgotten",
+    // No read or write throws.
+    "exception-uncaught",
+    // A call is rejected needlessly, as any call may be, and the next one succeeds.
+    "live-sessions-ignored",
+  ]
+
+  /**
+   * The stale confirmations cover only requests that the backup did confirm, so no result is wrong, and with two servers
+   * nothing else changes. With three, the view service may take an empty server for a copy, and block the service.
+   * That takes overlapping failures, after which the tolerance does not require progress.
+   */
+  const missed = ["confirmations-kept"]
+
+  const check = (bug: string, setup: Setup = []) => {
+    return references.primaryBackup(bugOf("replication/primary-backup", bug), {}, ...setup)
+  }
+
+  it("has no other seeded bug", () => {
+    const { configurations } = suites.find(({ name }) => name === "replication/primary-backup")!
+    const bugs = configurations.flatMap(({ name }) => name.match(/(?<=^sabotage-).*/) ?? [])
+    expect([...Object.keys(found), ...unobservable, ...missed].toSorted()).toEqual(bugs.toSorted())
+  })
+
+  it.each(Object.entries({ twoServers: [] as Setup, threeServers, inChunks, oneSession }))(
+    "passes its kit: %s",
+    async (_, setup) => {
+      expect((await references.primaryBackup(unchanged, { effort }, ...setup)).report).toMatch(/^\w+ passed/)
+    },
+  )
+
+  it.each(Object.entries(found).filter(([bug]) => all || !heavy.has(bug)))(
+    "is violated with the bug %s",
+    async (bug, [property, setup]) => expect((await check(bug, setup)).property).toBe(property),
+  )
+
+  long("passes with each bug that is listed as unobservable or missed", async () => {
+    for (const bug of [...unobservable, ...missed]) {
+      const setup = { "live-sessions-ignored": oneSession, "confirmations-kept": threeServers }[bug]
+      expect([bug, (await check(bug, setup)).verdict]).toEqual([bug, "passed"])
+    }
+  })
+})
+
+describe("Raft", () => {
+  const bugs = { ...raftSabotage(keyValueStore()), ...raftReadsSabotage(keyValueStore()) }
+
+  it("passes its kit", async () => {
+    expect((await references.raft(unchanged, { effort })).report).toMatch(/^\w+ passed/)
+  })
+
+  it.each(
+    [
+      "logForgotten",
+      "answeredEarly",
+      "readsAlone",
+      ...nightly("readsEarly", "notConsistent", "termForgotten"),
+    ] as const,
+  )(
+    "with the bug %s violates linearizability",
+    async (bug) => {
+      expect((await references.raft(seeded("s", bugs[bug]))).property).toBe("linearizability")
+    },
+  )
+
+  long("with a forgotten vote fails without PreVote, which makes two candidates of one term rare", async () => {
+    expect((await references.raft(seeded("s", bugs.voteForgotten), {}, 3, false)).property).toBe("linearizability")
+  })
+
+  // If the kit finds it, update the limits in the result and in docs/conformance-clusters.md.
+  long("with a forgotten vote passes with PreVote, and the result names that limit", async () => {
+    const { limits, verdict } = await references.raft(seeded("s", bugs.voteForgotten))
+    expect([verdict, limits]).toEqual(["passed", expect.arrayContaining([expect.stringContaining("pre-vote")])])
+  })
+
+  it("with votes for any log fails without PreVote, whose own comparison of logs hides the bug", async () => {
+    expect((await references.raft(seeded("s", bugs.anyLogWins), {}, 3, false)).verdict).toBe("violated")
+  })
+})
+
+long("Paxos and Raft pass with five nodes", async () => {
+  for (const reference of [references.paxos, references.raft]) {
+    expect((await reference(unchanged, {}, 5)).report).toMatch(/^\w+ passed/)
+  }
+})
+
+describe.each<[string, BalancerSubject["policy"], Bugs]>([
+  ["round-robin", "roundRobin", {
+    fairShare: ["first-healthy", "first-alone"],
+    onlyHealthy: ["blind"],
+    progress: ["gives-up"],
+  }],
+  ["smooth-weighted-round-robin", "weightedRoundRobin", {
+    fairShare: ["forgiving", "unweighted", "owed-nothing"],
+    onlyHealthy: ["blind"],
+    progress: ["refusing"],
+  }],
+  ["haproxy-round-robin", "weightedRoundRobin", {
+    fairShare: ["rounded-off", "unweighted", "stands-still"],
+    progress: ["refusing", "blind"],
+  }],
+  ["uniform-random", "random", { fairShare: nightly("remainder"), onlyHealthy: ["blind"], progress: ["refusing"] }],
+  ["weighted-random", "weightedRandom", { fairShare: ["unweighted", "next-in-line"] }],
+])("balance/%s", (suite, policy, bugs) => {
+  it("passes its kit, apart from its documented limitation", async () => {
+    // HAProxy is inexact for weights in the ratio 2:3:3 (`short-3-3-2`), which only the full effort draws.
+    const expected = all && suite === "haproxy-round-robin" ? /fairShare is violated.*\[ 4, 6, 6 \]/s : /^\w+ passed/
+    expect((await references.balancer(balancerOf(suite), policy, { effort: all ? 1 : 0.3 })).report).toMatch(expected)
+  })
+
+  it.each(rowsOf(bugs))("with the bug %s violates %s", async (bug, property) => {
+    expect((await references.balancer(balancerOf(suite, bug), policy)).property).toBe(property)
+  })
+})

@@ -1,0 +1,25 @@
+import { existsSync } from "node:fs"
+import { describe, expect, it } from "vitest"
+import { all } from "../../support/replay.ts"
+import { balancers } from "./subjects/balancers.ts"
+import { handlers } from "./subjects/handlers.ts"
+import { locks } from "./subjects/locks.ts"
+import { optimisticLocks } from "./subjects/optimistic-locks.ts"
+
+describe.each([...locks, ...optimisticLocks, ...handlers, ...balancers])("$name", ({ bugs, check }) => {
+  it("passes", async () => {
+    expect((await check(undefined, { effort: all ? 3 : 0.1 })).report).toMatch(/^\w+ (passed|holds)/)
+  })
+
+  // The nightly run tests every bug; other runs test one per property.
+  const sample = Object.entries(bugs).filter(([, of], index) => all || Object.values(bugs).indexOf(of) === index)
+  it.each(sample)("if it %s, violates %s", async (bug, expected) => {
+    const { property, replay, report } = await check(bug)
+    expect(property).toBe(expected)
+    expect(report.split("\n").length).toBeLessThanOrEqual(42)
+    expect(existsSync(`model-check/suites/${/touchstone\/src\/(\S+)\.ts,/.exec(report)![1]}.page.ts`)).toBe(true)
+    // An execution that violates progress is long, and slow to trace.
+    if (expected === "progress" && !all) return
+    expect((await check(bug, { replay: replay! })).report).toBe(report)
+  })
+})
