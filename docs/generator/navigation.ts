@@ -112,6 +112,10 @@ export const GUIDES = {
     guide("fault-injection", "Fault injection", "chaos testing", "nemesis"),
     guide("appendix/system-reference", "Reference of systems"),
     guide("appendix/large-searches", "Details of large searches", "obsolete messages"),
+    guide("appendix/large-proofs", "Techniques for larger proofs"),
+    guide("appendix/simulation-reference", "Details of simulations and kits"),
+    guide("appendix/protocol-rules", "Rules, fault matrices and callbacks"),
+    guide("appendix/operations", "Operating the runtime"),
     guide("appendix/npm-packages", "Findings in npm packages", "findings"),
   ],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }

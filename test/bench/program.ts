@@ -11,7 +11,7 @@ import { assertConsensus, withProgram } from "../../model-check/conformance/inde
 import { PAXOS, python } from "../model-check/conformance/subjects/programs.ts"
 
 const options = { duplicates: true, effort: Number(process.argv[2] ?? 0.2) }
-const guide = readFileSync(new URL("../../docs/conformance-clusters.md", import.meta.url), "utf8")
+const guide = readFileSync(new URL("../../docs/appendix/simulation-reference.md", import.meta.url), "utf8")
 const [, subject] = /ts messages\.test\.ts[^]*?assertConsensus\(([^]*?), \{ duplicates/.exec(guide)!
 
 /** User and system time, of this process and of its children that have ended. */
