@@ -70,6 +70,8 @@ export const fuzzedModel = ({ configurations, name }: Suite): AnyModel => {
 export const fuzzedProperties = (suite: Suite): ReadonlyArray<string> =>
   Object.entries(fuzzedModel(suite).properties)
     .filter(([, property]) => property.sought === "counterexample" && isDecidedByWalks(property)).map(([name]) => name)
+    // Its deadline can be more steps than a behaviour has.
+    .filter((name) => name !== "recoversInTime")
 
 /** The size of that model in words: `5 participants`. */
 export const fuzzedSize = ({ name }: Suite): string => {

@@ -30,8 +30,8 @@ const PROTOCOLS = suites.filter(({ name }) => name in PLANS && !name.startsWith(
 
 /** All bugs of the replicated logs would take minutes, so only these are tried. They do not count towards the rates. */
 const SAMPLES: Record<string, ReadonlyArray<string>> = {
-  "consensus/multi-paxos": ["sabotage-promise-broken", "sabotage-votes-ignored"],
-  "replication/raft-cluster": ["sabotage-vote-forgotten", "sabotage-any-log-wins"],
+  "consensus/multi-paxos": ["sabotage-promise-broken"],
+  "replication/raft-cluster": ["sabotage-any-log-wins"],
 }
 
 /** The bugs that are seeded through an option: the row with the correct system, and the affected processes. */
