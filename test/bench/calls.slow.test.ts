@@ -8,8 +8,8 @@ const RECORD = {
   Maps: 1_822_309,
   processes: 1_615_294,
   clock: 3_459_378,
-  "step properties": 5_116_915,
-  "message set": 2_437_691,
+  "step properties": 5_150_473,
+  "message set": 2_425_954,
 }
 
 it.each(Object.entries(RECORD))("checks the model with %s in the recorded number of calls", (name, recorded) => {
