@@ -43,7 +43,7 @@ const PROOF_LIMITS: { readonly [suite: string]: string } = {
   "balance/round-robin": "fixed membership",
   "balance/uniform-random": "fixed membership; not uniformity",
   "service/idempotency-key": "no expiry; one request per client; a counting object",
-  "service/transactional-outbox": "a counting object",
+  "service/transactional-outbox": "no expiry; a counting object",
   "service/saga": "orchestrated; three steps",
 }
 

@@ -74,6 +74,8 @@ const exploredText = ({ states, values, verdict }: Reachability): string =>
 const sizesText = (one: Reachability): string =>
   exploredText({ ...one, values: Record.filter(one.values, (value) => typeof value === "number") })
 
+const ADD_LEMMA = "If the state above is unreachable, add a lemma that excludes it."
+
 const reachabilityLines = (statement: string, reachability: Reachability): Lines => {
   const { trace, values } = reachability
   if (trace !== undefined) {
@@ -83,15 +85,16 @@ const reachabilityLines = (statement: string, reachability: Reachability): Lines
       ...indented(trace.map(({ action, parameters }, index) => `${index + 1}. ${showAction(action, parameters)}`)),
     ]
   }
-  return paragraph(
-    `The model checker finds no violation in ${exploredText(reachability)}. ` +
-      "If the state above is unreachable, add a lemma that excludes it.",
-  )
+  return paragraph(`The model checker finds no violation in ${exploredText(reachability)}. ${ADD_LEMMA}`)
 }
 
 const CONTRADICTION =
   "The solver accepts the formulas, but the real code refutes them. Unless the cause is an impure " +
   "function, the delay of a timer, or something that the focus trusts, this is a bug in Touchstone; please report it."
+
+/** A mutated state need not be reachable, so trusted code may fail in it although the claims are true. */
+const contradictionLines = ({ before }: Counterexample): Lines =>
+  paragraph(before === undefined ? CONTRADICTION : `${CONTRADICTION} ${ADD_LEMMA}`)
 
 const counterexampleLines = (
   { after, before, failure, handler, reachability, searchError, statement, step, values }: Counterexample,
@@ -146,7 +149,7 @@ const verdictLines = (result: ProofResult): Lines => {
     case "not-inductive":
       return [
         ...counterexampleLines(result.counterexample),
-        ...result.counterexample.contradictsSolver ? indented(paragraph(CONTRADICTION)) : [],
+        ...result.counterexample.contradictsSolver ? indented(contradictionLines(result.counterexample)) : [],
       ]
     case "unknown":
       return [

@@ -22,9 +22,10 @@ export const idempotencyKeyProof: Proof = proof({ name: "service/idempotency-key
   any.fixed("expiry", "never")
   any.fixed("requestsPerClient", 1)
   any.fixed("object", "a counter of the watched request")
+  const options = { immediate: any.fixed("immediate", false), keyScope: any.fixed("keyScope", "client") }
   const { always, lemma } = any.system({
     processes: [
-      named("service", keyedService({ object: countingObject(watched), keyScope: any.fixed("keyScope", "client") })),
+      named("service", keyedService({ ...options, object: countingObject(watched) })),
       ...clients.map((c, index) =>
         named(c, keyedClient({ service: "service", key: keyOf(c), request: index + 1, attempts }))
       ),

@@ -1,7 +1,7 @@
 /**
  * # Proof of the transactional outbox
  *
- * For any number of orders. The event of an order is its number.
+ * For any number of orders. The event of an order is its number. The consumer's keys do not expire.
  *
  * @module
  */
@@ -23,10 +23,12 @@ export const transactionalOutboxProof: Proof = proof(
     const watched = any.integer("watched", 1)
     const eventOf = (order: unknown) => orders.indexOf(order as (typeof orders)[number]) + 1
     any.fixed("object", "a counter of the watched event")
+    any.fixed("expiry", "never")
+    const options = { immediate: any.fixed("immediate", true), keyScope: any.fixed("keyScope", "global") }
     const { always, lemma } = any.system({
       processes: [
         named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-        named("consumer", keyedService({ object: countingObject(watched), immediate: true, keyScope: "global" })),
+        named("consumer", keyedService({ ...options, object: countingObject(watched) })),
       ],
       unreachable: {
         "service receives InProgress": "the consumer applies each event at once",

@@ -496,6 +496,11 @@ describe("the test of the induction on the real handlers", () => {
     expect(proofText(result)).toMatch(/fails: it throws.*too many.*a: n = 50.*The solver accepts/s)
   })
 
+  it("asks for a lemma if a delay throws only in an unreachable state", async () => {
+    const result = await plainResultFor(retrying("if (n < 0) throw new Error()", "s.n >= -1"))
+    expect(proofText(result).replaceAll(/\s+/g, " ")).toMatch(/a: n = -1.*add a lemma that excludes it/)
+  })
+
   it.each([
     ["a state", single(counter, counting("({ n }) => next({ n: n === 4321 ? -1 : n + 1 })"), "s.n >= 0")],
     ["a message", nodeProof("a", "next({ ...s, n: s.n + 1, b: m.a > 4321 && m.c })", "!s.b")],
