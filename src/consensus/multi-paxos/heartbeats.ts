@@ -45,9 +45,10 @@ const flip = ({ flipped: before = [], ...role }: Sender, peer: string): Sender =
 }
 
 /** The rules for sending and acknowledging heartbeats. */
-export const heartbeats = ({ batchBytes, peers, rounds }: {
+export const heartbeats = ({ batchBytes, members, peers, rounds }: {
   /** The maximum number of candidacies. */
   readonly rounds: number
+  readonly members: ReadonlyArray<string>
   readonly peers: ReadonlyArray<string>
   readonly batchBytes: number
 }): MachineRole<typeof server> => {
@@ -69,6 +70,10 @@ export const heartbeats = ({ batchBytes, peers, rounds }: {
     ]
   }
 
+  /** Whether a peer has finished phase 1 of the ballot that this server has promised. */
+  const isLedBy = ({ promised, votes }: State, peer: string): boolean =>
+    members[promised % members.length] === peer && votes.some(({ ballot }) => ballot === promised)
+
   return {
     timers: {
       /** As a leader or candidate, broadcast `Heartbeat`, and set the timer again. */
@@ -85,12 +90,15 @@ export const heartbeats = ({ batchBytes, peers, rounds }: {
     receive: {
       /**
        * Reply `HeartbeatAck` with the `mark`, and the slots below `chosen` that `log` lacks. Leave the timer `election`
-       * running. If this server can become a candidate, ignore a sender that lacks more than one batch of `log`.
+       * running. If this server can become a candidate, ignore a sender that lacks more than one batch of `log`,
+       * unless it is already the leader.
        */
       Heartbeat: (state, { chosen, mark }, { from }) => {
-        // As the leader, the sender would propose all these entries again, and every request would wait for that.
         const missed = state.log.slice(chosen)
-        if (state.begun < rounds && fitting(missed, batchBytes).length < missed.length) return ignore
+        const isFarBehind = fitting(missed, batchBytes).length < missed.length
+        // Once elected, the sender would propose all these entries again, and every request would wait for that. A
+        // leader must still be able to repeat a lost proposal, since its new ones keep this server from replacing it.
+        if (isFarBehind && state.begun < rounds && !isLedBy(state, from)) return ignore
         const start = state.log.length
         const missing = start < chosen && { missing: { start, end: chosen } }
         return next(state, send(from, { _tag: "HeartbeatAck", ...missing, ...mark && { mark } }))

@@ -100,6 +100,23 @@ describe("Multi-Paxos on links of limited bandwidth", () => {
     expect(cluster.state("s3").log).toHaveLength(7)
   })
 
+  it("lets a lagging leader repeat a lost proposal, while new requests prevent an election", () => {
+    let toLose = 0
+    const { cluster, write } = started(({ message, to }) => message._tag === "Accept" && to === "s2" && toLose-- > 0)
+    cluster.crash("s1")
+    write(2)
+    cluster.crash("s3")
+    cluster.restart("s1")
+    cluster.restart("s2")
+    toLose = 1
+    expect(cluster.run(3_000, () => cluster.state("s1").role._tag === "Leader")).toBe(true)
+    for (const client of CLIENTS) {
+      cluster.input(client, "ask", { operation: OPERATION })
+      cluster.run(500)
+    }
+    expect([cluster.state("s1").role._tag, cluster.replies.length]).toEqual(["Leader", 2 + CLIENTS.length])
+  })
+
   it("does not send an idle leader the votes that its election did not need", () => {
     const { cluster, copies } = started(({ message }) => message._tag === "Accept")
     cluster.input("c1", "ask", { operation: OPERATION })
