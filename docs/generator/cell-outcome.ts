@@ -19,7 +19,7 @@ export const OUTCOMES = {
 }
 
 /** The consequence of a cell's faults. */
-export type CellOutcome = keyof typeof OUTCOMES
+type CellOutcome = keyof typeof OUTCOMES
 
 /** The consequence of one broken assumption in a cell. */
 const consequence = ({ assumptions, cells, safety }: MatrixRecord, cell: string, assumption: number): CellOutcome => {
