@@ -6,6 +6,7 @@ import { longTimeouts, machine, named, system } from "../../src/index.ts"
 import { cellName, cellsOf, environmentOf, includes } from "./cells.ts"
 import { checkCell } from "./check-cell.ts"
 import { type Environment, type FaultMatrix, faultMatrix, WITNESS } from "./declaration.ts"
+import { cellRecord } from "./records.ts"
 
 const messages = Schema.TaggedUnion({ Ping: {}, Pong: {} })
 
@@ -104,6 +105,14 @@ it.each(["unordered + loss", "fifo + loss", "connections + disconnects"])(
       })
     expect(await recovery(false)).toHaveProperty("recovers")
     expect(await recovery(true)).toEqual({ [WITNESS]: "unexplained" })
+  },
+)
+
+it.each([["loss", "blocks"], ["duplication", "unsafe"], [undefined, "safe"]])(
+  "records the outcome of the fault %s as %s",
+  async (kind, outcome) => {
+    const single = cellsOf(plain).find(({ faults }) => faults[0]?.kind === kind)!
+    expect(cellRecord(await checkCell(plain, single), ["once"])).toEqual(["exhaustive", outcome])
   },
 )
 

@@ -57,12 +57,14 @@ const updated = async (matrix: FaultMatrix, before?: MatrixRecord): Promise<Matr
     const { evidence } = assumptions[index]
     if (!evidence.some(({ property }) => property === found.property)) evidence.push(found)
   }
+  const scope = scopeOf(matrix)
   const cells: { [name: string]: CellRecord } = {}
   const printed = new Set<string>()
   for (const cell of cellsOf(matrix)) {
     const name = cellName(cell)
-    const [search, ...broken] = before?.cells[name] ?? []
-    const isRecorded = search !== undefined &&
+    const recorded = before?.cells[name]
+    const [, , ...broken] = recorded ?? []
+    const isRecorded = recorded !== undefined &&
       broken.every((index) => before?.assumptions[index].text === assumptions[index]?.text)
     if (isSelected(cell) && !(options.missing && isRecorded)) {
       const result = await checkCell(matrix, cell).catch((cause) => {
@@ -74,10 +76,10 @@ const updated = async (matrix: FaultMatrix, before?: MatrixRecord): Promise<Matr
         if (assumption === undefined) printed.add(property)
         else addEvidence(assumption, { cell: name, property, kind, sentences })
       }
-      if (result.failures.every(({ assumption }) => assumption !== undefined)) cells[name] = cellRecord(result)
-      else process.exitCode = 1
+      if (result.failures.some(({ assumption }) => assumption === undefined)) process.exitCode = 1
+      else cells[name] = cellRecord(result, scope.safety)
     } else if (isRecorded) {
-      cells[name] = [search, ...broken]
+      cells[name] = recorded
       for (const index of broken) {
         for (const found of before?.assumptions[index].evidence ?? []) {
           if (found.cell === name) addEvidence(index, found)
@@ -85,7 +87,7 @@ const updated = async (matrix: FaultMatrix, before?: MatrixRecord): Promise<Matr
       }
     }
   }
-  return { title: matrix.title, ...scopeOf(matrix), assumptions, cells }
+  return { title: matrix.title, ...scope, assumptions, cells }
 }
 
 const names = (target: string, suite: string): boolean => `/${suite}/`.includes(`/${target}/`)
@@ -108,7 +110,7 @@ for (const { matrices, suite } of declared) {
     console.log([
       `  ${cells.length} of ${cellsOf(matrix).length} cells recorded`,
       `${cells.filter(([search]) => search === "fuzzed").length} fuzzed`,
-      `${cells.filter(({ length }) => length > 1).length} break an assumption`,
+      `${cells.filter(([, outcome]) => outcome !== "safe").length} break an assumption`,
       `${((system + user) / 1e6).toFixed(1)} CPU s`,
     ].join(", "))
   }

@@ -7,8 +7,11 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs"
 import type { CellResult, Failure } from "./check-cell.ts"
 
-/** How a cell was checked, and the indices of the assumptions that it breaks. It holds if there are none. */
-export type CellRecord = readonly [search: CellResult["search"], ...assumptions: Array<number>]
+/** The consequence of a cell's faults. It `blocks` if only progress fails. */
+export type CellOutcome = "safe" | "blocks" | "unsafe" | "rejected"
+
+/** How a cell was checked, its outcome, and the indices of the assumptions that it breaks. */
+export type CellRecord = readonly [search: CellResult["search"], outcome: CellOutcome, ...assumptions: Array<number>]
 
 /** The first counterexample of a property under a broken assumption. */
 export type Evidence = Pick<Failure, "kind" | "property" | "sentences"> & { readonly cell: string }
@@ -25,9 +28,16 @@ export interface MatrixRecord {
   readonly cells: { readonly [name: string]: CellRecord }
 }
 
-/** The record of a cell's result. */
-export const cellRecord = ({ failures, search }: CellResult): CellRecord => [
+const outcomeOf = (failures: ReadonlyArray<Failure>, safety: MatrixRecord["safety"]): CellOutcome => {
+  if (failures.length === 0) return "safe"
+  if (failures.some(({ kind }) => kind === "rejected")) return "rejected"
+  return failures.some(({ property }) => safety.includes(property)) ? "unsafe" : "blocks"
+}
+
+/** The record of a cell's result, given the names of the safety properties. */
+export const cellRecord = ({ failures, search }: CellResult, safety: MatrixRecord["safety"]): CellRecord => [
   search,
+  outcomeOf(failures, safety),
   ...new Set(failures.flatMap(({ assumption }) => assumption ?? []).toSorted((one, other) => one - other)),
 ]
 
@@ -40,6 +50,6 @@ export const recordsOf = (suite: string): ReadonlyArray<MatrixRecord> =>
 /** Writes the records of a suite with one line per cell, so that their diff can be reviewed. */
 export const writeRecords = (suite: string, records: ReadonlyArray<MatrixRecord>): void => {
   const text = JSON.stringify(records, undefined, 2)
-    .replaceAll(/\[\s+"(exhaustive|mixed|fuzzed)"[\s\d,]*\]/g, (cell) => JSON.stringify(JSON.parse(cell)))
+    .replaceAll(/\[\s+"(exhaustive|mixed|fuzzed)"[^\]]*\]/g, (cell) => JSON.stringify(JSON.parse(cell)))
   writeFileSync(fileOf(suite), `${text}\n`)
 }
