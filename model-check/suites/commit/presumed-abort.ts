@@ -371,7 +371,7 @@ export const presumedAbortSuite: Suite = suite({
     }),
     broken(
       "sabotage-committed-then-aborted",
-      "With the same bug, a participant that has committed requests the decision again, and aborts",
+      "A participant loses its unforced commit record, requests the decision again, and aborts",
       { constants: two, violates: "stability", steps: 13, target: "p", bug: unforcing("commitRecord") },
     ),
     broken("sabotage-one-ack-missing", "The coordinator forgets a commit after the first acknowledgement", {

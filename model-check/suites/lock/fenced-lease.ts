@@ -242,7 +242,7 @@ export const fencedLeaseSuite: Suite = suite({
     again("sabotage-released-by-anybody-disowns", "Any client can release the lock, so its holder no longer owns it", {
       repeats: "sabotage-released-by-anybody", violates: "holdersOwn", steps: 14,
     }),
-    again("sabotage-deaf-unfinished", "A client ignores a response, and never finishes", {
+    again("sabotage-deaf-unfinished", "A client's term never ends, so it never finishes", {
       repeats: "sabotage-deaf", violates: "clientsEnd", steps: 10,
     }),
     broken("sabotage-mute-server", "The server handles requests, but does not respond", {

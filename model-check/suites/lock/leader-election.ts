@@ -306,7 +306,7 @@ export const leaderElectionSuite: Suite = suite({
       constants: base, violates: "exclusive", steps: 24,
       target: "c", bug: { timers: { deadline: (_, state) => next(state) } },
     }),
-    violated("sabotage-never-over", "Seeded bug: a candidate never considers another's lease expired", {
+    violated("sabotage-never-over", "A candidate never considers another's lease expired", {
       constants: base, model: neverExpires, violates: "electsAgain", steps: 18,
     }),
     broken("sabotage-overwrites", "The store updates the record regardless of its version", {

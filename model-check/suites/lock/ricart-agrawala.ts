@@ -84,7 +84,7 @@ export const ricartAgrawalaSuite: Suite = suite({
     violating("one-stops-all", "A node crashes permanently", {
       constants: base, scenario: { faults: { crashStop: 1 } }, violates: "noDeadlock", steps: 2,
     }),
-    violating("message-lost", "A node waits forever for the lost message", {
+    violating("message-lost", "A message is lost, and a node waits forever", {
       constants: base, scenario: { network: unordered({ loss: 1 }) }, violates: "noDeadlock", steps: 4,
     }),
     // A reply is duplicated, and the copy is counted for a later request.

@@ -118,7 +118,7 @@ export const heartbeatSuite: Suite = suite({
       constants: base, violates: "complete", steps: 11,
       target: "watcher", bug: { receive: { Heartbeat: (original) => without(original(), () => true) } },
     }),
-    again("sabotage-beats-once-distrusted", "A server sends only one heartbeat, so it stays suspected", {
+    again("sabotage-beats-once-distrusted", "A server sends only two heartbeats, so it stays suspected", {
       repeats: "sabotage-beats-once", violates: "trustsAgain", steps: 10,
     }),
   ],

@@ -491,9 +491,10 @@ export const raftReadsSuite: Suite = suite({
       constants: base, scenario: { timers: inTurn }, violates: "linearizable", steps: 25,
       target: "s", bug: sabotage.readsAlone,
     }),
+    // This needs reordering: on FIFO channels, the leader commits its first entry before the read is confirmed.
     broken(
       "sabotage-reads-early",
-      "Needs reordering: on FIFO channels, the leader commits its first entry before the read is confirmed",
+      "A leader serves reads before it has committed an entry of its own term",
       {
         constants: base, scenario: { network: unordered(), timers: inTurn }, violates: "linearizable", steps: 26,
         target: "s", bug: sabotage.readsEarly,

@@ -123,7 +123,7 @@ export const choreographedSagaSuite: Suite = suite({
     }),
     again(
       "sabotage-done-after-all-out-of-order",
-      "A rejected step is reported as done, so the next one runs out of order",
+      "A service repeats a step that it has compensated, out of order",
       { repeats: "sabotage-done-after-all", violates: "inOrder", steps: 6 },
     ),
   ],
