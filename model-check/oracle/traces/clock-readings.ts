@@ -40,7 +40,10 @@ class DifferenceConstraints {
    */
   constrain(than: number, point: number, by: number): boolean {
     this.#later[than]?.push([point, by])
-    const raised = [than]
+    // The other constraints of `than` already hold, and the origin has one for every event.
+    if (this.#earliest[than] + by <= this.#earliest[point]) return true
+    this.#earliest[point] = this.#earliest[than] + by
+    const raised = [point]
     for (const from of raised) {
       for (const [to, by] of this.#later[from]) {
         const earliest = this.#earliest[from] + by

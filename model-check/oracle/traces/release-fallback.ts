@@ -24,6 +24,9 @@ const rank = (verdict: TraceVerdict): number =>
     ? verdict.explained
     : { unknown: Number.MAX_VALUE, consistent: Infinity }[verdict.verdict]
 
+/** Whether the time limit is reached. It covers all rules together, so none is left for the earlier ones. */
+const isOutOfTime = (verdict: TraceVerdict): boolean => verdict.verdict === "unknown" && verdict.reached === "time"
+
 const hasRestart = (log: Log): boolean => log.some(({ action }) => action === "restart")
 
 /** The fallback for one trace. Each method takes the verdict under the current rules, and returns the better one. */
@@ -44,11 +47,11 @@ export class ReleaseFallback {
     this.#hasRestart = logs.some(hasRestart)
     const judge = (validator: Validator) => validator.judge(...logs)
     this.#start = current.verdict === "consistent" ? judge : undefined
-    return current.verdict === "consistent" ? current : this.#better(current, judge)
+    return current.verdict === "consistent" || isOutOfTime(current) ? current : this.#better(current, judge)
   }
 
   record(events: Log, current: TraceVerdict): TraceVerdict {
-    if (this.#isRuledOut) return current
+    if (this.#isRuledOut || isOutOfTime(current)) return current
     this.#hasRestart ||= hasRestart(events)
     for (const event of events) this.#pending.push(event)
     if (current.verdict === "consistent" && this.#pending.length < MAX_PENDING) return current
