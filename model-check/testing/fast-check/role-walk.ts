@@ -7,33 +7,64 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { Random } from "../../engine/walk/random.ts"
 import { hashOf } from "../../engine/walk/rendezvous.ts"
 import { perWalker } from "../../engine/walk/renewing-walker.ts"
-import { NO_STEP } from "../../engine/walk/scheduler.ts"
+import { type ChoicePoint, NO_STEP } from "../../engine/walk/scheduler.ts"
 import { StepTraits } from "../../engine/walk/step-traits.ts"
 import { swarm } from "../../engine/walk/swarm.ts"
 import type { Walk } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
 
+/** A walk may spend this many ticks per unit of its depth on waiting for timers. They do not count as steps. */
+const TICKS_PER_STEP = 10
+
 /** Makes a walk that depends only on the seed. The walker must take steps that change nothing. */
 export const roleWalks = (model: AnyModel, role: string) => {
   const traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
   const actor = hashOf("actor", role)
+  const [tick, timeout] = ["tick", "timeout"].map((name) => Object.keys(model.actions).indexOf(name))
   return (walker: Walker, seed: number, depth: number): Walk => {
     const [traits, random] = [traitsOf(walker), new Random(seed)]
     const isOwn = (instance: number) => traits.of(instance).actor === actor
+    const anyOf = (point: ChoicePoint, isWanted: (instance: number) => boolean): number | undefined => {
+      const wanted = [...point.open].filter(isWanted).toSorted((one, other) => point.hashOf(one) - point.hashOf(other))
+      return wanted.length > 0 ? random.oneOf(wanted) : undefined
+    }
+    /** Whether timers are set, and none can fire yet. */
+    const awaitsTimer = ({ isEnabled, open }: ChoicePoint): boolean => {
+      const timers = open.filter((one) => traits.of(one).action === timeout)
+      return timers.length > 0 && !timers.some(isEnabled)
+    }
+    const waits = tick >= 0 && random.chance(0.75)
+    const isSlow = random.chance(0.25)
     const candidate = () => {
       const [next, repeats] = [swarm(traits, random), random.oneOf([0.05, 0.2, 0.4])]
-      let steps = 0
+      const seen = new Set<number>()
+      let [steps, ticks, last] = [0, waits ? depth * TICKS_PER_STEP : 0, NO_STEP]
+      // A slow role lets the others finish, and then takes its backlog in any order, so its timers race its messages.
+      const slowStep = (point: ChoicePoint): number | undefined => {
+        const isFirst = (one: number) =>
+          !isOwn(one) && !traits.of(one).isTimeout && point.changes(one) && !point.isFault(one)
+        return point.open.some(isFirst)
+          ? next({ ...point, isEnabled: isFirst })
+          : anyOf(point, (one) => isOwn(one) && !seen.has(one) && point.isEnabled(one) && !point.isFault(one))
+      }
+      // Steps that change nothing would crowd out all others, so only the role takes them, at a rate of their own.
+      const idleStep = (point: ChoicePoint): number | undefined =>
+        random.chance(repeats)
+          ? anyOf(point, (one) => isOwn(one) && point.isEnabled(one) && !point.changes(one))
+          : undefined
       walker.steered(0, (point) => {
-        if (steps++ >= depth) return NO_STEP
-        // Steps that change nothing would crowd out all others, so only the role takes them, at a rate of their own.
-        const idle = random.chance(repeats)
-          ? [...point.open].filter((one) => isOwn(one) && point.isEnabled(one) && !point.changes(one))
-          : []
-        return idle.length > 0
-          ? random.oneOf(idle.toSorted((one, other) => point.hashOf(one) - point.hashOf(other)))
-          : next({ ...point, isEnabled: point.changes })
+        if (steps >= depth) return NO_STEP
+        const hasTicked = last !== NO_STEP && traits.of(last).action === tick
+        if (hasTicked && awaitsTimer(point) && point.changes(last) && ticks-- > 0) return last
+        last = idleStep(point) ?? (isSlow && steps < depth / 2 ? slowStep(point) : undefined) ??
+          next({ ...point, isEnabled: point.changes })
+        steps++
+        if (last !== NO_STEP && isOwn(last)) seen.add(last)
+        return last
       })
-      return { path: walker.lastPath, variety: new Set(walker.lastPath.taken.filter(isOwn)).size }
+      // Numbered requests are all distinct, and would outweigh the one timer for which a walk has waited.
+      const kinds = waits ? new Set(seen.values().map((one) => traits.of(one).kind)).size : 0
+      return { path: walker.lastPath, variety: kinds * depth + seen.size }
     }
     // Of several walks, take the one in which the role has the most distinct events.
     const candidates = Array.from({ length: random.oneOf([1, 4, 8]) }, candidate)

@@ -165,7 +165,8 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
  * and compare its response with the step's. A run has the messages that the reference ignores, but no input that it
  * rejects, and no message while it defers that message. It shrinks to another run of the system.
  *
- * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default.
+ * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. Up to ten
+ *   times as many ticks of waiting for timers do not count.
  * @throws a ModelError if the system has no such process, or an option is invalid.
  *
  * @example

@@ -7,8 +7,10 @@ import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
 import { ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
 import { optimisticLock, optimisticStore } from "../../../src/lock/index.ts"
+import { callsThroughBreaker } from "../../../src/service/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { replay } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 
 const proposals = [{ value: "x", rounds: 1 }, { value: "y", rounds: 1 }]
 const paxos = singleDecreePaxos({ proposals, quorums: majority(names("a", 5)), network: unordered() })
@@ -46,6 +48,37 @@ describe("stepsOf", () => {
       }),
       reaching(5, { twice: 1 }, () => seen),
     )
+  })
+
+  slow("waits for a timer that is longer than the depth", () => {
+    const breaker = callsThroughBreaker({
+      callers: 2,
+      calls: "unbounded",
+      outages: "unbounded",
+      failures: 5,
+      coolDown: 120,
+      timeout: 10,
+      network: unordered(),
+      clock: {},
+    })
+    const neverRecovers = fc.property(
+      stepsOf(breaker, "breaker"),
+      (steps) => !steps.map(({ state }) => state.circuit).join().includes("half-open,closed"),
+    )
+    const { counterexample } = fc.check(neverRecovers, { seed: replay.seed, numRuns: 300, endOnFailure: true })
+    expect(counterexample?.[0].at(-1)?.now).toBeGreaterThanOrEqual(120)
+  })
+
+  slow("often lets a timer overtake the last of the messages that would cancel it", () => {
+    const network = unordered({ loss: "unbounded", duplication: "unbounded" })
+    const lossy = twoPhaseCommit({ participants: 3, maxDecisionRequests: 2, network })
+    const late = fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 400 }).filter((steps) => {
+      const votes = steps.flatMap(({ event }) =>
+        event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
+      )
+      return new Set(votes).size === 3 && !steps.at(-1)!.state.committed
+    })
+    expect(late.length).toBeGreaterThan(15)
   })
 
   it("types the state by role, and gives each run its own copy", () => {

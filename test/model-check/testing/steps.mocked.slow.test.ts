@@ -3,7 +3,7 @@
  *
  * No run can show `unasked-vote`, which needs an input that the reference rejects, or `waiting-blocks-channel`, which
  * defers where the reference ignores. Depending on the seed, 100 runs can also miss `lower-vote-taken`, `stale-timer`,
- * `late-extension`, `told-twice`, `late-answer-counts`, `second-thoughts` and `never-stops`.
+ * `late-extension`, `told-twice`, `late-answer-counts`, `retries-for-free`, `second-thoughts` and `never-stops`.
  *
  * @module
  */
