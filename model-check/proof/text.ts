@@ -85,7 +85,8 @@ const reachabilityLines = (statement: string, reachability: Reachability): Lines
       ...indented(trace.map(({ action, parameters }, index) => `${index + 1}. ${showAction(action, parameters)}`)),
     ]
   }
-  return paragraph(`The model checker finds no violation in ${exploredText(reachability)}. ${ADD_LEMMA}`)
+  const further = reachability.verdict === "holds" ? "" : " To search further, raise --max-states."
+  return paragraph(`The model checker finds no violation in ${exploredText(reachability)}. ${ADD_LEMMA}${further}`)
 }
 
 const CONTRADICTION =
