@@ -6,13 +6,14 @@
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, outside } from "../actor.ts"
+import { addressOf } from "../control/addresses.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
 import { checkNotIsolated, type Controller } from "../controller.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { invalid } from "../simulation-error.ts"
 import { handles, simulatedClient } from "./client.ts"
-import { isPool, loginOf, type Pool, poolLike, type PostgresPool } from "./driver.ts"
+import { isPool, loginOf, type Pool, poolLike, type PostgresPool, urlOf } from "./driver.ts"
 import { realPoolOf, Server } from "./server.ts"
 import { share } from "./shared-pool.ts"
 import { Statement } from "./statement.ts"
@@ -94,13 +95,16 @@ const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: 
   return { countOf, poolOf }
 }
 
-/** Makes the statements of a pool calls of a remote, until the execution ends. */
+/**
+ * Makes the statements of a pool calls of a remote, until the execution ends. The first call for a pool returns its
+ * server, if that is on virtual time.
+ */
 export const interceptPool = (
   network: Controller,
   remoteNamed: (name: string) => Actor,
   pool: PostgresPool,
   { name = "postgres", shared = false, virtualTime = true, volatile = false }: PostgresOptions,
-): void => {
+): { readonly address: string; readonly server: Server } | undefined => {
   if (!isPool(pool)) {
     throw invalid(
       "world.postgres needs a Pool of the package pg: the one that you give to Drizzle, to Kysely, or to Knex as " +
@@ -108,7 +112,7 @@ export const interceptPool = (
     )
   }
   if (shared) checkNotIsolated(network, "a shared pool")
-  if (owners.get(pool) === network) return
+  if (owners.get(pool) === network) return undefined
   if (owners.has(pool)) throw invalid("two simulations use the same pool concurrently; run them sequentially")
   owners.set(pool, network)
   // If the setup has used the pool already, its idle timers are virtual, and would close real sockets in a step.
@@ -160,4 +164,7 @@ export const interceptPool = (
       owners.delete(pool)
     })
   })
+  // The final check of an old token has seen the real clock.
+  const url = isVirtual && network.timeline.mode.origin !== "epoch" ? outside(() => urlOf(pool)) : undefined
+  return url && { address: addressOf(url.hostname, url.port), server }
 }

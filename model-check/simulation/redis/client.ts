@@ -5,6 +5,7 @@
  * @module
  */
 import { type Actor, outside } from "../actor.ts"
+import { addressOf } from "../control/addresses.ts"
 import { Interception } from "../control/interception.ts"
 import type { Controller } from "../controller.ts"
 import type { Network } from "../remote/connection.ts"
@@ -96,19 +97,19 @@ export const clockObserver = (network: Controller, name: string, actor: Actor): 
   }
 }
 
-/** Makes the commands of a client calls of a remote, until the execution ends. */
+/** Makes the commands of a client calls of a remote, until the execution ends. Returns the server of a new client. */
 export const interceptRedis = (
   network: Controller,
   remoteNamed: (name: string) => Actor,
   value: unknown,
   { name = "redis", resend = false, shared = false, volatile = false }: RedisOptions,
-): void => {
+): { readonly address: string; readonly remote: Actor } | undefined => {
   const { client, driver } = identify(value) ?? {}
   if (client === undefined || driver === undefined) {
     throw invalid("world.redis needs a client of ioredis, or of redis 4 or later; put any other behind world.remote")
   }
   const owner = owners.get(client)
-  if (owner?.network === network) return
+  if (owner?.network === network) return undefined
   if (owner?.network.isOver === false) {
     throw invalid("two simulations use the same Redis client concurrently; run them sequentially")
   }
@@ -153,6 +154,9 @@ export const interceptRedis = (
     owners.delete(client)
     if (port.isClosedByScenario) outside(() => wire.close())
   })
+  const { options = {} } = Object(client)
+  const { host, port: number = 6379 } = options.socket ?? options
+  return { address: addressOf(host, number), remote }
 }
 
 /** A script whose source is not known may do anything. */
