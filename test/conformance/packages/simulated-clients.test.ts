@@ -77,9 +77,9 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
 
   it("finds a lost update, shows its commands and replays it", async () => {
     const racy = async () => client.set("key", String(Number(await client.get("key")) + 1))
-    const { report, verdict, violation } = await twice(racy)
+    const { replay, report, verdict } = await twice(racy)
     expect([verdict, report]).toEqual(["violated", expect.stringMatching(/b → redis: GET key[^]*redis: SET key 1/)])
-    expect((await twice(racy, { replay: violation!.replay })).verdict).toBe("violated")
+    expect((await twice(racy, { replay: replay! })).verdict).toBe("violated")
     expect((await twice(() => client.incr("key"))).verdict).toBe("holds")
   })
 
