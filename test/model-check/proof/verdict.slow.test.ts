@@ -60,18 +60,18 @@ const reasonOf = (result: ProofResult) => result.verdict === "refused" ? result.
 it("keeps the counterexample's integers when it looks for a violation with more names", async () => {
   const result = await plainResultFor(
     `
-const { next, process, send } = machine({ durable: { sold: Schema.Int, buyers: Schema.Array(Schema.String) }, messages: Schema.TaggedUnion({ Book: {} }) })
+const { next, process, send } = machine({ durable: { sold: Schema.Int, buyers: Schema.Array(Schema.String) }, messages: Schema.TaggedUnion({ Book: { n: Schema.Int } }) })
 export const seats = proof({ name: "seats", module: import.meta.url }, (any) => {
   const clients = any.names("c"), seats = any.integer("seats", 1), initial = { sold: 0, buyers: [] }
-  const Book = (s, _, { from }) =>
-    s.buyers.includes(from) || s.sold + 2 > seats ? ignore : next({ sold: s.sold + 2, buyers: [...s.buyers, from] })
-  const client = process({ initial, start: (s) => next(s, send("server", { _tag: "Book" })) })
+  const Book = (s, { n }, { from }) =>
+    s.buyers.includes(from) || s.sold + n > seats ? ignore : next({ sold: s.sold + n, buyers: [...s.buyers, from] })
+  const client = process({ initial, start: (s) => next(s, send("server", { _tag: "Book", n: 2 })) })
   const { always } = any.system({ processes: [named("server", process({ initial, receive: { Book } })), ...clients.map((c) => named(c, client))] })
   return { few: always("", (s) => s.state("server").sold <= 3) }
 })`,
     { maxStates: 1_000 },
   )
-  expect(proofText(result)).toContain("few is false")
+  expect(proofText(result)).toContain("few is false: the model checker violates it")
 })
 
 describe("counting to a majority", () => {
