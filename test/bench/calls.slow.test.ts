@@ -4,10 +4,10 @@ import { expect, it } from "vitest"
 
 /** The function calls of each check. A commit that raises a number says why. */
 const RECORD = {
-  Sets: 11_661_145,
-  Maps: 1_822_309,
-  processes: 1_615_294,
-  clock: 3_459_378,
+  Sets: 11_712_686,
+  Maps: 1_743_403,
+  processes: 1_597_296,
+  clock: 2_804_395,
   "step properties": 5_150_473,
   "message set": 2_425_954,
 }

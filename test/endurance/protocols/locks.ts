@@ -116,7 +116,6 @@ export const locks: ReadonlyArray<Protocol> = [
     milliseconds,
     roles: ["r1", "server", "w1"],
     workload: competing(["r1", "w1"]),
-    assumptions: [{ text: "Message delay is bounded.", brokenBy: /cut link/, forfeits: ["safety"] }],
   },
   {
     suite: "lock/replicated-lock",
