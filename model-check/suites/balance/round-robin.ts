@@ -59,7 +59,7 @@ export const roundRobinSuite: Suite = suite({
     }),
     fuzzed("anything-10", "Ten servers leave, rejoin, become unhealthy and crash", {
       constants: { backends: 10, inFlight: 2 }, model: joining([], "fail", "die", "join"),
-      fuzz: { walks: 50, depth: 60 }, covers: ["unhealthy + removed"],
+      fuzz: { walks: 200, depth: 30 }, covers: ["unhealthy + removed"],
     }),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.

@@ -108,6 +108,9 @@ describe("replication/primary-backup", () => {
     "exception-uncaught",
     // A call is rejected needlessly, as any call may be, and the next one succeeds.
     "live-sessions-ignored",
+    // They need a restart of the view service, which this store declares reliable.
+    "state-queried-once",
+    "view-announced-once",
   ]
 
   /**
