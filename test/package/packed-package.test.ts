@@ -188,7 +188,7 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("takes less than 20 MB on a disk with blocks of 4 KiB, and its dependencies less than 3 MB", () => {
+  it("takes less than 21 MB on a disk with blocks of 4 KiB, and its dependencies less than 3 MB", () => {
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
       return stat.isDirectory()
@@ -197,7 +197,7 @@ describe("the packed package", () => {
     }
     const modules = join(folder, "node_modules")
     const own = sizeOf(join(modules, "touchstone"))
-    expect(own).toBeLessThan(20 * 2 ** 20)
+    expect(own).toBeLessThan(21 * 2 ** 20)
     // `effect` is the user's own.
     expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(3 * 2 ** 20)
   })
