@@ -19,7 +19,7 @@ const SERVICES = ["first", "second", "third"] as const
 const [DONE, UNDONE] = [1, 10]
 
 /**
- * The proof that each saga takes effect in order, and in the end completely or not at all.
+ * The proof that each saga takes effect in order, and finally either completely or not at all.
  *
  * @category Proofs
  */
