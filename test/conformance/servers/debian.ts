@@ -27,10 +27,15 @@ const SERVERS: Selection = {
   dependencies: /^(?:lib|redis-tools$|postgresql-\d|postgresql-client-\d)/,
 }
 
-/** The Go compiler, and the sources of etcd's Raft library. */
+/** The Go compiler, and the sources of etcd's and HashiCorp's Raft libraries. */
 const GO: Selection = {
-  packages: ["golang-go", "golang-etcd-server-dev"],
-  dependencies: /^golang-(?:\d|.*protobuf)/,
+  packages: [
+    "golang-go",
+    "golang-etcd-server-dev",
+    "golang-github-hashicorp-raft-dev",
+    "golang-github-hashicorp-raft-boltdb-dev",
+  ],
+  dependencies: /^golang-(?:\d|.*protobuf|github-(?:armon|boltdb|fatih|hashicorp|mattn)-|golang-x-sys)/,
 }
 
 /** Base libraries that every Debian has, and LLVM, whose JIT compilation takes longer than our PostgreSQL queries. */
@@ -154,7 +159,7 @@ export const program = async (
 }
 
 /**
- * Compiles a Go file, which may import etcd's Raft library.
+ * Compiles a Go file, which may import these Raft libraries.
  *
  * @throws ServersMissing if the packages are unavailable.
  */
