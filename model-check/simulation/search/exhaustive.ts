@@ -14,8 +14,11 @@ import { deviationsOf, type Enumeration, type Run, type Trial, unrepeatable } fr
 const HEAD_START = 4
 const SHORT = 1_000
 
-/** How many executions deviation bounding gets to find a simpler violation than the reduction has. */
-const SIMPLIFYING_RUNS = 500
+/**
+ * How many executions deviation bounding gets to find a simpler violation than the reduction has: in all, and for each
+ * execution of the search.
+ */
+const SIMPLIFYING = { runs: 500, factor: 3 }
 
 /** The number of executions allotted to deviation bounding. Its share grows once the reduction may never end. */
 const boundedShare = (reduced: number): number => HEAD_START + Math.floor(reduced / (reduced < SHORT ? 16 : 2))
@@ -34,7 +37,11 @@ class Cursor<End> {
   /** Runs the next trial, and returns it if it is a violation. */
   async advance(progress: Progress): Promise<Run | undefined> {
     const { granularity, known, strategy } = this.next.value as Trial
+    const { sharing } = progress.session
+    const { mode } = sharing
     const run = await progress.execute(strategy, undefined, granularity)
+    // An execution that changes the mode has run under the rules of both.
+    if (sharing.mode !== mode) return undefined
     if (run.widths.length < known) throw await unrepeatable(progress.session, run)
     if (run.ending.type === "violated") return run
     this.executions++
@@ -44,12 +51,21 @@ class Cursor<End> {
   }
 }
 
+/** Returns a test of whether the enumerations that start now are still valid. */
+const untilRestart = (progress: Progress): () => boolean => {
+  const { fakes, session: { sharing } } = progress
+  const { mode } = sharing
+  return () => progress.fakes === fakes && sharing.mode === mode
+}
+
 const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found: Run): Promise<Run> => {
-  const { executions, fakes } = progress
+  const { executions } = progress
+  const isCurrent = untilRestart(progress)
   const mayImprove = (): boolean =>
-    !bounded.next.done && progress.fakes === fakes && (progress.bound ?? -1) + 1 < deviationsOf(found)
+    !bounded.next.done && isCurrent() && (progress.bound ?? -1) + 1 < deviationsOf(found)
+  const allotted = Math.min(SIMPLIFYING.runs, SIMPLIFYING.factor * executions)
   let simpler: Run | undefined
-  for (let runs = 0; simpler === undefined && runs < SIMPLIFYING_RUNS && mayImprove() && !progress.isLate; runs++) {
+  for (let runs = 0; simpler === undefined && runs < allotted && mayImprove() && !progress.isLate; runs++) {
     simpler = await bounded.advance(progress)
   }
   // As with shrinking, this does not count as searching.
@@ -59,11 +75,13 @@ const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found:
 
 /** Runs every schedule, or under `isolated` an equivalent one, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
-  const { fakes, session: { settings: { isolated, maxDeviations } } } = progress
+  const { settings: { isolated, maxDeviations }, sharing } = progress.session
+  const isCurrent = untilRestart(progress)
   const bounded = new Cursor(byDeviations(progress))
   // Equivalent schedules differ in their number of deviations, so the reduction cannot respect a bound.
-  const reduced = isolated && maxDeviations === Infinity ? new Cursor(byPartialOrder(progress)) : undefined
-  while (progress.fakes === fakes) {
+  const mayReduce = isolated && maxDeviations === Infinity && sharing.mode !== "unreduced"
+  const reduced = mayReduce ? new Cursor(byPartialOrder(progress)) : undefined
+  while (isCurrent()) {
     if (bounded.next.done) return bounded.next.value
     // After a cut `holds` is out of reach, and a depth-first search would stay inside the endless loop.
     const reduces = reduced !== undefined && progress.cut === undefined

@@ -10,6 +10,7 @@ import { byDeviations } from "../../../model-check/simulation/search/deviation-b
 import { byPartialOrder } from "../../../model-check/simulation/search/partial-order.ts"
 import { Progress } from "../../../model-check/simulation/search/progress.ts"
 import type { Enumeration } from "../../../model-check/simulation/search/schedule.ts"
+import { Sharing } from "../../../model-check/simulation/sharing.ts"
 import { Timeline } from "../../../model-check/simulation/timeline.ts"
 import { Warnings } from "../../../model-check/simulation/warnings.ts"
 import { reaching, sameCount } from "../../support/reaching.ts"
@@ -32,14 +33,16 @@ const outcomesOf = (
   const scenario = isolatedScenario(program, (current) => logs = current)
   const settings = settingsOf({ faults: program.faults, isolated })
   const loop = new EventLoop()
+  const sharing = new Sharing()
   const session = {
     scenario,
     settings,
     loop,
-    assumptions: new Assumptions(settings),
+    assumptions: new Assumptions(settings, sharing),
     warnings: new Warnings(),
     packageTimers: new PackageTimers(),
     timeline: new Timeline(),
+    sharing,
   }
   const progress = new Progress(session, undefined)
   return underControl(loop, async () => {
