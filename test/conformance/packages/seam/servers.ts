@@ -14,7 +14,7 @@ import { redisServer } from "../../servers/redis.ts"
 export const ignore = (): void => {}
 
 /** Starts the servers before the tests. `sql` and `keys` are real clients. */
-export const useServers = () => {
+export const useServers = (schema = "") => {
   const used = new AsyncDisposableStack()
   const real = {} as { postgresUrl: string; redisUrl: string; sql: Client; keys: Redis }
   beforeAll(async () => {
@@ -24,7 +24,7 @@ export const useServers = () => {
     real.keys = used.adopt(new Redis(real.redisUrl), (client) => client.disconnect())
     vi.stubEnv("DATABASE_URL", real.postgresUrl)
     await Promise.all([real.sql.connect(), real.keys.ping()])
-    await real.sql.query("create table counter (n int, until timestamptz); insert into counter values (0)")
+    await real.sql.query(`create table counter (n int, until timestamptz); insert into counter values (0); ${schema}`)
   })
   afterAll(async () => {
     await used.disposeAsync()
