@@ -102,6 +102,7 @@ const checkUnfired = async (execution: Execution): Promise<void> => {
 const runPhases = async (execution: Execution, firesAll: boolean): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
   const { assumptions, loop, scenario } = session
+  for (const reset of session.timeline.resets) await reset()
   session.timeline.setupStarted()
   const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
   session.timeline.setupEnded()

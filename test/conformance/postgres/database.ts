@@ -3,8 +3,11 @@
  *
  * @module
  */
+import { execFile } from "node:child_process"
+import { promisify } from "node:util"
 import { Pool, type PoolConfig } from "pg"
 import { afterAll, beforeAll, vi } from "vitest"
+import { program } from "../servers/debian.ts"
 import { postgresServer } from "../servers/postgres.ts"
 
 /** Real round trips are slow on a loaded machine. */
@@ -16,6 +19,12 @@ export const listening = (pool: Pool): Pool =>
 
 /** The URL of a pool that `usePostgres` has created. */
 export const urlOf = ({ options: { port, user } }: Pool): string => `postgres://${user}@127.0.0.1:${port}/postgres`
+
+/** The schema and the data of a database. Newer versions of `pg_dump` add a random key. */
+export const dumpOf = async (url: string): Promise<string> => {
+  const { env, path } = await program("usr/lib/postgresql/*/bin/pg_dump")
+  return (await promisify(execFile)(path, [url], { env })).stdout.replaceAll(/^\\(?:un)?restrict .*/gm, "")
+}
 
 /** Starts the server before the tests, and returns a function that creates pools for it. */
 export const usePostgres = (schema: string): (options?: PoolConfig) => Pool => {

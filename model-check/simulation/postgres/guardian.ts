@@ -1,0 +1,64 @@
+/**
+ * Undoes a simulation's changes to a database if its program dies. No signal handler can do that after SIGKILL, or when
+ * a test runner ends its worker, so the server does: a `DO` block waits until another session of ours has gone, and a
+ * backend finishes its statement even without a client. All of this runs outside the simulation.
+ *
+ * @module
+ */
+import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
+
+/** Lets a session wait, or stay idle, for as long as a search takes. Older servers lack some of these settings. */
+export const NO_TIMEOUTS = `select set_config(name, '0', false) from pg_settings where name in
+  ('statement_timeout', 'transaction_timeout', 'idle_session_timeout', 'client_connection_check_interval')`
+
+/**
+ * It polls, because a lock would show in a scenario's own check for leaked locks. It commits, because a snapshot would
+ * hold up `vacuum` and `create index concurrently`.
+ */
+const watch = (pid: number, undo: string): string => `
+  do $guardian$ begin
+    while exists (select from pg_stat_get_activity(${pid})) loop perform pg_sleep(0.01); commit; end loop;
+    ${undo}
+  end $guardian$`
+
+const ignore = (): void => {}
+
+/** Gives a connection back to its pool, as a new session. */
+export const discard = (client: PoolClient): Promise<void> =>
+  client.query("discard all").then(() => client.release(), () => client.release(true))
+
+/**
+ * Returns the function that dismisses the guardian.
+ *
+ * @param names - the `application_name` of the session that ends with the program, and of the one that outlives it.
+ * @param undo - statements of PL/pgSQL.
+ */
+export const guard = async (
+  pool: RealPool,
+  names: { readonly watched: string; readonly guardian: string },
+  undo: string,
+): Promise<() => Promise<void>> => {
+  const open = async (name: string): Promise<PoolClient> => {
+    const client = await pool.connect()
+    // A notice to a client that has gone would end the backend.
+    await client.query(`${NO_TIMEOUTS}; set client_min_messages = error; set application_name = '${name}';
+      set default_transaction_isolation = 'read committed'`)
+    return client
+  }
+  const watched = await open(names.watched)
+  const guardian = await open(names.guardian).catch((error) => discard(watched).then(() => Promise.reject(error)))
+  // Behind a proxy, `processID` is not the server's.
+  const pidOf = async (client: PoolClient): Promise<number> =>
+    Number((await rowsOf<{ pid: string }>(client, "select pg_backend_pid() as pid"))[0].pid)
+  const [watchedPid, guardianPid] = [await pidOf(watched), await pidOf(guardian)]
+  let isWatching = true
+  const watching = guardian.query(watch(watchedPid, undo)).catch(ignore).then(() => isWatching = false)
+  return async () => {
+    // A cancellation has no effect before the block has started.
+    const cancel = `select pg_cancel_backend(${guardianPid}), pg_sleep(0.002)`
+    while (isWatching) await pool.query({ text: cancel }).catch(() => isWatching = false)
+    // A late cancellation must not hit the next user of the connection.
+    guardian.release(true)
+    await Promise.all([watching, discard(watched)])
+  }
+}

@@ -1,0 +1,224 @@
+/**
+ * The PL/pgSQL that copies a database's rows and sequences into a schema of its own, and puts them back. Each script is
+ * a block that needs nothing but that schema, so the server can run it after the program has died, and so can a later
+ * program. A restoration is one transaction: it happens completely, or not at all.
+ *
+ * @module
+ */
+
+/** The schema of the copy. */
+export const COPY = "touchstone_reset"
+
+/** The start of the name of a schema that keeps the rows which a recovery has replaced. */
+export const REPLACED = "touchstone_replaced_"
+
+const NOT_THE_USERS = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
+
+/** They make names and values print exactly, scans keep the order of rows, and a policy fail instead of hiding rows. */
+const SETTINGS = `
+  set local lock_timeout = '10s'; set local row_security = off; set local extra_float_digits = 3;
+  set local datestyle = 'iso'; set local intervalstyle = 'postgres'; set local jit = off;
+  set local synchronize_seqscans = off; set local max_parallel_workers_per_gather = 0;`
+
+/** The tables, sequences and materialised views that the role can change. Those of extensions are left alone. */
+const RELATIONS = `
+  select pg_class.oid as id, format('%I.%I', nspname, relname) as name, relname, relkind as kind
+  from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+  where pg_class.oid >= 16384 and relkind in ('r', 'S', 'm') and relispopulated and nspname !~ ${NOT_THE_USERS}
+    and nspname <> 'information_schema' and has_schema_privilege(relnamespace, 'usage')
+    and case when relkind = 'S' then has_sequence_privilege(pg_class.oid, 'usage, update')
+      else has_table_privilege(pg_class.oid, 'insert, update, delete, truncate') end
+    and not exists (select from pg_depend where (classid, objid, deptype) = (pg_class.tableoid, pg_class.oid, 'e'))`
+
+/** What can be created and dropped on its own, by name, so that an object which is created again is the same. */
+const OBJECTS = `
+  select id, type, identity, case when type like '%constraint'
+      then (select format('alter table %s drop constraint %I', conrelid::regclass, conname) from pg_constraint where oid = id)
+    when part > 0 then format('alter table %s drop column %I', id::regclass, column_name)
+    else format('drop %s %s', type, identity) end as removal
+  from (
+    select classid, objid, 0, null from pg_depend where objid >= 16384 and classid <> 'pg_attrdef'::regclass
+      group by classid, objid having not bool_or(deptype in ('i', 'e', 'P') and objsubid = 0)
+    union select tableoid, oid, 0, null from pg_namespace where oid >= 16384
+    union select pg_class.tableoid, attrelid, attnum, attname from pg_attribute join pg_class on pg_class.oid = attrelid
+      where attrelid >= 16384 and relkind in ('r', 'p') and attnum > 0 and not attisdropped
+  ) as objects(class, id, part, column_name), pg_identify_object(class, id, part)
+  where identity !~ ${NOT_THE_USERS}`
+
+/** Changes whenever an object other than a column is created or dropped. */
+const CATALOG_VERSION = `(select concat(count(*), ' ', sum(xmin::text::bigint)) from (
+  select xmin from pg_depend where objid >= 16384 union all select xmin from pg_namespace) as rows)`
+
+/**
+ * The query for the version of `item`. Every write adds a row with a newer `xmin`, or removes one. The version of a
+ * sequence is its state, as the arguments of `setval`.
+ */
+const VERSION = `format(case when item.kind = 'S' then 'select concat(last_value, '', '', is_called::text) from %s'
+  else 'select concat_ws('' '', count(*), sum(xmin::text::bigint), pg_relation_size(%1$L)) from only %1$s' end, item.name)`
+
+const NEW_OBJECTS = `select * from (${OBJECTS}) as now where (type, identity) not in (table ${COPY}.objects)`
+
+const MISSING_OBJECTS = `table ${COPY}.objects except select type, identity from (${OBJECTS}) as now`
+
+/**
+ * Drops what has been created since the copy, such as the tables that an application installs when it starts. Without
+ * `cascade`, nothing older can go with them. A dropped column counts towards its table's limit for good, so columns stay
+ * until the end.
+ */
+const dropNewObjects = (isLast: boolean): string => `
+  declare item record; dropped bool := true; missing text;
+  begin
+    if ${isLast} or ${CATALOG_VERSION} <> (select version from ${COPY}.catalog) then
+      select concat(type, ' ', identity) into missing from (${MISSING_OBJECTS}) as objects order by length(identity);
+      while dropped loop
+        dropped := false;
+        for item in ${NEW_OBJECTS} order by type like '%column' or type like '%constraint' or type = 'index', id desc loop
+          if missing is not null then
+            raise 'the % is gone, and the % % is new, so a migration has run', missing, item.type, item.identity;
+          end if;
+          continue when item.type like '%column' and not ${isLast};
+          -- It may have gone with another object, or have to wait for one.
+          begin execute item.removal; dropped := true; exception when others then null; end;
+        end loop;
+      end loop;
+      update ${COPY}.catalog set version = ${CATALOG_VERSION};
+    end if;
+  end;`
+
+/** The tables that `truncate` must empty together with those in `changed`. */
+const WITH_REFERENCING = `
+  with recursive edges(origin, target) as (
+    select confrelid, conrelid from pg_constraint where contype = 'f'
+    union all select inhparent, inhrelid from pg_inherits join pg_class on oid = inhparent where relkind = 'p'
+  ), tables(id) as (select unnest(changed) union select target from edges join tables on origin = id)
+  select array_agg(id) from tables`
+
+/** The user's triggers and rules that a restoration of `changed` would fire. */
+const HOOKS = `
+  select format('alter table only %s disable %s %I', id::regclass, kind, name) as disable,
+    format('alter table only %s enable %s %s %I', id::regclass,
+      case mode when 'A' then 'always' when 'R' then 'replica' end, kind, name) as enable
+  from (
+    select tgrelid, 'trigger', tgname, tgenabled from pg_trigger where not tgisinternal and tgtype & (4 | 32) <> 0
+    union all select ev_class, 'rule', rulename, ev_enabled from pg_rewrite where ev_type = '3'
+  ) as hooks(id, kind, name, mode)
+  where id = any(changed)
+    and mode in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end::"char")`
+
+/**
+ * Rewrites the relations that have changed. After `delete`, the order of rows would depend on when the server vacuums,
+ * so it truncates. All rows return in one statement, at whose end the foreign keys hold, even those in a cycle.
+ */
+const RESTORE_ROWS = `
+  declare item record; current text; changed oid[] := '{}'; views text[] := '{}'; afterwards text[] := '{}'; command text;
+  begin
+    for item in table ${COPY}.relations loop
+      if to_regclass(item.name) is null then
+        continue when item.refill is null;
+        raise 'the table % is gone', item.name;
+      end if;
+      execute ${VERSION} into current;
+      continue when current = item.version and not is_rehearsal;
+      if item.kind = 'r' then changed := changed || item.name::regclass::oid;
+      elsif item.kind = 'S' then afterwards := afterwards || format('select setval(%L, %s)', item.name, item.version);
+      elsif not is_rehearsal then views := views || item.name;
+      end if;
+    end loop;
+    if changed <> '{}' then
+      changed := (${WITH_REFERENCING});
+      select id::regclass into command from unnest(changed) as id join pg_class on oid = id
+        where relkind <> 'p' and id not in (select to_regclass(name) from ${COPY}.relations where to_regclass(name) is not null)
+          and pg_relation_size(id) > 0;
+      if found then raise 'the table % refers to a changed one, but is not the role''s to restore', command; end if;
+      -- This turns triggers off without editing them, but needs a privilege.
+      begin set local session_replication_role = replica; exception when insufficient_privilege then null; end;
+      for item in ${HOOKS} loop
+        execute item.disable;
+        afterwards := item.enable || afterwards;
+      end loop;
+      execute (select 'truncate ' || string_agg(concat(case when relkind = 'r' then 'only ' end, oid::regclass), ', ')
+        from pg_class where oid = any(changed));
+      execute (select concat('with ' || string_agg(format('%I as (%s)', id, refill), ', '), ' select')
+        from ${COPY}.relations where refill is not null and to_regclass(name) = any(changed));
+      set constraints all immediate;
+    end if;
+    foreach command in array views loop execute 'refresh materialized view ' || command; end loop;
+    for item in select * from ${COPY}.relations where to_regclass(name) = any(changed) or name = any(views) loop
+      execute ${VERSION} into current;
+      update ${COPY}.relations set version = current where id = item.id;
+    end loop;
+    foreach command in array afterwards loop execute command; end loop;
+  end;`
+
+/** Names of objects have their schemas only if no search path hides them. The user's own functions may need theirs. */
+const withFullNames = (block: string): string => `
+  declare path text := current_setting('search_path');
+  begin set local search_path = pg_catalog; ${block} perform set_config('search_path', path, true); end;`
+
+const restore = (isLast: boolean): string => `
+  declare is_rehearsal bool := false;
+  begin ${SETTINGS} ${withFullNames(dropNewObjects(isLast))} ${RESTORE_ROWS} end;`
+
+/**
+ * Makes the copy. Values of the user's types are kept as text, so that dropping a type cannot take them along. A trigger
+ * protects them from a setup that empties the tables of every schema.
+ */
+export const SAVE = `
+  declare item record; current text; copy text; names text; saved text; typed text;
+  begin ${SETTINGS} ${
+  withFullNames(`
+    create schema ${COPY};
+    create function ${COPY}.protect() returns trigger language plpgsql as
+      'begin raise ''${COPY} holds the data that { reset: true } restores; leave that schema alone''; end';
+    create table ${COPY}.objects as select type, identity from (${OBJECTS}) as now;
+    create table ${COPY}.relations (id oid primary key, name text, kind "char", version text, refill text);
+    for item in ${RELATIONS} loop
+      execute ${VERSION} into current;
+      copy := null;
+      if item.kind = 'r' and current not like '0 %' then
+        copy := format('${COPY}.%I', concat(item.id, '_', item.relname));
+        select string_agg(name, ', '), string_agg(concat(name, case when atttypid >= 16384 then '::text' end), ', '),
+            string_agg(concat(name, case when atttypid >= 16384 then '::' || format_type(atttypid, atttypmod) end), ', ')
+          into names, saved, typed
+          from pg_attribute, quote_ident(attname) as name
+          where attrelid = item.id and attnum > 0 and not attisdropped and attgenerated = '';
+        execute format('create table %s as select %s from only %s', copy, saved, item.name);
+      end if;
+      insert into ${COPY}.relations values (item.id, item.name, item.kind, current,
+        format('insert into %s %s overriding system value select %s from ', item.name, '(' || names || ')', typed) || copy);
+    end loop;
+    create table ${COPY}.catalog as select '' as version;
+    for copy in select oid::regclass from pg_class where relnamespace = '${COPY}'::regnamespace and relkind = 'r' loop
+      execute format('create trigger protect before delete or truncate on %s execute function ${COPY}.protect()', copy);
+    end loop;
+    update ${COPY}.catalog set version = ${CATALOG_VERSION};`)
+} end;`
+
+/** Restores every table, to show that this is possible before anything has changed. The caller rolls it back. */
+export const REHEARSE = `declare is_rehearsal bool := true; begin ${SETTINGS} ${RESTORE_ROWS} end;`
+
+/** Puts the copy back. */
+export const RESTORE = restore(false)
+
+/** Puts the copy back and drops it, if there is one. */
+export const FINISH = `
+  if to_regnamespace('${COPY}') is not null then ${restore(true)} drop schema ${COPY} cascade; end if;`
+
+/**
+ * Precedes {@link FINISH} for the copy of an earlier program. Somebody may have worked with the database since, so
+ * this keeps the rows that will be replaced, and refuses if the schema has changed.
+ */
+export const keepReplaced = (schema: string): string => `
+  declare item record; current text;
+  begin ${SETTINGS} ${
+  withFullNames(`
+    for item in ${NEW_OBJECTS} order by length(identity) loop
+      raise 'the % % has been created since', item.type, item.identity;
+    end loop;
+    for item in select * from ${COPY}.relations where kind = 'r' and to_regclass(name) is not null loop
+      execute ${VERSION} into current;
+      continue when current = item.version or current like '0 %';
+      create schema if not exists ${schema};
+      execute format('create table ${schema}.%I as table only %s', item.name, item.name);
+    end loop;`)
+} end;`

@@ -1,0 +1,239 @@
+/**
+ * `world.server(url, { reset: true })` on PostgreSQL.
+ *
+ * @module
+ */
+import { Client } from "pg"
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
+import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { postgresServer } from "../servers/postgres.ts"
+import type { Server } from "../servers/server.ts"
+import { dumpOf, LIMITS } from "./database.ts"
+import { searchInProgram } from "./searching-program.ts"
+
+const SCHEMA = `
+  create type mood as enum ('calm', 'keen');
+  create table users (id int generated always as identity primary key, name text unique, boss int references users,
+    loud text generated always as (upper(name)) stored, mood mood, moods mood[], gone int, favourite int);
+  alter table users drop column gone;
+  create schema "Shop";
+  create table "Shop"."Orders" (id serial primary key, buyer int not null references users on delete cascade, doc json,
+    price float8, at timestamptz default now());
+  alter table users add foreign key (favourite) references "Shop"."Orders" deferrable initially deferred;
+  create table events (day int primary key, buyer int references users) partition by range (day);
+  create table early partition of events for values from (0) to (10);
+  create table late partition of events default;
+  create table notes (day int references events);
+  create table parent (n int);
+  create table child () inherits (parent);
+  create table audit (what text);
+  create function log() returns trigger language plpgsql as $$ begin insert into audit values (tg_op); return null; end $$;
+  create trigger log after insert or delete on users for each row execute function log();
+  create trigger log after insert on events for each row execute function log();
+  create trigger log after truncate on notes execute function log();
+  alter table notes enable always trigger log;
+  create rule log as on insert to parent do also insert into audit values ('rule');
+  insert into users (name, boss, mood, moods) values ('ann', 2, 'calm', '{keen}'), ('bob', 1, null, null);
+  insert into "Shop"."Orders" (buyer, doc, price) values (1, '{ "b":1,  "a":2 }', 0.1::float8 + 0.2), (2, 'null', 'nan');
+  update users set favourite = id;
+  insert into events values (1, 1), (11, 2);
+  insert into notes values (1);
+  insert into parent values (1);
+  insert into child values (2);
+  create sequence unused;
+  create materialized view total as select count(*) from users;
+  create table wallet (balance int);
+  insert into wallet values (100)`
+
+const CHANGES = `
+  insert into users (name) values ('cy'); update users set mood = 'keen'; delete from notes; update events set day = day + 20;
+  insert into "Shop"."Orders" (buyer) values (3); delete from only parent; select nextval('unused');
+  refresh materialized view total`
+
+let server: Server
+let databases = 0
+
+beforeAll(async () => {
+  server = await postgresServer()
+  await run(urlOf("postgres", "postgres"), "create role owner login; create role guest login")
+})
+afterAll(() => server[Symbol.asyncDispose]())
+
+const urlOf = (user: string, database: string): string => `postgres://${user}@127.0.0.1:${server.port}/${database}`
+
+const run = async (url: string, text: string): Promise<Array<any>> => {
+  const client = new Client(url)
+  await client.connect()
+  return [await client.query(text).finally(() => client.end())].flat().at(-1)!.rows
+}
+
+const newDatabase = async (user = "owner", schema = SCHEMA): Promise<string> => {
+  await run(urlOf("postgres", "postgres"), `create database d${++databases} owner ${user}`)
+  await run(urlOf(user, `d${databases}`), schema)
+  return urlOf(user, `d${databases}`)
+}
+
+/** Two processes race, so that there are several executions. The first also runs `text`. */
+const changing = (url: string, text: string, setup?: () => Promise<unknown>): Scenario => async (world) => {
+  world.server(url, { reset: true })
+  await setup?.()
+  world.process("a", () => run(url, text))
+  world.process("b", () => run(url, "select 1"))
+}
+
+const withdrawals = (url: string, lock: string): Scenario => (world) => {
+  world.server(url, { reset: true })
+  for (const name of ["a", "b"]) {
+    world.process(name, async () => {
+      const client = new Client(url)
+      await client.connect()
+      await client.query("begin")
+      const { rows } = await client.query(`select balance from wallet ${lock}`)
+      await client.query("update wallet set balance = $1", [rows[0].balance - 10])
+      await client.query("commit")
+    })
+  }
+  return async () => (await run(url, "table wallet"))[0].balance === 80
+}
+
+const OPTIONS = { ...LIMITS, isolated: true }
+
+describe.each(["owner", "postgres"])("as the role %s", (user) => {
+  it("starts every execution with the same rows and sequences, and leaves them", async () => {
+    const url = await newDatabase(user)
+    const [before, seen] = [await dumpOf(url), new Set<string>()]
+    const state = `select (select json_agg(users) from users) as users, (select json_agg(audit) from audit) as audit,
+      (select json_agg(events) from events) as events, (table total), nextval('unused')`
+    const result = await simulate(
+      changing(url, CHANGES, async () => seen.add(JSON.stringify(await run(url, state)))),
+      OPTIONS,
+    )
+    expect(result.verdict).toBe("holds")
+    expect(result.executions).toBeGreaterThan(1)
+    expect(seen.size).toBe(1)
+    expect(await dumpOf(url)).toBe(before)
+    await run(url, CHANGES)
+    expect(await dumpOf(url)).not.toBe(before)
+  })
+
+  it("drops what an application installs when it starts", async () => {
+    const url = await newDatabase(user)
+    const before = await dumpOf(url)
+    const install = `create schema queue; create type queue.state as enum ('new');
+      create table queue.jobs (id serial primary key, state queue.state, buyer int references users, next int);
+      create table queue.runs (id int primary key references queue.jobs) partition by hash (id);
+      create table queue.run0 partition of queue.runs for values with (modulus 1, remainder 0);
+      alter table queue.jobs add foreign key (next) references queue.runs;
+      create view jobs as table queue.jobs; create function one() returns int return 1; create index names on users (name);
+      create trigger again after update on wallet execute function log(); insert into queue.jobs (buyer) values (1);
+      alter table wallet add column if not exists note text; update wallet set note = 'new'`
+    expect((await simulate(changing(url, "table jobs", () => run(url, install)), OPTIONS)).verdict).toBe("holds")
+    expect(await dumpOf(url)).toBe(before)
+  })
+})
+
+it("finds a race, replays it, and passes its fix", async () => {
+  const url = await newDatabase()
+  const { replay, verdict } = await simulate(withdrawals(url, ""), OPTIONS)
+  expect(verdict).toBe("violated")
+  expect((await simulate(withdrawals(url, ""), { ...OPTIONS, replay: replay! })).replay).toBe(replay)
+  expect((await simulate(withdrawals(url, "for update"), OPTIONS)).verdict).toBe("holds")
+  expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
+})
+
+it("lets concurrent simulations take turns", async () => {
+  const url = await newDatabase()
+  const results = await Promise.all([1, 2, 3].map(() => simulate(withdrawals(url, "for update"), OPTIONS)))
+  expect(results.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
+  expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
+})
+
+it("restores a table that the setup creates again, and the data after a setup that throws", async () => {
+  const url = await newDatabase(
+    "owner",
+    "create table texts (id serial primary key, t text); insert into texts values (1)",
+  )
+  const before = await dumpOf(url)
+  const recreate = () => run(url, "drop table texts; create table texts (id serial primary key, t text)")
+  expect((await simulate(changing(url, "insert into texts default values", recreate), OPTIONS)).verdict).toBe("holds")
+  await expect(simulate(changing(url, "", () => recreate().then(() => Promise.reject(new Error("oops")))), OPTIONS))
+    .rejects.toThrow("oops")
+  expect(await dumpOf(url)).toBe(before)
+})
+
+it("protects its copy from a setup that empties every schema", async () => {
+  const url = await newDatabase()
+  const before = await dumpOf(url)
+  const emptyAll = `do $$ begin execute (select 'truncate ' || string_agg(format('%I.%I', schemaname, tablename), ',')
+    from pg_tables where tableowner = current_user); end $$`
+  await expect(simulate(changing(url, "", () => run(url, emptyAll)), OPTIONS)).rejects.toThrow(
+    "leave that schema alone",
+  )
+  expect(await dumpOf(url)).toBe(before)
+})
+
+it.each([
+  ["a role that owns nothing", "guest", "grant all on wallet to guest", /permission denied .* Put the owner/],
+  [
+    "rows that could not be inserted again",
+    "owner",
+    "alter table wallet add check (balance < 0) not valid",
+    /violates check constraint/,
+  ],
+  [
+    "a policy that hides rows",
+    "owner",
+    "alter table wallet enable row level security, force row level security",
+    /row-level security/,
+  ],
+])("rejects %s before anything has changed", async (_, user, change, error) => {
+  const url = await newDatabase()
+  await run(url, change)
+  const all = url.replace("owner", "postgres")
+  const before = await dumpOf(all)
+  await expect(simulate(changing(url.replace("owner", user), "delete from wallet"), OPTIONS)).rejects.toThrow(error)
+  expect(await dumpOf(all)).toBe(before)
+})
+
+it("keeps the copy, and drops nothing, if the scenario has renamed a table", async () => {
+  const url = await newDatabase()
+  const before = await dumpOf(url)
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  const scenario = changing(url, "delete from wallet; alter table wallet rename to purse")
+  await expect(simulate(scenario, OPTIONS)).rejects.toThrow(
+    /is gone.* original rows are in the schema touchstone_reset/,
+  )
+  expect(warn).toHaveBeenCalledOnce()
+  await expect(simulate(scenario, OPTIONS)).rejects.toThrow("the table public.purse has been created since")
+  await run(url, "alter table purse rename to wallet")
+  await simulate(changing(url, "select 1"), OPTIONS)
+  expect(await dumpOf(url)).toBe(before)
+})
+
+describe("after its program is killed", () => {
+  it("is restored by the server", async () => {
+    const url = await newDatabase()
+    const before = await dumpOf(url)
+    await using program = await searchInProgram(url, { reset: true }, CHANGES)
+    expect(await run(url, "select from users")).toHaveLength(3)
+    await program.kill()
+    await expect.poll(() => dumpOf(url), { timeout: 100_000 }).toBe(before)
+  })
+
+  it("is restored by the next simulation if the server could not, which keeps the rows written since", async () => {
+    const url = await newDatabase()
+    const before = await dumpOf(url)
+    await using program = await searchInProgram(url, { reset: true }, CHANGES)
+    await run(url, "select pg_terminate_backend(pid, 60000) from pg_stat_activity where query ~ '^\\s*do .guardian'")
+    await program.kill()
+    await run(url, "insert into wallet values (7)")
+    const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
+    onTestFinished(() => warn.mockRestore())
+    expect((await simulate(withdrawals(url, "for update"), OPTIONS)).verdict).toBe("holds")
+    const [schema] = /touchstone_replaced_\d+/.exec(String(warn.mock.calls[0][0]))!
+    expect(await run(url, `table ${schema}."public.wallet"`)).toEqual([{ balance: 100 }, { balance: 7 }])
+    await run(url, `drop schema ${schema} cascade`)
+    expect(await dumpOf(url)).toBe(before)
+  })
+})
