@@ -39,7 +39,7 @@ const textOf = ({ action, actor, event }: Taken): string => {
     return `FAULT ${actor.name} stays ${event.kind === "resume" ? "paused" : "down"}`
   }
   if (action !== "run") return `FAULT ${action === "drop" ? "never sent" : action}: ${event.describe()}`
-  if (event.fate === undefined) return event.describe()
+  if (event.fate === undefined || event.describe() === "") return event.describe()
   // The fault is the partition, which has a line of its own.
   return `${event.fate === "partitioned" ? "" : "FAULT "}${event.fate}: ${event.describe()}`
 }
