@@ -42,6 +42,7 @@ export class ClientFailed extends Data.TaggedError("ClientFailed")<{
 
 /** A running client. */
 export interface ClientProcess {
+  readonly index: number
   readonly pid: number
   /** Completes when the client has loaded. */
   readonly ready: Effect.Effect<void, ClientRefused | ClientFailed>
@@ -123,6 +124,7 @@ export const startClient = Effect.fnUntraced(function*(
     if (child.connected) child.send(message, () => {})
   }
   return {
+    index: client,
     pid: child.pid as number,
     ready: Effect.timeoutOrElse(Deferred.await(ready), {
       duration: LOAD_TIMEOUT,

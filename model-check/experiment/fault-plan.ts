@@ -5,6 +5,7 @@
  */
 import { invalid, oneOf, withKnownKeys } from "../../src/model/validation/definition.ts"
 import { draw } from "../engine/walk/random.ts"
+import { clusterOf } from "./cluster.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import type { Server } from "./server.ts"
 
@@ -84,6 +85,13 @@ const validate = (fault: InjectedFault, { clients, servers, tags, turns }: Fault
     if (time !== undefined && !(time > 0 && Number.isFinite(time))) {
       reject(`${time} is not a positive number of milliseconds`)
     }
+  }
+  const isNode = clusterOf(fault.server) !== undefined
+  if (fault._tag === "Isolate" && !isNode) {
+    reject("it needs a node of startCluster, such as `await cluster.leader()`; to cut clients off a server, use silent")
+  }
+  if (isNode && fault.restart !== undefined) {
+    reject("a cluster restarts its own node after `milliseconds`; omit restart")
   }
   if (needsProxy(fault) && !servers.some((server) => server === fault.server)) {
     reject(`${fault.server?.name} is not one of the \`servers\` of this experiment; add it there`)

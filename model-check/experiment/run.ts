@@ -4,11 +4,16 @@
  * @module
  */
 import { writeFileSync } from "node:fs"
+import type { Annotation } from "../oracle/histories/annotation.ts"
 import type { JudgedObject } from "../oracle/histories/consistency.ts"
 import { type HistoryEvent, operationsOf, type RecordedOperation } from "../oracle/histories/recorded-operation.ts"
+import type { ClusterWarning } from "./cluster-network.ts"
+import type { ClusterObservations } from "./experiment-clusters.ts"
+import type { FaultInjection } from "./fault-injection.ts"
 import type { PlannedFault } from "./fault-plan.ts"
 import { faultText } from "./fault.ts"
 import { exact } from "./history-file.ts"
+import { saveLogs } from "./node-logs.ts"
 
 /**
  * The history and statistics of an experiment. Check it with `expect(run).toBeLinearizable()`.
@@ -29,10 +34,22 @@ export interface Run<Operation = unknown, Result = unknown> {
    * never did.
    */
   readonly faults: ReadonlyArray<number | undefined>
-  /** The faults that never happened, and why. If there are any, asserting that the run is consistent fails. */
+  /**
+   * The faults that never happened or may have had no effect, and why. If there are any, asserting that the run is
+   * consistent fails.
+   */
   readonly missed: ReadonlyArray<string>
   /** The reasons for failed operations, most frequent first. */
   readonly failures: ReadonlyArray<string>
+  /** The faults and the changes of leader, on the clock of the `operations`. A failed assertion shows them. */
+  readonly annotations: ReadonlyArray<Annotation>
+  /** The warnings about a cluster, such as traffic that bypasses its proxies. */
+  readonly warnings: ReadonlyArray<ClusterWarning>
+  /**
+   * With a cluster: writes the output of its nodes into a new temporary folder, and returns the path. A failed
+   * assertion calls it.
+   */
+  readonly saveLogs?: () => string
   /** Writes the history to a file, for `touchstone judge`. */
   readonly save: (path: string) => void
 }
@@ -51,14 +68,14 @@ const reasonOf = ({ client, due, fault }: PlannedFault, done: ReadonlySet<unknow
 /**
  * @param recorded - the events, with the machine's times.
  * @param unanswered - the number of operations that timed out.
- * @param happened - the start time of each fault, by index.
  */
 export const runOf = <Operation, Result>(
   object: JudgedObject<Operation, Result>,
   recorded: ReadonlyArray<HistoryEvent<any, any>>,
   unanswered: number,
   plan: ReadonlyArray<PlannedFault>,
-  happened: ReadonlyMap<number, number>,
+  { annotations, happened }: FaultInjection,
+  clusters: ClusterObservations,
 ): Run<Operation, Result> => {
   const start = recorded[0]?.milliseconds ?? 0
   const events = recorded.map(({ milliseconds = start, ...event }) => ({
@@ -90,7 +107,14 @@ export const runOf = <Operation, Result>(
       const at = happened.get(number)
       return at === undefined ? undefined : rounded(Math.max(0, at - start))
     }),
-    missed: plan.filter((_, number) => !happened.has(number)).map((fault) => reasonOf(fault, done)),
+    missed: [
+      ...plan.filter((_, number) => !happened.has(number)).map((fault) => reasonOf(fault, done)),
+      ...clusters.missed,
+    ],
+    annotations: [...annotations, ...clusters.annotations].toSorted((one, other) => one.at - other.at)
+      .map(({ at, text }) => ({ at: rounded(Math.max(0, at - start)), text })),
+    warnings: clusters.warnings,
+    ...Object.keys(clusters.logs).length > 0 && { saveLogs: () => saveLogs(clusters.logs) },
     failures: [...reasons].toSorted(([, one], [, other]) => other.length - one.length).map(([reason]) => reason),
     save: (path) => writeFileSync(path, events.map((event) => `${JSON.stringify(event, exact)}\n`).join("")),
   }

@@ -59,6 +59,7 @@ export { type HistoryFormat, HistoryReader, type ReadingOptions } from "./format
 export type { JepsenSettings } from "./formats/jepsen.ts"
 export { historyLineJsonSchema } from "./formats/json-lines.ts"
 export { UnreadableHistory } from "./formats/unreadable-history.ts"
+export type { Annotation } from "./histories/annotation.ts"
 export { assertConsistent, type AssertionOptions, NotConsistent, type RecordedHistory } from "./histories/assertion.ts"
 export type { Consistency, JudgedObject } from "./histories/consistency.ts"
 export type { Evidence } from "./histories/evidence.ts"

@@ -7,13 +7,7 @@
 import { Effect } from "effect"
 import { expect } from "vitest"
 import { type AnyModel, isModel } from "../../src/model/model.ts"
-import {
-  type AssertionOptions,
-  judgeEvidence,
-  messageOf,
-  type RecordedHistory,
-  recordedIn,
-} from "../oracle/histories/assertion.ts"
+import { type AssertionOptions, judgeEvidence, messageOf, type RecordedHistory } from "../oracle/histories/assertion.ts"
 import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
 import type { Proof, ProveOptions } from "../proof/index.ts"
@@ -161,7 +155,7 @@ const judged = (received: unknown, given?: JudgedObject | AssertionOptions, more
     throw new TypeError("no specification to check the history against; pass one, such as mutex()")
   }
   const verdict = judgeEvidence(object, history, options)
-  return { pass: verdict.verdict === "consistent", message: () => messageOf(recordedIn(history), verdict) }
+  return { pass: verdict.verdict === "consistent", message: () => messageOf(history, verdict) }
 }
 
 expect.extend({

@@ -8,6 +8,7 @@ import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { warn } from "../../../src/model/validation/warning.ts"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
+import { type Annotation, chronology } from "./annotation.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
 import { explain } from "./explanation.ts"
@@ -29,6 +30,12 @@ export type RecordedHistory<Operation = unknown, Result = unknown> =
     readonly missed?: ReadonlyArray<string>
     /** The reasons for failed operations, most frequent first. */
     readonly failures?: ReadonlyArray<string>
+    /** Faults and other events, which a failed assertion shows in one timeline with the conflicting operations. */
+    readonly annotations?: ReadonlyArray<Annotation>
+    /** Reasons to trust a consistent history less. An assertion that passes prints them. */
+    readonly warnings?: ReadonlyArray<{ readonly message: string }>
+    /** Keeps the logs of the system after a violation, and returns their path. */
+    readonly saveLogs?: () => string
   }
 
 /**
@@ -42,7 +49,7 @@ export interface AssertionOptions extends JudgeOptions {
 }
 
 /** The operations of a history. */
-export const recordedIn = <Operation, Result>(history: RecordedHistory<Operation, Result>) =>
+const recordedIn = <Operation, Result>(history: RecordedHistory<Operation, Result>) =>
   "operations" in history ? history.operations : history
 
 /**
@@ -58,7 +65,7 @@ export const judgeEvidence = <Operation, Result>(
 ): HistoryVerdict<Operation, Result> => {
   validateFlags({ allowEmpty }, ["allowEmpty"], "warn")
   const operations = recordedIn(history)
-  const { failures: [failure] = [], missed = [] } = "operations" in history ? history : {}
+  const { failures: [failure] = [], missed = [], warnings = [] } = "operations" in history ? history : {}
   const verdict = judge(object, operations, options)
   const isMisrecorded = verdict.verdict === "inconsistent" && verdict.slip !== undefined
   if (verdict.verdict === "unknown" || isMisrecorded) {
@@ -80,19 +87,27 @@ export const judgeEvidence = <Operation, Result>(
   }
   // A test that passes prints no explanation.
   if (verdict.verdict === "consistent" && verdict.uncopied !== undefined) warn(uncopiedCaveat(verdict.uncopied))
+  if (verdict.verdict === "consistent") { for (const { message } of warnings) warn(message) }
   return verdict
 }
 
-/** The message for a test: the explanation and, for an inconsistent history, the path of its diagram. */
+/**
+ * The message for a test: the explanation and, for an inconsistent history, its timeline and the paths of its diagram
+ * and logs.
+ */
 export const messageOf = <Operation, Result>(
-  operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
+  history: RecordedHistory<Operation, Result>,
   verdict: HistoryVerdict<Operation, Result>,
+  explanation = explain(verdict),
 ): string => {
-  const explanation = explain(verdict)
   if (verdict.verdict !== "inconsistent") return explanation
+  const { annotations = [], saveLogs } = "operations" in history ? history : {}
+  const text = annotations.length === 0 ? explanation : [explanation, ...chronology(verdict, annotations)].join("\n")
+  const page = () => timeLinePage("A history", recordedIn(history), verdict, text)
   return [
-    explanation,
-    ...writeFailurePage("history", explanation, () => timeLinePage("A history", operations, verdict)),
+    text,
+    ...writeFailurePage("history", text, page),
+    ...saveLogs === undefined ? [] : [`  logs: ${saveLogs()}`],
   ].join("\n")
 }
 
@@ -137,5 +152,5 @@ export const assertConsistent = <Operation, Result>(
 ): ConsistentHistory<Operation, Result> => {
   const verdict = judgeEvidence(object, history, options)
   if (verdict.verdict === "consistent") return verdict
-  throw new NotConsistent({ verdict: verdict.verdict, message: messageOf(recordedIn(history), verdict) })
+  throw new NotConsistent({ verdict: verdict.verdict, message: messageOf(history, verdict) })
 }

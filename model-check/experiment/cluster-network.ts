@@ -1,0 +1,175 @@
+/**
+ * The network of a cluster: a proxy in front of each port of each node.
+ *
+ * All peers know a node by one address, since most systems replicate or gossip their addresses. So during a partition,
+ * the proxy asks the operating system which node has opened a connection. The same query shows the traffic that
+ * bypasses the proxies.
+ *
+ * @module
+ */
+import type { Server as Listener, Socket } from "node:net"
+import type { ClusterNode } from "./cluster-options.ts"
+import { type ProxiedPort, proxiedPort } from "./cluster-ports.ts"
+import { Link, type LinkFault } from "./link.ts"
+import { parents, treeOf } from "./process-tree.ts"
+import { type OpenSocket, socketsOf } from "./sockets.ts"
+
+/**
+ * A reason to trust a result less.
+ *
+ * @category Clusters
+ */
+export interface ClusterWarning {
+  /**
+   * - `bypass`: nodes communicate past the proxies, so a partition may be partial;
+   * - `udp`: a node has a UDP socket, whose traffic no partition affects;
+   * - `exposed`: a node listens on another interface than loopback;
+   * - `exit`: a node exited without a fault.
+   */
+  readonly kind: "bypass" | "udp" | "exposed" | "exit"
+  readonly node: string
+  readonly message: string
+}
+
+/** Whether a warning means that a partition may not have separated the nodes. */
+export const isLeak = ({ kind }: ClusterWarning): boolean => kind === "bypass" || kind === "udp"
+
+interface Connection {
+  readonly socket: Socket
+  readonly link: Link
+  readonly to: ClusterNode
+  /** Who opened it, once that is known. A client may have learned the address of a proxy from a node. */
+  from?: ClusterNode | "client" | undefined
+}
+
+interface Partition {
+  readonly side: ReadonlyArray<ClusterNode>
+  readonly fault: LinkFault
+  /** Ends the fault on each connection that it has affected. */
+  readonly ends: Array<() => void>
+}
+
+/** A socket of this process or of a descendant, with its node if it belongs to one. */
+type OwnedSocket = OpenSocket & { readonly node: ClusterNode | undefined }
+
+/** A sender that closed its socket before we could identify it may be on either side. */
+const crosses = ({ from, to }: Connection, { side }: Partition): boolean =>
+  from !== "client" && (from === undefined || side.includes(from) !== side.includes(to))
+
+const portName = ({ listen }: ClusterNode, port: number): string | undefined =>
+  Object.keys(listen).find((name) => listen[name] === port)
+
+/** The proxies of a cluster. */
+export class ClusterNetwork {
+  readonly #nodes: ReadonlyArray<ClusterNode>
+  readonly #warn: (warning: ClusterWarning) => void
+  readonly #proxies: Array<Listener> = []
+  readonly #connections = new Set<Connection>()
+  readonly #partitions = new Set<Partition>()
+  /** The connections that have arrived during a partition, and are not yet forwarded. */
+  readonly #arrived: Array<Connection> = []
+  /** Whether a partition has ever found a connection between two nodes. */
+  #carriesPeers = false
+
+  /** @param nodes - filled in by the caller, before any of them starts. */
+  constructor(nodes: ReadonlyArray<ClusterNode>, warn: (warning: ClusterWarning) => void) {
+    this.#nodes = nodes
+    this.#warn = warn
+  }
+
+  /** Allocates a port for a node, with a proxy. */
+  async addPort(id: number): Promise<ProxiedPort> {
+    const port = await proxiedPort((socket, listen) =>
+      this.#accept({ socket, link: new Link(listen), to: this.#nodes[id] })
+    )
+    this.#proxies.push(port.proxy)
+    return port
+  }
+
+  /** Applies a fault to the links between some nodes and all others. Returns the function that ends it. */
+  partition(side: ReadonlyArray<ClusterNode>, fault: LinkFault): () => void {
+    const partition: Partition = { side, fault, ends: [] }
+    this.#partitions.add(partition)
+    this.#apply([partition], [...this.#connections])
+    return () => {
+      this.#partitions.delete(partition)
+      for (const end of partition.ends) end()
+      // Unix sockets, shared files and short connections escape `inspect`.
+      const node = side[0].name
+      const message = `${node} has no connection to a peer through the proxies; peers should use the advertise ports`
+      if (!this.#carriesPeers) this.#warn({ kind: "bypass", node, message })
+    }
+  }
+
+  /** Lists the sockets of the nodes and the clients, and warns about those that the proxies do not control. */
+  inspect(): ReadonlyArray<OwnedSocket> {
+    const all = parents()
+    const owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
+    const sockets = socketsOf(treeOf(process.pid, all)).map((socket) => ({ ...socket, node: owners.get(socket.pid) }))
+    const listeners = sockets.filter(({ isTcp, remotePort }) => isTcp && remotePort === 0)
+    for (const { isLoopback, isTcp, node, port, remotePort } of sockets) {
+      if (node === undefined) continue
+      const warn = (kind: ClusterWarning["kind"], text: string) =>
+        this.#warn({ kind, node: node.name, message: `${node.name} ${text}` })
+      const peer = listeners.find((listener) => listener.port === remotePort)?.node
+      if (!isTcp) warn("udp", "has a UDP socket, and partitions affect only TCP")
+      if (remotePort === 0 && !isLoopback) {
+        warn("exposed", `listens on ${isTcp ? `port ${port}` : "UDP"} beyond loopback; bind it to 127.0.0.1`)
+      }
+      if (isTcp && peer !== undefined && peer !== node) {
+        const name = portName(peer, remotePort)
+        warn(
+          "bypass",
+          name === undefined
+            ? `connects to port ${remotePort} of ${peer.name}, which has no proxy; add a name for it to \`ports\``
+            : `connects to listen.${name} of ${peer.name}, past the proxy; it should use advertise.${name}`,
+        )
+      }
+    }
+    return sockets
+  }
+
+  /** Stops the proxies, and resets their connections. */
+  close(): void {
+    for (const proxy of this.#proxies) proxy.close()
+    for (const { socket } of this.#arrived.splice(0)) socket.destroy()
+    for (const { link } of this.#connections) link.close()
+  }
+
+  #accept(connection: Connection): void {
+    const forward = (one: Connection) => {
+      this.#connections.add(one)
+      one.link.accept(one.socket.on("close", () => this.#connections.delete(one)))
+      one.socket.resume()
+    }
+    if (this.#partitions.size === 0) return forward(connection)
+    // A query is costly, and peers may reconnect in a tight loop, so one query serves a batch of connections.
+    if (this.#arrived.push(connection) > 1) return
+    setTimeout(() => {
+      const arrived = this.#arrived.splice(0)
+      this.#apply([...this.#partitions], arrived)
+      arrived.forEach(forward)
+    }, 20)
+  }
+
+  /** Applies each partition to the connections that cross it. */
+  #apply(partitions: ReadonlyArray<Partition>, connections: ReadonlyArray<Connection>): void {
+    const identify = () => {
+      const sockets = this.inspect()
+      for (const connection of connections) {
+        const { localPort, remotePort } = connection.socket
+        const end = sockets.find((one) => one.isTcp && one.port === remotePort && one.remotePort === localPort)
+        connection.from ??= end && (end.node ?? "client")
+      }
+    }
+    identify()
+    // The kernel's table is not read atomically, so it may omit a socket while others open and close.
+    if (connections.some(({ from }) => from === undefined)) identify()
+    this.#carriesPeers ||= connections.some(({ from, to }) => from !== "client" && from !== to)
+    for (const partition of partitions) {
+      for (const connection of connections) {
+        if (crosses(connection, partition)) partition.ends.push(connection.link.begin(partition.fault))
+      }
+    }
+  }
+}

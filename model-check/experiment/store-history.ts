@@ -1,0 +1,111 @@
+/**
+ * Calls a real store, and records the history. Each write has a value of its own, so each read identifies its write.
+ *
+ * @module
+ */
+import type { KeyValueOperation, KeyValueResult } from "../../src/history/objects/key-value-store.ts"
+import { completedAt, type RecordedOperation } from "../oracle/histories/recorded-operation.ts"
+import type { ClusterNode } from "./cluster-options.ts"
+import { now } from "./history-file.ts"
+
+/**
+ * How a client calls a store. A node may reject a call, for example because it is no leader, and then the function must
+ * throw. A call may also hang.
+ *
+ * @category Clusters
+ */
+export interface StoreClient<Port extends string = string> {
+  /** Reads a key at this node. Returns `null` or `undefined` for a key that was never written. */
+  readonly read: (node: ClusterNode<Port>, key: string) => Promise<string | null | undefined>
+  /**
+   * Writes a key at this node, and resolves only if the store has acknowledged that. It must not retry, since a write
+   * that timed out may still take effect. Keys and values consist of ASCII letters and digits.
+   */
+  readonly write: (node: ClusterNode<Port>, key: string, value: string) => Promise<unknown>
+}
+
+/** An operation of a store's history. */
+export type StoreOperation = RecordedOperation<KeyValueOperation, KeyValueResult>
+
+type Call = Omit<StoreOperation, "process" | "outcome"> & {
+  readonly node: ClusterNode
+  outcome: StoreOperation["outcome"]
+}
+
+/** The calls to a store. One that has failed or is pending has an unknown outcome. */
+export class StoreHistory {
+  /** The first result of `read` that no client wrote. It is more likely an error response than corrupted data. */
+  alienRead: { readonly node: ClusterNode; readonly key: string; readonly value: unknown } | undefined
+  readonly #client: StoreClient
+  readonly #calls: Array<Call> = []
+  readonly #written = new Set<unknown>()
+  readonly #read = new Set<unknown>()
+  /** The time 0 of the history, from {@link now}. */
+  readonly start = now()
+
+  constructor(client: StoreClient) {
+    this.#client = client
+  }
+
+  /** The number of calls, and of those that have completed. */
+  get counts(): { readonly invoked: number; readonly completed: number } {
+    const completed = this.#calls.filter(({ outcome }) => outcome._tag === "Ok")
+    return { invoked: this.#calls.length, completed: completed.length }
+  }
+
+  /** The keys that were ever written. */
+  get keys(): ReadonlySet<string> {
+    return new Set(this.#calls.flatMap(({ operation }) => operation._tag === "Put" ? operation.key : []))
+  }
+
+  /**
+   * The operations that matter to linearizability. Each is assigned to the first process at its node that is idle.
+   *
+   * A call with an unknown outcome matters only if it is a write whose value was read. The others may never have taken
+   * effect, and each would double the search.
+   */
+  get operations(): ReadonlyArray<StoreOperation> {
+    const matters = ({ operation, outcome }: Call) =>
+      outcome._tag === "Ok" || (operation._tag === "Put" && this.#read.has(operation.value))
+    const busyUntil = new Map<string, number>()
+    return this.#calls.filter(matters).map(({ node, ...call }) => {
+      let process = `via ${node.name}`
+      for (let count = 2; (busyUntil.get(process) ?? -1) >= call.invoked; count++) {
+        process = `via ${node.name} #${count}`
+      }
+      const recorded = { ...call, process }
+      busyUntil.set(process, completedAt(recorded))
+      return recorded
+    })
+  }
+
+  /** Writes a new value. */
+  write(node: ClusterNode, key: string): Promise<void> {
+    const value = `v${this.#written.size + 1}`
+    this.#written.add(value)
+    return this.#record(node, { _tag: "Put", key, value }, async () => {
+      await this.#client.write(node, key, value)
+      return { _tag: "PutOk" }
+    })
+  }
+
+  /** Reads a key. */
+  read(node: ClusterNode, key: string): Promise<void> {
+    return this.#record(node, { _tag: "Get", key }, async () => {
+      const value = await this.#client.read(node, key) ?? null
+      if (value !== null && !this.#written.has(value)) {
+        this.alienRead ??= { node, key, value }
+        throw new Error("`read` returned a value that no client wrote")
+      }
+      this.#read.add(value)
+      return { _tag: "GetOk", value }
+    })
+  }
+
+  async #record(node: ClusterNode, operation: KeyValueOperation, work: () => Promise<KeyValueResult>): Promise<void> {
+    const call: Call = { node, operation, invoked: now() - this.start, outcome: { _tag: "Unknown" } }
+    this.#calls.push(call)
+    const result = await work()
+    call.outcome = { _tag: "Ok", result, at: now() - this.start }
+  }
+}
