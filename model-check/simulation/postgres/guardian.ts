@@ -51,14 +51,12 @@ export const guard = async (
   const pidOf = async (client: PoolClient): Promise<number> =>
     Number((await rowsOf<{ pid: string }>(client, "select pg_backend_pid() as pid"))[0].pid)
   const [watchedPid, guardianPid] = [await pidOf(watched), await pidOf(guardian)]
-  let isWatching = true
-  const watching = guardian.query(watch(watchedPid, undo)).catch(ignore).then(() => isWatching = false)
+  void guardian.query(watch(watchedPid, undo)).catch(ignore)
   return async () => {
-    // A cancellation has no effect before the block has started.
-    const cancel = `select pg_cancel_backend(${guardianPid}), pg_sleep(0.002)`
-    while (isWatching) await pool.query({ text: cancel }).catch(() => isWatching = false)
-    // A late cancellation must not hit the next user of the connection.
+    // A cancellation would have no effect before the block has started.
+    const terminate = `select pg_terminate_backend(pid), pg_sleep(0.002) from pg_stat_get_activity(${guardianPid})`
+    while ((await rowsOf(pool, terminate).catch(() => [])).length > 0);
     guardian.release(true)
-    await Promise.all([watching, discard(watched)])
+    await discard(watched)
   }
 }

@@ -71,8 +71,8 @@ export class Presence {
   }
 
   async #rivals(): Promise<ReadonlyArray<string>> {
-    const own = [sessionName(this.#timeline, "runs"), sessionName(this.#timeline, "resets")]
+    const own = new Set([sessionName(this.#timeline, "runs"), sessionName(this.#timeline, "resets")])
     const others = await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)
-    return others.map(({ name }) => name).filter((name) => !own.includes(name))
+    return others.map(({ name }) => name).filter((name) => !own.has(name))
   }
 }

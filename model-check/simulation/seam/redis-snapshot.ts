@@ -113,8 +113,7 @@ export const snapshotOfRedis = async (url: URL, database: string): Promise<Snaps
     }
     const entries = await entriesOf(send)
     // The server checks the permission for a command when it queues it.
-    await send([["MULTI"]])
-    await send([["FLUSHDB"], ["RESTORE", name, "0", ""], ["DISCARD"]])
+    await send([["MULTI"], ["FLUSHDB"], ["RESTORE", name, "0", ""], ["DISCARD"]])
     await send([["FUNCTION", "LOAD", "REPLACE", library(entries)]])
     const commands = entries.map(withRemainingTime)
     return {
