@@ -52,7 +52,10 @@ export interface SimulationOptions {
   readonly maxTotalSteps?: number
   /** More steps at one virtual instant are an error, which names the loop that never sleeps. The default is no limit. */
   readonly maxStepsPerInstant?: number
-  /** Shortens the reported schedule to this many lines, by folding heartbeats and then leaving out minor steps. */
+  /**
+   * Shortens the reported schedule to this many lines, by folding heartbeats and then leaving out minor steps. By default,
+   * a report that would exceed 40 lines keeps the statements on which requests conflict, if there are any.
+   */
   readonly maxLines?: number
   /** Real time that one call of a real server, the setup or the final check may take. The default is 20. */
   readonly stallSeconds?: number
@@ -85,7 +88,9 @@ export interface FaultModel {
 }
 
 /** The options with their defaults. */
-export interface Settings extends Required<Omit<SimulationOptions, "faults" | "replay">>, FaultModel {}
+export interface Settings extends Required<Omit<SimulationOptions, "faults" | "replay" | "maxLines">>, FaultModel {
+  readonly maxLines: number | undefined
+}
 
 /** The kinds of faults that have a budget. */
 export const FAULTS = ["late", "lost", "pause", "crash", "duplicate"] as const
@@ -166,7 +171,7 @@ export const settingsOf = (options: SimulationOptions): Settings => {
     maxSteps: integer("maxSteps", options.maxSteps ?? 5_000, 1),
     maxTotalSteps: limit("maxTotalSteps", 1),
     maxStepsPerInstant: limit("maxStepsPerInstant", 1),
-    maxLines: limit("maxLines", 5),
+    maxLines: options.maxLines === undefined ? undefined : limit("maxLines", 5),
     stallSeconds: seconds("stallSeconds", 20),
     isolated: check("isolated", isolated, typeof isolated === "boolean", "true or false"),
     search,

@@ -15,6 +15,12 @@ const SHOWN = 40
 export const count = (number: number, noun: string): string =>
   `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`
 
+/** The line of one of these steps. */
+export const lineOf = ({ place, text, time }: TracedStep, steps: ReadonlyArray<TracedStep>, repeats = ""): string => {
+  const width = String(steps.at(-1)!.time).length
+  return `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`
+}
+
 /** One line for each step. Consecutive steps with the same text, as those of fibers are, share a line. */
 export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<string> => {
   const groups: Array<{ readonly step: TracedStep; times: number }> = []
@@ -23,17 +29,15 @@ export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<s
     if (last?.step.text === step.text && last.step.time === step.time && last.step.place === step.place) last.times++
     else groups.push({ step, times: 1 })
   }
-  const width = String(steps.at(-1)?.time ?? 0).length
   let omitted = 0
-  return groups.flatMap(({ step: { place, role, text, time }, times }, index) => {
-    if (index >= SHOWN && index < groups.length - SHOWN && role !== "fault") {
+  return groups.flatMap(({ step, times }, index) => {
+    if (index >= SHOWN && index < groups.length - SHOWN && step.role !== "fault") {
       omitted += times
       return []
     }
     const gap = omitted === 0 ? [] : [`  … ${count(omitted, "step")}`]
     omitted = 0
-    const repeats = times === 1 ? "" : ` (${times} times)`
-    return [...gap, `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`]
+    return [...gap, lineOf(step, steps, times === 1 ? "" : ` (${times} times)`)]
   })
 }
 

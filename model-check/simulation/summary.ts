@@ -5,7 +5,7 @@
  * @module
  */
 import { isTimer, RANK, ranksOf } from "./relevance.ts"
-import { count } from "./report.ts"
+import { count, lineOf } from "./report.ts"
 import type { TracedStep } from "./trace.ts"
 
 /** A step, and the later ones that are folded into it. */
@@ -102,10 +102,13 @@ export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number,
   const omitted = new Set(
     lines.slice(0, -LAST).toSorted((one, other) => one.rank - other.rank).slice(0, excess),
   )
-  const width = String(steps.at(-1)?.time ?? 0).length
-  const texts = lines.filter((line) => !omitted.has(line)).map(({ place, text, time, times, until }) => {
-    const repeats = times === 1 ? "" : ` (and ${times - 1} like it${until > time ? `, until ${until} ms` : ""})`
-    return `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`
+  const texts = lines.filter((line) => !omitted.has(line)).map((line) => {
+    const { time, times, until } = line
+    return lineOf(
+      line,
+      steps,
+      times === 1 ? "" : ` (and ${times - 1} like it${until > time ? `, until ${until} ms` : ""})`,
+    )
   })
   return excess === 0 ? texts : [...texts, `  … and ${count(excess, "line")} in between, which the diagram shows`]
 }

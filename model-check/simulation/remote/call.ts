@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor, Lane, PendingEvent, PendingMessage, PendingTimer } from "../actor.ts"
+import type { Access, Actor, Lane, PendingEvent, PendingMessage, PendingTimer } from "../actor.ts"
 import { mix, mixText } from "../hash.ts"
 import type { Failure } from "../warnings.ts"
 import { onAbort } from "./abort.ts"
@@ -38,6 +38,10 @@ export class RequestMessage {
 
   get remote(): Actor {
     return this.#call.remote
+  }
+
+  get access(): Access | undefined {
+    return this.#call.access
   }
 }
 
@@ -86,7 +90,7 @@ export abstract class Call implements OpenCall {
         caller.requestsToLose--
         this.loseRequest()
       },
-      describe: () => `${caller.name} → ${this.subject}`,
+      describe: (name = caller.name) => `${name} → ${this.subject}`,
       message: new RequestMessage(this, () => this.label, () => this.loseRequest()),
     }
     network.schedule(this.request)
@@ -103,6 +107,11 @@ export abstract class Call implements OpenCall {
 
   get remote(): Actor {
     return this.#remote ?? this.connection.remote
+  }
+
+  /** Only the call of a database has one. */
+  get access(): Access | undefined {
+    return undefined
   }
 
   /** The name of the callee, for the schedule. */
@@ -321,7 +330,7 @@ export abstract class Call implements OpenCall {
       thread: request.thread,
       stack: request.stack,
       run: () => receive(deliver),
-      describe: () => `${caller.name} ← ${this.name}: ${text}`,
+      describe: (name = caller.name) => `${name} ← ${this.name}: ${text}`,
       message: {
         remote,
         ordinal: ++this.#replies,

@@ -1,0 +1,75 @@
+/**
+ * What a report needs to know about a query. It is read from the text, so it misses views, triggers and functions. No
+ * verdict depends on it.
+ *
+ * @module
+ */
+import type { Access } from "../actor.ts"
+import { isName, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
+
+/** A longer list of columns is left out. */
+const MAX_LIST = 40
+
+/** The words that end a list of columns. */
+const AFTER_LIST = /^(?:from|into|where|union|\)|;)$/
+
+/** The position after the list of columns that starts here. */
+const endOfList = (tokens: Tokens, start: number): number => {
+  let index = start
+  for (let depth = 0; index < tokens.length && (depth > 0 || !AFTER_LIST.test(syntaxAt(tokens, index))); index++) {
+    depth += Number(syntaxAt(tokens, index) === "(") - Number(syntaxAt(tokens, index) === ")")
+  }
+  return index
+}
+
+const withoutLists = (sql: string): string => {
+  let [text, copied] = ["", 0]
+  for (const tokens of statementsOf(sql)) {
+    for (let index = 0; index < tokens.length; index++) {
+      const word = syntaxAt(tokens, index)
+      if (word !== "select" && word !== "returning") continue
+      const end = endOfList(tokens, index + 1)
+      // Without a table, the list is the whole point, as in `select pg_advisory_lock(…)`.
+      const isOfTable = word === "returning" || syntaxAt(tokens, end) === "from"
+      if (!isOfTable || tokens[end - 1].end - tokens[index].end <= MAX_LIST) continue
+      text += `${sql.slice(copied, tokens[index].end)} …`
+      copied = tokens[end - 1].end
+      index = end - 1
+    }
+  }
+  return text + sql.slice(copied)
+}
+
+/** A query on one line. An ORM lists every column, and the conditions and locks come last. */
+export const abridged = (sql: string): string => {
+  const text = withoutLists(sql).trim().replaceAll(/\s+/g, " ")
+  return text.length > 400 ? `${text.slice(0, 150)} … ${text.slice(-240)}` : text
+}
+
+/** The name of the table at a position, without its schema. */
+const tableAt = (tokens: Tokens, index: number): string | undefined => {
+  if (syntaxAt(tokens, index) === "only") return tableAt(tokens, index + 1)
+  if (index >= tokens.length || !isName(tokens[index])) return undefined
+  return syntaxAt(tokens, index + 1) === "." ? tableAt(tokens, index + 2) : tokens[index].value
+}
+
+/** The tables that a query names. */
+export const accessOf = (sql: string): Access => {
+  const statements = statementsOf(sql)
+  const reads: Array<string> = []
+  const writes: Array<string> = []
+  for (const tokens of statements) {
+    for (const index of tokens.keys()) {
+      const [previous, word] = [syntaxAt(tokens, index - 1), syntaxAt(tokens, index)]
+      const table = tableAt(tokens, index + 1)
+      if (table === undefined) continue
+      // `FOR UPDATE`, `FOR NO KEY UPDATE` and `DO UPDATE` name no table.
+      const isUpdate = word === "update" && !/^(?:for|key|do|then)$/.test(previous)
+      if (isUpdate || word === "into" || (previous === "delete" && word === "from")) writes.push(table)
+      else if (/^(?:from|join|table)$/.test(word)) reads.push(table)
+    }
+  }
+  const outline = [0, 1].map((index) => syntaxAt(statements[0] ?? [], index)).join(" ")
+  if (/^(?:begin|start) /.test(outline)) return { reads, writes, transaction: "start" }
+  return /^(?:commit|end|rollback) (?!to)/.test(outline) ? { reads, writes, transaction: "end" } : { reads, writes }
+}
