@@ -73,14 +73,24 @@ const shapeErrorMessage = (what: string, value: unknown, cases: Cases, missing: 
 export const unknownOperation = (schemas: OperationSchemas, operation: unknown): string | undefined =>
   shapeError("an operation", operation, schemas.operations)
 
+const fieldTests = new WeakMap<Schema.Struct.Fields, ReadonlyArray<readonly [string, (value: unknown) => boolean]>>()
+
 /** An error message if a field violates its Schema. A numeric field accepts any number or bigint. */
 const fieldError = (value: object, cases: Cases): string | undefined => {
   const tag = tagOf(value) as string
-  const fields = Object.entries(cases[tag].fields)
-  const wrong = fields.find(([name, schema]) => {
+  const { fields } = cases[tag]
+  const tests = getOrInsert(
+    fieldTests,
+    fields,
+    // The tag has selected these fields, so it needs no test.
+    () =>
+      Object.keys(fields).filter((name) => name !== "_tag").map((
+        name,
+      ) => [name, Schema.is(fields[name] as Schema.Top)]),
+  )
+  const wrong = tests.find(([name, is]) => {
     if (!(name in value)) return false
     const field = (value as { readonly [name: string]: unknown })[name]
-    const is = Schema.is(schema as Schema.Top)
     return !is(field) && !(["number", "bigint"].includes(typeof field) && is(0))
   })
   return wrong &&

@@ -129,6 +129,8 @@ class RegisterSearch {
   readonly #decisions: Int32Array
   #floor = 0
   #credit = MAX_CREDIT
+  /** The furthest response without a choice, and the response times of the reads that its choices would strand. */
+  #deadEnd = { response: NONE, stranded: [NEVER] }
 
   constructor(history: RegisterHistory) {
     const { invoked, isWrite, responses, returned, values } = this.#history = history
@@ -166,6 +168,14 @@ class RegisterSearch {
     return true
   }
 
+  /** The operations at the furthest dead end. If the history has a violation, it is most likely at one of them. */
+  get suspects(): ReadonlyArray<number> {
+    const { responses, returned } = this.#history
+    const { response, stranded } = this.#deadEnd
+    const reads = stranded.filter((time) => time !== NEVER).map((time) => returned.indexOf(time))
+    return response === NONE ? [] : [...reads, responses[response]]
+  }
+
   /** The linearization: each write, followed by the reads that saw it in invocation order. It ends the search. */
   linearization(): Int32Array {
     const { isWrite, returned } = this.#history
@@ -197,7 +207,7 @@ class RegisterSearch {
     const since = this.#since
     const own = isWrite[operation] === 1 ? operation : NONE
     let exposed = own !== NONE ? own : this.#available(value, now, now, NONE)
-    if (exposed === NONE) return false
+    if (exposed === NONE) return this.#fail(response)
     const currentDue = value === this.#current ? NEVER : this.#due(this.#current, now)
     let hidden = NONE
     // Hiding gains nothing unless the current value is read again.
@@ -210,7 +220,12 @@ class RegisterSearch {
     // The value that must be read sooner is the better one to keep.
     if (hidden !== NONE && (exposed === NONE || currentDue < due)) this.#linearize(response, hidden, true, exposed)
     else if (exposed !== NONE) this.#linearize(response, exposed, false, hidden)
-    return hidden !== NONE || exposed !== NONE
+    return hidden !== NONE || exposed !== NONE || this.#fail(response, currentDue, due)
+  }
+
+  #fail(response: number, ...stranded: Array<number>): false {
+    if (response > this.#deadEnd.response) this.#deadEnd = { response, stranded }
+    return false
   }
 
   /** The earliest response time among the reads of `value` invoked after `time`, or {@link NEVER}. */
@@ -310,12 +325,15 @@ const isLinearization = (
  * A linearization of a register's history. It has a write with an unknown outcome only if a read needs it. The result is
  * validated by the definition, so a verdict does not depend on the search being correct.
  *
- * @returns `undefined` if there is none, or if the budget or the time ran out.
+ * @returns `suspects` if there is none, or if the budget or the time ran out. They are a hint, and prove nothing.
  */
-export const linearizeRegister = (history: RegisterHistory, hasTime = (): boolean => true): Int32Array | undefined => {
+export const linearizeRegister = (
+  history: RegisterHistory,
+  hasTime = (): boolean => true,
+): { readonly order: Int32Array } | { readonly suspects: ReadonlyArray<number> } => {
   const search = new RegisterSearch(history)
-  if (!search.run(hasTime)) return undefined
+  if (!search.run(hasTime)) return { suspects: search.suspects }
   const order = search.linearization()
   if (!isLinearization(history, order)) throw new Error("internal error: the order of a register is no linearization")
-  return order
+  return { order }
 }

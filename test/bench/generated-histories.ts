@@ -20,35 +20,65 @@ export const getOrPut = (value: number) => {
   return below(2) === 0 ? { _tag: "Get", key } : { _tag: "Put", key, value }
 }
 
+/** Operations that one process runs alone, in the middle of a history. */
+export interface Interlude {
+  /** The number of operations before it. */
+  readonly after: number
+  readonly operations: ReadonlyArray<unknown>
+  /** Whether the last operation misses the effect of the one before it, which makes the history inconsistent. */
+  readonly isStale: boolean
+}
+
 /** The events of concurrent processes that use an object. Each operation takes effect at a random time while it is pending. */
 export function* concurrentEvents(
   object: SequentialObject<any, any, any>,
   count: number,
   processes: number,
   operationOf: (index: number) => unknown,
+  interlude?: Interlude,
 ): Generator<HistoryEvent> {
   seed = 1
   const open = new Map<string, { readonly operation: unknown; answer?: { readonly result: unknown } }>()
   /** Each partition has its own state, so that a write does not copy all keys. */
   const states = new Map<string | undefined, unknown>()
-  for (let invoked = 0; invoked < count || open.size > 0;) {
-    const process = `p${below(processes)}`
-    const own = open.get(process)
-    if (own === undefined) {
-      if (invoked === count) continue
-      const operation = operationOf(invoked++)
-      open.set(process, { operation })
-      yield { process, _tag: "Invoked", operation }
-    } else if (own.answer === undefined) {
-      const part = object.part?.(own.operation)
-      const [next, result] = object.apply(states.has(part) ? states.get(part) : object.initial, own.operation)
-      states.set(part, next)
-      own.answer = { result }
-    } else {
-      open.delete(process)
-      yield { process, _tag: "Ok", ...own.answer }
+  const stateOf = (operation: unknown): unknown => {
+    const part = object.part?.(operation)
+    return states.has(part) ? states.get(part) : object.initial
+  }
+  const apply = (operation: unknown): unknown => {
+    const [next, result] = object.apply(stateOf(operation), operation)
+    states.set(object.part?.(operation), next)
+    return result
+  }
+  let invoked = 0
+  function* until(end: number): Generator<HistoryEvent> {
+    while (invoked < end || open.size > 0) {
+      const process = `p${below(processes)}`
+      const own = open.get(process)
+      if (own === undefined) {
+        if (invoked === end) continue
+        const operation = operationOf(invoked++)
+        open.set(process, { operation })
+        yield { process, _tag: "Invoked", operation }
+      } else if (own.answer === undefined) own.answer = { result: apply(own.operation) }
+      else {
+        open.delete(process)
+        yield { process, _tag: "Ok", ...own.answer }
+      }
     }
   }
+  if (interlude !== undefined) {
+    const { after, isStale, operations } = interlude
+    yield* until(after)
+    const before: Array<unknown> = []
+    for (const operation of operations) {
+      const isWrong = before.push(stateOf(operation)) === operations.length && isStale
+      const result = apply(operation)
+      yield { process: "p0", _tag: "Invoked", operation }
+      yield { process: "p0", _tag: "Ok", result: isWrong ? object.apply(before.at(-2), operation)[1] : result }
+    }
+  }
+  yield* until(count)
 }
 
 /** A sequential history of replicas that exchange their updates by causal broadcast. */

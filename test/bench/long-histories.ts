@@ -1,6 +1,7 @@
 /**
- * The CPU time and peak memory of checking long history files, parsing included. Each measurement is a process of its own,
- * which runs a built package: through `touchstone/oracle`, or as `touchstone judge`.
+ * The CPU time and peak memory of checking long history files, parsing and explaining included. Each history is checked as it
+ * is, and with one stale result after nine tenths. Each measurement is a process of its own, which runs a built package:
+ * through `touchstone/oracle`, or as `touchstone judge`.
  *
  * @module
  */
@@ -17,12 +18,32 @@ import { below, concurrentEvents, getOrPut } from "./generated-histories.ts"
 
 const readOrWrite = (value: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value }
 
-/** Distinct values are checked without a search. Repeated values, like the five of Jepsen's register tests, need one. */
+const withSwaps = () =>
+  below(4) === 0 ? { _tag: "CompareAndSet", expected: below(5), value: below(5) } : readOrWrite(below(5))
+// The queue stays short, since each operation copies it.
+const putOrTake = (value: number) => below(5) < 2 ? { _tag: "Enqueue", value } : { _tag: "Dequeue" }
+const addOrRead = () => below(2) === 0 ? { _tag: "Read" } : { _tag: "Add", amount: 1 }
+
+const ofRegister = (
+  ...values: ReadonlyArray<number>
+) => [...values.map((value) => ({ _tag: "Write", value })), { _tag: "Read" }]
+const ofStore = (
+  ...values: ReadonlyArray<number>
+) => [...values.map((value) => ({ _tag: "Put", key: "k0", value })), { _tag: "Get", key: "k0" }]
+
+/**
+ * Distinct values are checked without a search. Repeated values, like the five of Jepsen's register tests, need one. Each
+ * row ends with the interlude that is stale in the violated history.
+ */
+// dprint-ignore
 const WORKLOADS = [
-  ["register, 100 processes, distinct values", "register", 100, readOrWrite],
-  ["register, 10 processes, 5 values", "register", 10, () => readOrWrite(below(5))],
-  ["100 keys, 100 processes, distinct values", "key-value-store", 100, getOrPut],
-  ["100 keys, 100 processes, 5 values", "key-value-store", 100, () => getOrPut(below(5))],
+  ["register, 100 processes, distinct values", "register", 100, readOrWrite, ofRegister(-1, -2)],
+  ["register, 10 processes, 5 values", "register", 10, () => readOrWrite(below(5)), ofRegister(1, 2)],
+  ["100 keys, 100 processes, distinct values", "key-value-store", 100, getOrPut, ofStore(-1, -2)],
+  ["100 keys, 100 processes, 5 values", "key-value-store", 100, () => getOrPut(below(5)), ofStore(1, 2)],
+  ["compare-and-set, 5 processes, 5 values", "compare-and-set-register", 5, withSwaps, ofRegister(1, 2)],
+  ["queue, 10 processes, distinct values", "queue", 10, putOrTake, [{ _tag: "Enqueue", value: -1 }, { _tag: "Dequeue" }, { _tag: "Dequeue" }]],
+  ["counter, 3 processes", "counter", 3, addOrRead, [{ _tag: "Add", amount: 1 }, { _tag: "Read" }]],
 ] as const
 
 /** A check that takes longer is stopped. */
@@ -32,15 +53,17 @@ const MAX_SECONDS = 120
 const USAGE = "data:text/javascript,import { isMainThread } from 'node:worker_threads';" +
   "if (isMainThread) process.on('exit', () => console.error(JSON.stringify(process.resourceUsage())))"
 
-/** A program that checks a file through the library, and exits with 0 if it is linearizable. */
+/** A program that checks a file through the library, and prints and exits as the command does. */
 const LIBRARY = `
   import { createReadStream } from "node:fs"
   const [, oracle, file, name] = process.argv
-  const { HistoryReader, judge, recordableObjects } = await import(oracle)
+  const { explain, HistoryReader, judge, recordableObjects } = await import(oracle)
   const reader = new HistoryReader(name)
   for await (const piece of createReadStream(file, "utf8")) reader.readText(piece)
-  const { verdict } = judge(recordableObjects[name].make({}), reader.end(), { milliseconds: ${1_000 * MAX_SECONDS} })
-  process.exitCode = ["consistent", "inconsistent", "unknown"].indexOf(verdict)
+  const operations = reader.end()
+  const verdict = judge(recordableObjects[name].make({}), operations, { milliseconds: ${1_000 * MAX_SECONDS} })
+  console.log(explain(verdict, (recorded) => " (line " + reader.lines[operations.indexOf(recorded)] + ")"))
+  process.exitCode = ["consistent", "inconsistent", "unknown"].indexOf(verdict.verdict)
 `
 
 /** The arguments of Node for each way to check a file with the package in a folder. */
@@ -65,14 +88,30 @@ const write = (file: string, events: Iterable<HistoryEvent>): void => {
   appendFileSync(file, lines.join(""))
 }
 
-/** CPU seconds and megabytes of resident memory. */
-const measured = (args: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const { status, stderr } = spawnSync(process.execPath, ["--import", USAGE, ...args], { encoding: "utf8" })
+/**
+ * CPU seconds and megabytes of resident memory.
+ *
+ * @param line - the line that the report must name, if the history is violated.
+ */
+const measured = (args: ReadonlyArray<string>, line?: number): ReadonlyArray<string> => {
+  const { signal, status, stderr, stdout } = spawnSync(process.execPath, ["--import", USAGE, ...args], {
+    encoding: "utf8",
+    timeout: 2_000 * MAX_SECONDS,
+    killSignal: "SIGKILL",
+  })
+  // A release may exhaust the heap, or explain for longer than its time limit.
+  if (signal !== null) return [signal, ""]
   const lines = stderr.trim().split("\n")
-  if ((status !== 0 && status !== 2) || lines.length > 1) throw new Error(`the check exits with ${status}: ${stderr}`)
+  const isExpected = status === (line === undefined ? 0 : 1) || status === 2
+  if (!isExpected || lines.length > 1) throw new Error(`the check exits with ${status}: ${stderr}`)
   const { maxRSS, systemCPUTime, userCPUTime } = JSON.parse(lines[0]) as NodeJS.ResourceUsage
   const seconds = ((systemCPUTime + userCPUTime) / 1e6).toFixed(1)
-  return [status === 0 ? seconds : `undecided after ${seconds}`, (maxRSS * 1_024 / 1e6).toFixed(0)]
+  const remark = status === 2
+    ? "undecided after "
+    : line === undefined || stdout.includes(`(line ${line})`)
+    ? ""
+    : "no line after "
+  return [remark + seconds, (maxRSS * 1_024 / 1e6).toFixed(0)]
 }
 
 /**
@@ -85,16 +124,26 @@ export const longHistories = (operations: number, release: string | undefined, o
   const folder = mkdtempSync(join(tmpdir(), "histories-"))
   const file = join(folder, "history.jsonl")
   try {
-    const rows = WORKLOADS.flatMap(([title, name, processes, operationOf]) => {
+    const after = Math.floor(0.9 * operations)
+    const rows = WORKLOADS.flatMap(([title, name, processes, operationOf, interlude]) => {
       const object = recordableObjects[name].make({})
       const modes = Object.entries(MODES).filter(([mode]) => `${title}, ${mode}`.includes(only))
       if (modes.length === 0 || !("apply" in object)) return []
-      write(file, concurrentEvents(object, operations, processes, operationOf))
+      const [correct, violated] = [false, true].map((isStale) => {
+        write(
+          file,
+          concurrentEvents(object, operations, processes, operationOf, { after, operations: interlude, isStale }),
+        )
+        const line = isStale ? 2 * (after + interlude.length) - 1 : undefined
+        return modes.map(([, args]) => packages.map((one) => measured(args(one, file, name), line)))
+      })
       return modes.map((
-        [mode, args],
-      ) => [`${title}, ${mode}`, ...packages.flatMap((one) => measured(args(one, file, name)))])
+        [mode],
+        at,
+      ) => [`${title}, ${mode}`, ...packages.flatMap((_, one) => [...correct[at][one], ...violated[at][one]])])
     })
-    const headings = ["CPU s", "MB", ...release === undefined ? [] : ["release, CPU s", "MB"]]
+    const figures = ["CPU s", "MB", "violated, CPU s", "MB"]
+    const headings = [...figures, ...release === undefined ? [] : figures.with(0, "release, CPU s")]
     return columns([`${count(operations)} operations`, ...headings], rows)
   } finally {
     rmSync(folder, { recursive: true })

@@ -99,6 +99,8 @@ export interface Criterion {
   readonly object: JudgedObject
   /** Whether the history's real-time order must be respected. */
   readonly isRealTime: boolean
+  /** Whether each operation takes effect within its recorded interval, without staleness. */
+  readonly isAtomic: boolean
   /** Whether any order that respects each process's program order will do. */
   readonly isProgramOrder: boolean
   /** Whether each process may see the updates in its own causal order. */
@@ -248,6 +250,7 @@ export const criterionOf = (
   return {
     object,
     isRealTime: consistency === "linearizable",
+    isAtomic: consistency === "linearizable" && staleFor === 0,
     isProgramOrder: consistency === "sequential" || consistency === "causal",
     isCausal: consistency === "causal",
     isEmpty: consistency === "convergent" &&

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import type { Transitions } from "../../../src/history/transitions.ts"
+import { Transitions } from "../../../src/history/transitions.ts"
 import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { completedAt, isCompleted, type Operations } from "./recorded-operation.ts"
+import { type Window, withSource } from "./window.ts"
 
 /** One subproblem of a check: some operations, and the process whose results are checked. */
 export interface Subproblem {
   readonly operations: Operations
   readonly process: string | undefined
-  readonly transitions: Transitions
 }
 
 /** Operations whose results conflict, whatever the other results were. */
@@ -26,75 +26,127 @@ export interface Core {
 /** The step limits for one shrinking attempt, and for all attempts together. */
 const MAX_TRIAL_STEPS = 20_000
 const MAX_SHRINK_STEPS = 1_000_000
+/** The steps that an attempt is charged for each operation, with or without a result, before its search starts. */
+const SETUP_STEPS = 8
 
-/**
- * The core of an inconsistent history, shrunk for at most a million steps. It first finds the shortest inconsistent
- * prefix in real time, since no later result is at fault.
- *
- * @param suspects - the operations to try first.
- */
-export const coreOf = (
-  criterion: Criterion,
-  { operations, process, transitions }: Subproblem,
-  suspects: Operations,
-): Core => {
-  let left = MAX_SHRINK_STEPS
-  const blamable = criterion.suspectsOf(operations, process)
-  const all = criterion.threadsOf(operations, new Set(blamable), process)
-  // If a fast path has blamed one or two results, a single impossible result is not worth a long search.
-  const steps = Math.min(suspects.length <= 2 ? MAX_TRIAL_STEPS : MAX_SHRINK_STEPS, 4 * operations.length ** 2)
-  const impossible = transitions.impossible(all.threads.flat(), steps)
-  if (impossible !== undefined) {
-    return { operations: [all.recorded[impossible]], isMinimal: true }
+/** Tests sets of results for inconsistency, within one budget. */
+class Trials {
+  readonly #criterion: Criterion
+  readonly #process: string | undefined
+  readonly #transitions: Transitions
+  #left = MAX_SHRINK_STEPS
+
+  constructor(criterion: Criterion, process: string | undefined) {
+    this.#criterion = criterion
+    this.#process = process
+    this.#transitions = new Transitions(criterion.object)
   }
-  /** Whether these results alone are inconsistent; `undefined` if the step limit is reached. */
-  const isInconsistent = (answers: Operations, among: Operations): boolean | undefined => {
-    if (left <= 0) return undefined
-    const threads = criterion.threadsOf(among, new Set(answers), process)
-    const quick = quickVerdict(criterion, transitions, threads)
-    left -= answers.length
+
+  get isSpent(): boolean {
+    return this.#left <= 0
+  }
+
+  /** Whether the budget suffices to set up this many trials. */
+  affords(trials: number, among: Operations): boolean {
+    return trials * SETUP_STEPS * among.length <= this.#left
+  }
+
+  /** Whether these results alone are inconsistent; `undefined` if a step limit is reached. */
+  isInconsistent(answers: Operations, among: Operations): boolean | undefined {
+    if (this.isSpent) return undefined
+    const threads = this.#criterion.threadsOf(among, new Set(answers), this.#process)
+    const quick = quickVerdict(this.#criterion, this.#transitions, threads)
+    this.#left -= SETUP_STEPS * among.length
     if (quick !== undefined) return "wrong" in quick
-    const search = criterion.search(transitions, threads)
-    search.run(Math.min(MAX_TRIAL_STEPS, left))
-    left -= search.steps
+    if (this.isSpent) return undefined
+    const search = this.#criterion.search(this.#transitions, threads)
+    search.run(Math.min(MAX_TRIAL_STEPS, this.#left))
+    this.#left -= search.steps
     return search.ending === undefined ? undefined : search.ending === "none"
   }
-  // The suspects may conflict only together with other results, or their check may hit the step limit.
-  const known = suspects.filter(isCompleted)
-  const answered = (isInconsistent(known, operations) === true ? known : blamable).toSorted((one, other) =>
-    completedAt(one) - completedAt(other)
+
+  /** Shrinks inconsistent results. It first finds their shortest inconsistent prefix, since no later one is at fault. */
+  shrink({ answers: results, operations }: Window): Core {
+    const answered = results.toSorted((one, other) => completedAt(one) - completedAt(other))
+    /** The first `count` results, and the operations that can affect them: in real time, those invoked by then. */
+    const until = (count: number) => {
+      const last = this.#criterion.isRealTime ? completedAt(answered[count - 1]) : Infinity
+      return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
+    }
+    // Bisect. A prefix whose check hits the step limit counts as right, so that `wrong` stays certain.
+    let [right, wrong] = [0, answered.length]
+    while (wrong - right > 1 && !this.isSpent) {
+      const middle = (right + wrong) >> 1
+      const { among, answers } = until(middle)
+      if (this.isInconsistent(answers, among) === true) wrong = middle
+      else right = middle
+    }
+    const { among, answers } = until(wrong)
+    let core: Operations = answers
+    /** Whether the removal of one operation from the current core has hit the step limit. */
+    let isUndecided = false
+    const trials = shrinkList(answers, (candidate) => {
+      const isEnough = candidate.length > 0 && this.isInconsistent(candidate, among)
+      if (isEnough === true) {
+        isUndecided = false
+        return core = candidate
+      }
+      isUndecided ||= isEnough === undefined && candidate.length === core.length - 1
+      return undefined
+    })
+    // Each candidate is a copy of the list, so even one that is not checked takes linear time.
+    let trial = trials.next()
+    while (trial.done !== true && !this.isSpent) trial = trials.next()
+    return { operations: core, isMinimal: core.length === 1 || (trial.done === true && !isUndecided) }
+  }
+
+  /** A result that no order of the operations can produce, if this many steps find one. */
+  impossible(answers: Operations, among: Operations, steps: number): Core | undefined {
+    const { recorded, threads } = this.#criterion.threadsOf(among, new Set(answers), this.#process)
+    const entry = this.#transitions.impossible(threads.flat(), steps)
+    return entry === undefined ? undefined : { operations: [recorded[entry]], isMinimal: true }
+  }
+}
+
+/**
+ * The core of an inconsistent history. Beyond a constant number of passes over the history, it takes at most a million
+ * steps.
+ *
+ * @param suspects - the operations to try first, if a fast path has blamed some.
+ */
+export const coreOf = (criterion: Criterion, { operations, process }: Subproblem, suspects?: Operations): Core => {
+  const trials = new Trials(criterion, process)
+  const blamable = criterion.suspectsOf(operations, process)
+  // If a fast path has blamed one or two results, a single impossible result is not worth a long search.
+  const steps = Math.min(
+    (suspects ?? operations).length <= 2 ? MAX_TRIAL_STEPS : MAX_SHRINK_STEPS,
+    4 * operations.length ** 2,
   )
-  /**
-   * The first `count` results, and the operations that can affect them: under real-time order, those invoked by then.
-   */
-  const until = (count: number) => {
-    const last = criterion.isRealTime ? completedAt(answered[count - 1]) : Infinity
-    return { answers: answered.slice(0, count), among: operations.filter(({ invoked }) => invoked <= last) }
+  const impossible = trials.affords(1, operations) ? trials.impossible(blamable, operations, steps) : undefined
+  if (impossible !== undefined) return impossible
+  // The suspects may conflict only together with other results, or their check may hit the step limit.
+  const known = suspects?.filter(isCompleted) ?? []
+  if (known.length > 0 && trials.isInconsistent(known, operations) === true) {
+    return trials.shrink({ operations, answers: known })
   }
-  // Bisect. A prefix whose check hits the step limit counts as right, so that `wrong` stays certain.
-  let [right, wrong] = [0, answered.length]
-  while (wrong - right > 1) {
-    const middle = (right + wrong) >> 1
-    const { among, answers } = until(middle)
-    if (isInconsistent(answers, among) === true) wrong = middle
-    else right = middle
-  }
-  const { among, answers } = until(wrong)
-  /** Candidate cores whose check hit the step limit. */
-  const undecided: Array<Operations> = []
-  const trials = shrinkList(answers, (candidate) => {
-    const isEnough = isInconsistent(candidate, among)
-    if (isEnough === undefined) undecided.push(candidate)
-    return isEnough === true ? candidate : undefined
-  })
-  let trial = trials.next()
-  while (trial.done !== true) trial = trials.next()
-  const core = trial.value
-  return {
-    operations: core,
-    // The core is minimal only if the removal of each operation was refuted.
-    isMinimal: !undecided.some((candidate) =>
-      candidate.length === core.length - 1 && candidate.every((one) => core.includes(one))
-    ),
-  }
+  // Shrinking is in vain unless it can bisect twice: for the end of the core, and for its start.
+  const core = trials.affords(2 * Math.log2(blamable.length), operations)
+    ? trials.shrink({ operations, answers: blamable })
+    : { operations: blamable, isMinimal: false }
+  if (core.isMinimal || known.length === 0) return core
+  // An explanation lists only the first few.
+  const first = new Set(known)
+  const isSuspect = Map.groupBy(core.operations, (one) => first.has(one))
+  return { operations: [...isSuspect.get(true) ?? [], ...isSuspect.get(false) ?? []], isMinimal: false }
+}
+
+/**
+ * The core of an inconsistent window. Its results conflict, whatever the others were, given that the operations before the
+ * window ended when they did.
+ */
+export const coreOfWindow = (criterion: Criterion, { operations }: Subproblem, window: Window): Core => {
+  const trials = new Trials(criterion, undefined)
+  const core = trials.shrink(window)
+  const wider = core.operations.length === 1 ? withSource(criterion, operations, window, core.operations[0]) : undefined
+  return wider === undefined ? core : trials.shrink(wider)
 }

@@ -12,6 +12,8 @@ import type { RecordedOperation } from "./recorded-operation.ts"
 
 /** The maximum number of operations in a truncated list. */
 const MAX_LISTED = 12
+/** The size of the largest non-minimal core that is listed beside the longest order. */
+const MAX_UNSHRUNK = 100
 
 /** Formats up to `limit` operations, one per line, followed by the number omitted. */
 const lines = (
@@ -102,6 +104,9 @@ const violationLines = (
           : "These results conflict, whatever the others were:",
         ...lines(core, formatOffender),
       ]
+      // The first few of many results say nothing, and the longest order shows the place.
+      : core.length > MAX_UNSHRUNK && stuck.length > 0
+      ? []
       : [
         "The conflicting results are among these (shrinking hit its limit):",
         ...lines(core, format, MAX_LISTED),

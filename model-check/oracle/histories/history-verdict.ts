@@ -45,8 +45,9 @@ export interface InconsistentHistory<Operation, Result> {
   /** The operations that should follow {@link longest}, but cannot. Empty if the violation was found without it. */
   readonly stuck: ReadonlyArray<StuckOperation<Operation, Result>>
   /**
-   * The counterexample: operations whose results conflict even if all other results were unknown. In a long history of
-   * a lock, it may be just the two acquisitions that overlap.
+   * The counterexample: operations whose results conflict even if all other results were unknown. In a long history, it
+   * may also rely on the times of the others: it is then just the two acquisitions of a lock that overlap, or a read and
+   * the writes that make it stale.
    */
   readonly core: ReadonlyArray<RecordedOperation<Operation, Result>>
   /**
@@ -59,7 +60,7 @@ export interface InconsistentHistory<Operation, Result> {
    * process's acquisition.
    */
   readonly held?: Held<Operation, Result> | undefined
-  /** Whether no operation can be removed from the {@link core}. False if shrinking hit its limit of a million steps. */
+  /** Whether no operation can be removed from the {@link core}. False if shrinking hit its limit of work. */
   readonly isCoreMinimal?: boolean
 }
 

@@ -29,6 +29,8 @@ import {
   validateHistory,
 } from "./recorded-operation.ts"
 import { timesOf } from "./recorded-times.ts"
+import { violationOf } from "./violation.ts"
+import { refutedWindow, WINDOW_STEPS } from "./window.ts"
 
 /**
  * The options of {@link judge}.
@@ -172,10 +174,10 @@ const verdictOf = (
   const judged = versions > 1 ? withStaleReads(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
   if (criterion.isEmpty) return { verdict: "unknown", reached: "end" }
-  const confirmed = criterion.isRealTime && time === 0 && happened.length >= LONG_HISTORY
+  const confirmed = criterion.isAtomic && happened.length >= LONG_HISTORY
     ? registerWitnesses(judged, happened, hasTime)
     : new Map<string | undefined, never>()
-  const orders = [...confirmed.values()].flatMap((witness) => witness === undefined ? [] : [witness.order])
+  const orders = [...confirmed.values()].flatMap(({ order }) => order === undefined ? [] : [order])
   // The fast path puts the events of all partitions in one order, so its witnesses need no merging.
   if (orders.length > 0 && orders.length === confirmed.size) return { verdict: "consistent", witnesses: orders }
   const parts = object.part === undefined || !criterion.byPart
@@ -190,15 +192,19 @@ const verdictOf = (
     return { verdict: "unknown", reached, explained }
   }
   const check = { object, operations, bytes, hasTime, atLimit }
-  // The searches of all partitions share the time and the memory, which determines the violation that is found first. So
-  // only confirmed partitions that would need no search are left out.
-  const isSettled = (part: string | undefined): boolean => confirmed.get(part)?.isDistinct === true
-  const verdict = searchPartitions(check, criterion, [...parts].flatMap(([part, own]) => isSettled(part) ? [] : [own]))
+  const open = [...parts].filter(([part]) => confirmed.get(part)?.order === undefined)
+  for (const [part, own] of open) {
+    // In a short partition, the general search is fast too, and also finds the longest valid order.
+    const suspects = own.length >= LONG_HISTORY ? confirmed.get(part)?.suspects ?? [] : []
+    const window = refutedWindow(criterion, own, suspects, WINDOW_STEPS, hasTime)
+    if (window === undefined) continue
+    const problem = { operations: own, process: undefined }
+    return violationOf(object, operations, criterion, { problem, longest: [], stuck: [], window })
+  }
+  const verdict = searchPartitions(check, criterion, open.map(([, own]) => own))
   if (verdict.verdict !== "consistent" || !criterion.isRealTime) return verdict
   const searched = verdict.witnesses.values()
-  const witnesses = [...parts.keys()].map((part) =>
-    isSettled(part) ? confirmed.get(part)!.order : searched.next().value!
-  )
+  const witnesses = [...parts.keys()].map((part) => confirmed.get(part)?.order ?? searched.next().value!)
   return tiedFrom === Infinity
     ? { verdict: "consistent", witnesses }
     : acrossPartitions(check, criterion, happened, [...parts.values()], witnesses)

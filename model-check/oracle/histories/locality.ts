@@ -69,6 +69,7 @@ const breakingTies = (criterion: Criterion, whole: Threads, listing: Listing): C
   const entries = new Map(untied.map((entry, index) => [whole.recorded[index], entry]))
   return {
     ...criterion,
+    isAtomic: false,
     threadsOf: (operations, answers, process) => {
       const { recorded, threads } = criterion.threadsOf(operations, answers, process)
       let at = 0

@@ -2,7 +2,7 @@
  * The fast path for long histories of reads and writes on the built-in registers and key-value store.
  *
  * It only ever confirms linearizability. If it finds no order, or meets anything but a plain read or write, the general
- * search takes over, and so every violation, explanation and error is that of the general search.
+ * search takes over, and starts with a window around the place where this one failed.
  *
  * @module
  */
@@ -41,28 +41,33 @@ class Codes {
 }
 
 /**
- * Replaces the codes of a register's values with consecutive numbers, in place.
+ * Replaces the codes of a register's values with consecutive numbers, in place. The values that are read but never written
+ * share one number.
  *
- * @returns the number of values, or `undefined` if more were read than were written.
+ * @returns the number of values.
  */
-const renumber = (codes: Int32Array, { initial, writes }: Register): number | undefined => {
+const renumber = (
+  { isWrite, value: codes }: Pick<RegisterHistory, "isWrite" | "value">,
+  { initial, writes }: Register,
+): number => {
   const codeOf = new Int32Array(writes + 1)
   /** By open addressing: the number of a code, plus 1. */
   const table = new Int32Array(2 ** Math.ceil(Math.log2(1.5 * codeOf.length)))
   const shift = Math.clz32(table.length) + 1
   let count = 0
-  for (let at = -1; at < codes.length; at++) {
-    const code = at < 0 ? initial : codes[at]
+  const numberOf = (code: number, isWritten: boolean): number => {
     let slot = Math.imul(code, 0x9e3779b1) >>> shift
     while (table[slot] !== 0 && codeOf[table[slot] - 1] !== code) slot = (slot + 1) & (table.length - 1)
-    if (table[slot] === 0) {
-      if (count === codeOf.length) return undefined
-      codeOf[count] = code
-      table[slot] = ++count
-    }
-    if (at >= 0) codes[at] = table[slot] - 1
+    if (table[slot] !== 0) return table[slot] - 1
+    if (!isWritten) return count
+    codeOf[count] = code
+    table[slot] = count + 1
+    return count++
   }
-  return count
+  numberOf(initial, true)
+  for (let at = 0; at < codes.length; at++) if (isWrite[at] === 1) codes[at] = numberOf(codes[at], true)
+  for (let at = 0; at < codes.length; at++) if (isWrite[at] === 0) codes[at] = numberOf(codes[at], false)
+  return count + 1
 }
 
 /** The partition of an operation, as the object names it. */
@@ -231,15 +236,14 @@ function* historiesOf(
   }
 }
 
-/** A linearization of one register. */
+/** A linearization of one register, or else the operations at which the search for one failed. */
 export interface RegisterWitness<Recorded> {
-  readonly order: ReadonlyArray<Recorded>
-  /** Whether every write has a value of its own, other than the initial value. */
-  readonly isDistinct: boolean
+  readonly order?: ReadonlyArray<Recorded>
+  readonly suspects?: ReadonlyArray<Recorded>
 }
 
 /**
- * Linearizes the operations on each register, by partition in the order of first use. A partition has no witness, or all are
+ * Linearizes the operations on each register, by partition in the order of first use. A partition has no order, or all are
  * missing, if the general search must decide.
  *
  * @param operations - a valid history in invocation order, without the operations that failed.
@@ -248,8 +252,8 @@ export const registerWitnesses = <Recorded extends RecordedOperation>(
   object: { readonly initial: unknown; readonly part?: PartOf },
   operations: ReadonlyArray<Recorded>,
   hasTime = (): boolean => true,
-): ReadonlyMap<string | undefined, RegisterWitness<Recorded> | undefined> => {
-  const witnesses = new Map<string | undefined, RegisterWitness<Recorded> | undefined>()
+): ReadonlyMap<string | undefined, RegisterWitness<Recorded>> => {
+  const witnesses = new Map<string | undefined, RegisterWitness<Recorded>>()
   const described = registersOf(object)
   if (described === undefined) return witnesses
   let columns: Columns | undefined
@@ -263,11 +267,18 @@ export const registerWitnesses = <Recorded extends RecordedOperation>(
   const histories = historiesOf(columns, eventsOf(operations))
   for (const [part, register] of columns.registers) {
     const [history, members] = histories.next().value!
-    const values = hasTime() ? renumber(history.value, register) : undefined
-    const found = values === undefined ? undefined : linearizeRegister({ ...history, values }, hasTime)
-    const order = Array<Recorded>(found?.length ?? 0)
-    found?.forEach((index, at) => order[at] = operations[members?.[index] ?? index])
-    witnesses.set(part, found && { order, isDistinct: values === 1 + register.writes })
+    const found = hasTime()
+      ? linearizeRegister({ ...history, values: renumber(history, register) }, hasTime)
+      : { suspects: [] }
+    const recordedAt = (indices: ArrayLike<number>): ReadonlyArray<Recorded> => {
+      const recorded = Array<Recorded>(indices.length)
+      for (let at = 0; at < indices.length; at++) recorded[at] = operations[members?.[indices[at]] ?? indices[at]]
+      return recorded
+    }
+    witnesses.set(
+      part,
+      "order" in found ? { order: recordedAt(found.order) } : { suspects: recordedAt(found.suspects) },
+    )
   }
   return witnesses
 }

@@ -3,15 +3,31 @@
  *
  * @module
  */
+import type { OperationSchemas } from "../../../src/history/operation-schemas.ts"
 import { show } from "../../../src/model/values/show.ts"
+import { recordableObjects } from "./recordable-object.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 
 const isTagged = (value: unknown): value is { readonly _tag: string } =>
   typeof value === "object" && value !== null && "_tag" in value && typeof value._tag === "string"
 
-/** Formats the fields of a value, except its tag. */
-const fieldsOf = (value: object): string =>
-  Object.entries(value).filter(([name]) => name !== "_tag").map(([, field]) => show(field)).join(" ")
+/** The tags and field names that the built-in objects declare, with the most fields first. */
+let declarations: ReadonlyArray<readonly [tag: string, names: ReadonlyArray<string>]> | undefined
+
+const namesOf = (fields: object): ReadonlyArray<string> => Object.keys(fields).filter((name) => name !== "_tag")
+
+/** Formats the fields of a value, except its tag. They have no labels, so the declared ones keep their order. */
+const fieldsOf = (value: { readonly _tag: string }): string => {
+  declarations ??= Object.values(recordableObjects)
+    .flatMap(({ operations, results }) =>
+      Object.entries({ ...operations, ...results } as unknown as OperationSchemas["results"])
+    )
+    .map(([tag, { fields }]) => [tag, namesOf(fields)] as const)
+    .toSorted(([, one], [, other]) => other.length - one.length)
+  const [, declared = []] =
+    declarations.find(([tag, names]) => tag === value._tag && names.every((name) => name in value)) ?? []
+  return [...new Set([...declared, ...namesOf(value)])].map((name) => show(Reflect.get(value, name))).join(" ")
+}
 
 /** Formats an operation. */
 const operationText = (operation: unknown): string =>

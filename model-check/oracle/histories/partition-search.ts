@@ -8,11 +8,13 @@ import { minimum } from "../../../src/model/values/extremes.ts"
 import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
 import type { Subproblem } from "./core.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
+import { LONG_HISTORY } from "./long-registers.ts"
 import { type Listing, listingsOf } from "./program-order.ts"
 import { quickVerdict } from "./quick-verdict.ts"
-import { completedAt, isCompleted, type Operations } from "./recorded-operation.ts"
+import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
 import { type Refutation, violationOf } from "./violation.ts"
+import { refutedWindow, type Window } from "./window.ts"
 
 /** The steps between deadline checks. Slices start small, because most partitions need few steps. */
 const FIRST_SLICE = 256
@@ -29,14 +31,25 @@ class PartitionSearch {
   readonly #criterion: Criterion
   readonly #problem: Subproblem
   readonly #threads: Threads
+  readonly #transitions: Transitions
   /** Operations whose results conflict, if a fast path or a probe has found some. */
   #suspects: Operations | undefined
+  #impossible: RecordedOperation | undefined
   #holders: Operations | undefined
   #nextProbe = FIRST_PROBE_STEPS
+  /** The length of the longest order, the steps at which it last grew, and the further steps before a window is tried. */
+  #stall = { longest: 0, since: 0, patience: FIRST_PROBE_STEPS }
   /** How far the stopped searches have come. */
   #until = -Infinity
 
-  constructor(criterion: Criterion, problem: Subproblem, threads: Threads, quick: ReturnType<typeof quickVerdict>) {
+  constructor(
+    criterion: Criterion,
+    problem: Subproblem,
+    threads: Threads,
+    transitions: Transitions,
+    quick: ReturnType<typeof quickVerdict>,
+  ) {
+    this.#transitions = transitions
     this.#criterion = criterion
     this.#problem = problem
     this.#threads = threads
@@ -52,8 +65,15 @@ class PartitionSearch {
     return Math.max(this.#until, ...missing.map((operations) => minimum(operations.map(completedAt))))
   }
 
+  /** The refutation by a fast path, unless the history is so short that a search may add the longest order to it. */
+  get refutation(): Refutation | undefined {
+    const isFinal = this.#suspects !== undefined && this.#problem.operations.length >= LONG_HISTORY
+    return isFinal ? { problem: this.#problem, longest: [], stuck: [], suspects: this.#suspects } : undefined
+  }
+
   start(bytes: number): void {
-    this.search = this.#criterion.search(this.#problem.transitions, this.#threads, bytes)
+    this.#stall = { longest: 0, since: 0, patience: FIRST_PROBE_STEPS }
+    this.search = this.#criterion.search(this.#transitions, this.#threads, bytes)
   }
 
   stop(): void {
@@ -73,24 +93,48 @@ class PartitionSearch {
     if (search.ending === undefined && search.steps >= this.#nextProbe) {
       this.#suspects ??= this.#probe(search.steps, hasTime)
     }
-    if (search.ending !== "none" && this.#suspects === undefined) return undefined
-    // The longest order is informative only after a complete search, and causal replicas need not share an order.
-    const hasOrder = search.ending === "none" && !this.#criterion.isCausal
+    const window = search.ending === "none" || this.#suspects !== undefined ? undefined : this.#refutedWindow(hasTime)
+    if (search.ending !== "none" && this.#suspects === undefined && window === undefined) return undefined
+    // The longest order is informative only if the search got to the violation, and causal replicas need not share an order.
+    const hasOrder = (search.ending === "none" || window !== undefined) && !this.#criterion.isCausal
     return {
       problem: this.#problem,
       longest: this.#operationsAt(hasOrder ? search.longest : []),
       stuck: this.#operationsAt(hasOrder ? search.stuck : []),
-      suspects: this.#suspects ?? this.#problem.operations,
+      suspects: this.#suspects,
+      impossible: this.#impossible,
       holders: this.#holders,
+      window,
     }
+  }
+
+  /** If the search has stalled, tries to refute its dead end locally, with as many steps as it has had since. */
+  #refutedWindow(hasTime: () => boolean): Window | undefined {
+    const search = this.search!
+    const { longest, patience, since } = this.#stall
+    if (search.longest.length > longest) {
+      this.#stall = { longest: search.longest.length, since: search.steps, patience: FIRST_PROBE_STEPS }
+    } else if (search.steps - since >= patience || search.ending === "memory") {
+      this.#stall.patience *= 4
+      // The longest order is recorded only at dead ends, so the search may be past it.
+      if (search.order.length > longest) return undefined
+      return refutedWindow(
+        this.#criterion,
+        this.#problem.operations,
+        this.#operationsAt(search.stuck),
+        patience,
+        hasTime,
+      )
+    }
+    return undefined
   }
 
   /** Tries to refute the subproblem without trying all orders, with as many steps as the search has had. */
   #probe(steps: number, hasTime: () => boolean): Operations | undefined {
     const isFirst = this.#nextProbe === FIRST_PROBE_STEPS
     this.#nextProbe = 2 * steps
-    const impossible = this.#problem.transitions.impossible(this.#threads.threads.flat(), steps)
-    if (impossible !== undefined) return this.#operationsAt([impossible])
+    const impossible = this.#transitions.impossible(this.#threads.threads.flat(), steps)
+    if (impossible !== undefined) return [this.#impossible = this.#threads.recorded[impossible]]
     // This test has no step limit, so repeating it would find nothing new.
     return isFirst ? this.#holders = twoHolders(this.#criterion, this.#problem.operations, hasTime) : undefined
   }
@@ -140,9 +184,11 @@ export const searchPartitions = (
       const transitions = new Transitions(criterion.object)
       const threads = criterion.threadsOf(own, answers, process)
       const quick = quickVerdict(criterion, transitions, threads, hasTime, () => listings ??= listingsOf(operations))
-      return new PartitionSearch(criterion, { process, operations: own, transitions }, threads, quick)
+      return new PartitionSearch(criterion, { process, operations: own }, threads, transitions, quick)
     })
   )
+  const refuted = parts.find(({ refutation }) => refutation !== undefined)?.refutation
+  if (refuted !== undefined) return violationOf(object, operations, criterion, refuted)
   const unsolved = () => parts.filter(({ witness }) => witness === undefined)
   const undecided = (reached: "time" | "memory") => atLimit(reached, minimum(parts.map(({ until }) => until)))
   let slice = FIRST_SLICE

@@ -33,7 +33,14 @@ const marksOf = (verdict: HistoryVerdict<any, any>): Marks => {
   const { core = [], longest = [], stuck = [] } = verdict.verdict === "inconsistent" ? verdict : {}
   const orders = verdict.verdict === "consistent" ? verdict.witnesses : [longest]
   return {
-    core: new Set(core),
+    // So long a core was not shrunk. The stuck operations show the place, or else its first one.
+    core: new Set(
+      core.length <= MAX_OPERATIONS
+        ? core
+        : stuck.length > 0
+        ? stuck.map(({ recorded }) => recorded)
+        : core.slice(0, 1),
+    ),
     stuck: new Set(stuck.map(({ recorded }) => recorded)),
     order: new Map(orders.flatMap((order) => order.map((recorded, index) => [recorded, index + 1] as const))),
   }

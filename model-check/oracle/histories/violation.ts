@@ -5,12 +5,14 @@
  */
 import { findMalformed, operationSchemasOf } from "../../../src/history/operation-schemas.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
-import { type Core, coreOf, type Subproblem } from "./core.ts"
+import { type Core, coreOf, coreOfWindow, type Subproblem } from "./core.ts"
 import type { InconsistentHistory } from "./history-verdict.ts"
 import { findHolder } from "./holder.ts"
-import { answerOf, type Operations } from "./recorded-operation.ts"
+import { answerOf, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
+import { refutedWindow, type Window, WINDOW_STEPS } from "./window.ts"
 
 /** The most operations that an explanation can list and stay readable. */
 const MAX_LISTED = 12
@@ -19,31 +21,44 @@ const MAX_LISTED = 12
 export interface Refutation extends Pick<InconsistentHistory<any, any>, "longest"> {
   readonly problem: Subproblem
   readonly stuck: Operations
-  /** The operations whose results are known to conflict. */
-  readonly suspects: Operations
+  /** The operations whose results a fast path has found to conflict. */
+  readonly suspects?: Operations | undefined
+  /** A result that is impossible in every state, if one is known. */
+  readonly impossible?: RecordedOperation | undefined
   /** The result of {@link twoHolders}, if it is known. */
-  readonly holders: Operations | undefined
+  readonly holders?: Operations | undefined
+  /** An inconsistent window, if one is known. */
+  readonly window?: Window | undefined
 }
 
 /** Removes structurally equal duplicates. */
 const distinct = <A>(values: ReadonlyArray<A>): ReadonlyArray<A> =>
   values.length < 2 ? values : [...new Map(values.map((value) => [encode(value), value])).values()]
 
-/** The result that the specification expects for an operation after `before`, if it is unique. */
-const expectedAfter = (object: JudgedObject, before: Operations, operation: unknown): unknown => {
-  if ("step" in object && object.answers === undefined) return undefined
-  const part = object.part?.(operation)
-  const own = before.filter(({ operation }) => object.part?.(operation) === part)
-  if ("apply" in object) {
-    const state: unknown = own.reduce((state, { operation }) => object.apply(state, operation)[0], object.initial)
-    return object.apply(state, operation)[1]
+/** The possible states after some operations on one partition. */
+const statesAfter = (object: JudgedObject, before: Operations): ReadonlyArray<unknown> =>
+  "apply" in object
+    ? [before.reduce<unknown>((state, { operation }) => object.apply(state, operation)[0], object.initial)]
+    : before.reduce<ReadonlyArray<unknown>>(
+      (states, one) => distinct(states.flatMap((state) => object.step(state, one.operation, answerOf(one)))),
+      [object.initial],
+    )
+
+/** For each operation, the result that the specification expects after `before`, if it is unique. */
+const expectedAfter = (object: JudgedObject, before: Operations): (operation: unknown) => unknown => {
+  const byPart = new Map<string | undefined, ReadonlyArray<unknown>>()
+  return (operation) => {
+    if ("step" in object && object.answers === undefined) return undefined
+    const part = object.part?.(operation)
+    const states = getOrInsert(
+      byPart,
+      part,
+      () => statesAfter(object, before.filter((one) => object.part?.(one.operation) === part)),
+    )
+    if ("apply" in object) return object.apply(states[0], operation)[1]
+    const possible = distinct(states.flatMap((state) => object.answers?.(state, operation) ?? []))
+    return possible.length === 1 ? possible[0] : undefined
   }
-  const states = own.reduce<ReadonlyArray<unknown>>(
-    (states, one) => distinct(states.flatMap((state) => object.step(state, one.operation, answerOf(one)))),
-    [object.initial],
-  )
-  const possible = distinct(states.flatMap((state) => object.answers?.(state, operation) ?? []))
-  return possible.length === 1 ? possible[0] : undefined
 }
 
 /**
@@ -57,16 +72,20 @@ export const violationOf = (
   object: JudgedObject,
   operations: Operations,
   criterion: Criterion,
-  { holders, longest, problem, stuck, suspects }: Refutation,
+  { holders, impossible, longest, problem, stuck, suspects, window }: Refutation,
 ): InconsistentHistory<any, any> => {
   const shrink = (): Core => {
     // In a long history of a lock, two overlapping holders say more than a core that shrinking would find.
     const two = problem.operations.length > MAX_LISTED
       ? holders ?? twoHolders(criterion, problem.operations)
       : undefined
-    return two === undefined ? coreOf(criterion, problem, suspects) : { operations: two, isMinimal: true }
+    if (two !== undefined) return { operations: two, isMinimal: true }
+    if (impossible !== undefined) return { operations: [impossible], isMinimal: true }
+    const around = window ?? refutedWindow(criterion, problem.operations, suspects ?? stuck, WINDOW_STEPS)
+    return around === undefined ? coreOf(criterion, problem, suspects) : coreOfWindow(criterion, problem, around)
   }
   let core: Core | undefined
+  const expectedOf = expectedAfter(object, longest)
   const parts = new Set(problem.operations.map(({ operation }) => object.part?.(operation)))
   // Without locality, the operations that failed on other partitions belong to the subproblem too.
   const isWhole = !criterion.byPart && !criterion.isRealTime
@@ -79,7 +98,7 @@ export const violationOf = (
     stuck: stuck.map((recorded) => ({
       recorded,
       // With stale versions, several results are right.
-      expected: criterion.object === object ? expectedAfter(object, longest, recorded.operation) : undefined,
+      expected: criterion.object === object ? expectedOf(recorded.operation) : undefined,
     })),
     get core() {
       return (core ??= shrink()).operations

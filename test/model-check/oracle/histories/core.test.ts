@@ -7,6 +7,7 @@ import {
   independentObjects,
   judge,
   type JudgedObject,
+  keyValueStore,
   mutex,
   operationsOf,
   queue,
@@ -84,6 +85,14 @@ describe("the core of conflicting results", () => {
       /None of these can come next:\n {2}a {2}Append 3 → 0, but expected 1$/,
     )
   })
+})
+
+it("shows the fields of an operation in their declared order, whichever order they were recorded in", () => {
+  const history = sequential(
+    ["a", { value: "red", _tag: "Put", key: "colour" }, { _tag: "PutOk" }],
+    ["b", { _tag: "Get", key: "colour" }, { _tag: "GetOk", value: null }],
+  )
+  expect(explain(violationOf(keyValueStore(), history))).toContain(`a  Put "colour" "red" → ok`)
 })
 
 describe("a queue history", () => {

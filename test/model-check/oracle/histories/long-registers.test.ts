@@ -4,8 +4,6 @@ import { LONG_HISTORY, registerWitnesses } from "../../../../model-check/oracle/
 import { completedAt, inInvocationOrder } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import {
   compareAndSetRegister,
-  explain,
-  type HistoryVerdict,
   independentObjects,
   judge,
   keyValueStore,
@@ -15,7 +13,7 @@ import {
 import { encode, register, type SequentialObject } from "../../../../src/index.ts"
 import { below, concurrentEvents } from "../../../bench/generated-histories.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { all, models, replay } from "../../../support/replay.ts"
+import { models, replay } from "../../../support/replay.ts"
 import { slow } from "../../../support/slow.ts"
 
 type Spec = SequentialObject<any, any, any>
@@ -106,16 +104,6 @@ const wildHistory = ({ read, write }: Subject, tick: number): fc.Arbitrary<Histo
     return history
   })
 
-/**
- * The user-visible parts of a verdict, except witnesses. Shrinking a core takes seconds, so only the long tier does
- * that.
- */
-const summary = (verdict: HistoryVerdict<any, any> & { readonly answered: number }): ReadonlyArray<unknown> => [
-  verdict.verdict,
-  verdict.answered,
-  verdict.verdict === "inconsistent" && [verdict.part, verdict.longest, verdict.stuck, all && explain(verdict)],
-]
-
 describe.each(subjects)("for $name", (subject) => {
   const { object, read, write } = subject
 
@@ -143,7 +131,7 @@ describe.each(subjects)("for $name", (subject) => {
     },
   )
 
-  slow("long histories get the verdicts and explanations of the general search", () => {
+  slow("long histories get the verdicts of the general search", () => {
     const verdicts = new Set<string>()
     const shape = fc.record({
       processes: fc.integer({ min: 2, max: 6 }),
@@ -168,10 +156,10 @@ describe.each(subjects)("for $name", (subject) => {
           const result = { _tag: `${read("")._tag}Ok`, value: 2 }
           history[index] = { ...history[index], outcome: { _tag: "Ok", result, at: completedAt(history[index]) } }
         }
-        // A copy of an object has no description of its registers.
+        // A copy of an object has no description of its registers, and no windows are cut from its histories.
         const [fast, general] = [judge(object, history), judge({ ...object }, history)]
         verdicts.add(fast.verdict)
-        expect(summary(fast)).toEqual(summary(general))
+        expect([fast.verdict, fast.answered]).toEqual([general.verdict, general.answered])
         if (fast.verdict !== "consistent") return
         const parts = [...Map.groupBy(history, ({ operation }) => object.part?.(operation)).values()]
         expect(parts.map((own, part) => isWitness(object, own, fast.witnesses[part]))).not.toContain(false)
@@ -195,7 +183,7 @@ it.each([[10, 5], [100, 5], [30, 20], [100, Infinity]])(
   "linearizes %i processes with %d values within the budget, whatever the memory limit of the general search",
   (processes, values) => {
     const history = readsAndWrites(3 * LONG_HISTORY, processes, values)
-    expect(registerWitnesses(register(0), history).get(undefined)).toBeDefined()
+    expect(registerWitnesses(register(0), history).get(undefined)?.order).toBeDefined()
     expect(judge(register(0), history, { bytes: 1 }).verdict).toBe("consistent")
   },
 )
@@ -207,11 +195,11 @@ it("linearizes a process that invokes each operation at the time of its previous
     last.set(recorded.process, completedAt(recorded))
     return { ...recorded, invoked }
   })
-  expect(registerWitnesses(register(0), inInvocationOrder(history)).get(undefined)).toBeDefined()
+  expect(registerWitnesses(register(0), inInvocationOrder(history)).get(undefined)?.order).toBeDefined()
 })
 
 it("gives up when time runs out", () => {
-  expect(registerWitnesses(register(0), readsAndWrites(50, 2, 2), () => false).get(undefined)).toBeUndefined()
+  expect(registerWitnesses(register(0), readsAndWrites(50, 2, 2), () => false).get(undefined)?.order).toBeUndefined()
 })
 
 it.each<[string, unknown, unknown]>([

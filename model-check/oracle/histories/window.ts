@@ -1,0 +1,128 @@
+/**
+ * Refutes a long history by a short window of it.
+ *
+ * To refute a whole history, a search must try every order of everything before the violation. But a blind write makes
+ * the past irrelevant: an operation that is invoked after it has returned can see only that write, and the updates that
+ * overlap or follow it. So every linearization of the history contains one of these operations alone.
+ *
+ * @module
+ */
+import { isBuiltIn } from "../../../src/history/built-in.ts"
+import { Transitions } from "../../../src/history/transitions.ts"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
+import type { Criterion } from "./consistency.ts"
+import { quickVerdict } from "./quick-verdict.ts"
+import { answerOf, completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
+
+/** Some consecutive operations of a partition, and the earlier ones that may still take effect among them. */
+export interface Window {
+  /** In invocation order. */
+  readonly operations: Operations
+  /** Those whose results count. The others may or may not take effect. */
+  readonly answers: Operations
+}
+
+/** A partition with fewer operations is searched and explained as a whole. */
+export const MIN_WINDOWED = 256
+/** A step limit that suffices for a window with about ten concurrent operations. */
+export const WINDOW_STEPS = 100_000
+/** The numbers of operations on each side of a suspect, in the order in which they are tried. */
+const RADII = [4, 16, 64, 256, 1_024]
+/** Further suspects are near the first few. */
+const MAX_SUSPECTS = 4
+
+/** The specification, if windows apply to it. A user's `overwrites` is only a hint, so no verdict may rest on it. */
+const withBlindWrites = ({ byPart, isAtomic, object }: Criterion) =>
+  isAtomic && byPart && isBuiltIn(object) && "apply" in object && object.overwrites !== undefined
+    ? { ...object, overwrites: object.overwrites }
+    : undefined
+
+/**
+ * The window of the operations from index `from` to `to`, extended back to a blind write.
+ *
+ * @param isBlind - whether an operation is a completed blind write.
+ */
+export const windowOf = (
+  operations: Operations,
+  [from, to]: readonly [number, number],
+  isBlind: (recorded: RecordedOperation) => boolean,
+): Window => {
+  const firstInvoked = operations[Math.max(0, from)].invoked
+  let start = Math.max(0, from)
+  while (start >= 0 && !(isBlind(operations[start]) && completedAt(operations[start]) < firstInvoked)) start--
+  // Without such a write, the window starts in the initial state.
+  const [since, overwrittenAt] = start < 0
+    ? [-Infinity, -Infinity]
+    : [operations[start].invoked, completedAt(operations[start])]
+  const until = operations[to + 1]?.invoked ?? Infinity
+  const inside = operations.filter((one, at) => at <= to && completedAt(one) >= since)
+  // A result that came later may depend on an operation after the window. That of a blind write depends on nothing.
+  const isKnown = (one: RecordedOperation): boolean =>
+    isBlind(one) || (isCompleted(one) && one.invoked > overwrittenAt && completedAt(one) < until)
+  return { operations: inside, answers: inside.filter(isKnown) }
+}
+
+/**
+ * A small window around one of the suspects that is inconsistent, and so refutes the partition.
+ *
+ * @param operations - one partition, in invocation order.
+ * @param steps - the step limit of each search.
+ */
+export const refutedWindow = (
+  criterion: Criterion,
+  operations: Operations,
+  suspects: Operations,
+  steps: number,
+  hasTime = (): boolean => true,
+): Window | undefined => {
+  const object = withBlindWrites(criterion)
+  if (object === undefined || operations.length < MIN_WINDOWED) return undefined
+  const isBlind = (one: RecordedOperation): boolean => isCompleted(one) && object.overwrites(one.operation)
+  let places = suspects.slice(0, MAX_SUSPECTS).map((suspect) => operations.indexOf(suspect))
+  for (const radius of RADII) {
+    for (const place of places) {
+      if (!hasTime()) return undefined
+      const window = windowOf(operations, [place - radius, place + radius], isBlind)
+      // Blind writes are too rare here.
+      const ending = window.answers.length > steps ? undefined : endingOf(criterion, window, steps)
+      if (ending === "none") return window
+      // A larger window would be harder still.
+      if (ending === undefined) places = places.filter((other) => other !== place)
+    }
+  }
+  return undefined
+}
+
+const endingOf = (criterion: Criterion, { answers, operations }: Window, steps: number) => {
+  const transitions = new Transitions(criterion.object)
+  const threads = criterion.threadsOf(operations, new Set(answers), undefined)
+  const quick = quickVerdict(criterion, transitions, threads)
+  if (quick !== undefined) return "wrong" in quick ? "none" : "found"
+  const search = criterion.search(transitions, threads)
+  search.run(steps)
+  return search.ending
+}
+
+/**
+ * Extends a window by the last earlier write whose value an operation has seen, which shows that the value is stale.
+ *
+ * @param operations - the partition of the window.
+ */
+export const withSource = (
+  criterion: Criterion,
+  operations: Operations,
+  window: Window,
+  reader: RecordedOperation,
+): Window | undefined => {
+  const { apply, initial, overwrites } = withBlindWrites(criterion)!
+  const [inside, result] = [new Set(window.operations), answerOf(reader)?.result]
+  const source = operations.findLast((one) =>
+    one.invoked < reader.invoked && overwrites(one.operation) && !inside.has(one) &&
+    isSameValue(apply(apply(initial, one.operation)[0], reader.operation)[1], result)
+  )
+  if (source === undefined) return undefined
+  return {
+    operations: operations.filter((one) => one === source || inside.has(one)),
+    answers: [source, ...window.answers],
+  }
+}

@@ -1,0 +1,151 @@
+import * as fc from "fast-check"
+import { describe, expect, it } from "vitest"
+import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
+import { isCompleted, type Operations } from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { windowOf } from "../../../../model-check/oracle/histories/window.ts"
+import {
+  compareAndSetRegister,
+  explain,
+  judge,
+  type JudgedObject,
+  operationsOf,
+  queue,
+  type RecordedOperation,
+  sharedCounter,
+  timeLine,
+} from "../../../../model-check/oracle/index.ts"
+import { Transitions } from "../../../../src/history/transitions.ts"
+import type { SequentialObject } from "../../../../src/index.ts"
+import { below, concurrentEvents } from "../../../bench/generated-histories.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
+
+const object = compareAndSetRegister(0)
+
+const isRefuted = (operations: Operations, answers: Operations): boolean => {
+  const criterion = criterionOf(object, operations, "linearizable", 0)
+  const search = criterion.search(new Transitions(object), criterion.threadsOf(operations, new Set(answers), undefined))
+  search.run()
+  return search.ending === "none"
+}
+
+/** Histories with a few wrong reads and lost responses, on a clock that may be too coarse to order all events. */
+const histories = fc.tuple(
+  fc.constantFrom(1, 4),
+  fc.array(
+    fc.record({ process: fc.nat(3), kind: fc.nat(4), value: fc.nat(2), fate: fc.integer({ min: 1, max: 40 }) }),
+    {
+      minLength: 40,
+      maxLength: 90,
+      size: "max",
+    },
+  ),
+).map(([tick, steps]) => {
+  const history: Array<RecordedOperation<any, any>> = []
+  const open = new Map<number, { readonly index: number; result?: object }>()
+  let state = object.initial
+  for (const [step, { fate, kind, process, value }] of steps.entries()) {
+    const [own, at] = [open.get(process), Math.floor(step / tick)]
+    if (own === undefined) {
+      const operation = kind < 2
+        ? { _tag: "Read" }
+        : kind < 4
+        ? { _tag: "Write", value }
+        : { _tag: "CompareAndSet", expected: fate % 3, value }
+      const index = history.push({ process: `p${process}`, operation, invoked: at, outcome: { _tag: "Unknown" } }) - 1
+      open.set(process, { index })
+    } else if (own.result === undefined) {
+      const [next, result] = object.apply(state, history[own.index].operation)
+      state = next
+      own.result = result._tag === "ReadOk" && fate % 4 === 0 ? { _tag: "ReadOk", value } : result
+    } else {
+      if (fate % 13 > 0) history[own.index] = { ...history[own.index], outcome: { _tag: "Ok", result: own.result, at } }
+      open.delete(process)
+    }
+  }
+  return history
+})
+
+it("refutes a window only if the whole history is inconsistent", () => {
+  const seen = { cutAndConsistent: 0, cutAndRefuted: 0 }
+  fc.assert(
+    fc.property(histories, fc.nat(3), (history, radius) => {
+      const isWrong = isRefuted(history, history.filter(isCompleted))
+      for (const place of history.keys()) {
+        const { answers, operations } = windowOf(
+          history,
+          [place - radius, place + radius],
+          (one) => isCompleted(one) && object.overwrites!(one.operation as never),
+        )
+        const isWindowWrong = isRefuted(operations, answers)
+        expect(isWindowWrong && !isWrong).toBe(false)
+        if (operations[0] === history[0]) continue
+        if (isWindowWrong) seen.cutAndRefuted++
+        if (!isWrong) seen.cutAndConsistent++
+      }
+    }),
+    reaching(300, { cutAndConsistent: 300, cutAndRefuted: 30 }, () => seen),
+  )
+})
+
+describe("a stale result in a long history", () => {
+  const [COUNT, AFTER] = [12_000, 10_800]
+  const write = (value: number) => ({ _tag: "Write", value })
+  const read = { _tag: "Read" }
+
+  /** The violation, and the operations that were run alone, of which the last is stale. */
+  const violated = (
+    object: SequentialObject<any, any, any>,
+    processes: number,
+    operationOf: (index: number) => unknown,
+    operations: ReadonlyArray<unknown>,
+  ) => {
+    const interlude = { after: AFTER, operations, isStale: true }
+    const history = operationsOf(concurrentEvents(object, COUNT, processes, operationOf, interlude))
+    // A search that had to try every order of the earlier operations would exceed this memory.
+    const verdict = judge(object as JudgedObject, history, { bytes: 8_000_000 })
+    if (verdict.verdict !== "inconsistent") throw new Error(`it is ${verdict.verdict}`)
+    const alone = history.slice(AFTER, AFTER + operations.length)
+    expect(explain(verdict, (one) => one === alone.at(-1) ? " (stale)" : "")).toContain("(stale)")
+    expect(timeLine(history, verdict).length).toBeLessThan(200_000)
+    return { verdict, alone }
+  }
+
+  it.each(slowRows<readonly [string, number, (index: number) => unknown]>([
+    ["repeated values", 10, () => below(2) === 0 ? read : write(below(5))],
+    ["distinct values", 100, (index: number) => below(2) === 0 ? read : write(10 + index)],
+    [
+      "compare-and-set",
+      8,
+      () => [read, write(below(5)), { _tag: "CompareAndSet", expected: below(5), value: 0 }][below(3)],
+    ],
+  ]))("of a register has a small core: %s", (_, processes, operationOf) => {
+    const { alone, verdict } = violated(object, processes, operationOf, [write(1), write(2), read])
+    expect(verdict.isCoreMinimal).toBe(true)
+    expect(verdict.core.length).toBeLessThan(8)
+    expect(verdict.core.slice(-3)).toEqual(alone)
+  })
+
+  slow("of a register has its write in the core, however long ago that was", () => {
+    const history = [
+      ...operationsOf<any, any>(concurrentEvents(object, COUNT, 5, (at) => at % 2 === 0 ? read : write(at))),
+    ]
+    const stale = { ...history[AFTER], outcome: { ...history[AFTER].outcome, result: { _tag: "ReadOk", value: 101 } } }
+    expect(judge(object, history.with(AFTER, stale))).toMatchObject({
+      core: [history[101], { operation: { _tag: "Write" } }, stale],
+    })
+  })
+
+  slow("of a queue has a small core", () => {
+    const [put, take] = [(value: number) => ({ _tag: "Enqueue", value }), { _tag: "Dequeue" }]
+    const { verdict } = violated(queue(), 10, (index) => below(5) < 2 ? put(index) : take, [put(-1), take, take])
+    expect(verdict.core).toHaveLength(2)
+  })
+
+  slow("of a counter is shown by the longest order, if its core is too long to shrink", () => {
+    const add = { _tag: "Add", amount: 1 }
+    const { verdict } = violated(sharedCounter(), 3, () => below(2) === 0 ? read : add, [add, read])
+    expect(verdict.isCoreMinimal).toBe(false)
+    expect(explain(verdict)).not.toContain("among these")
+  })
+})
