@@ -51,14 +51,15 @@ const lastReceived = (writes: ReadonlyArray<Write>, reached: Int32Array): Write 
  * Derives ordering constraints from one process's reads, and adds them to the vector clocks of its writes.
  *
  * @param writes - the writes of each process.
- * @returns whether any of those clocks advanced; `undefined` if the constraints are unsatisfiable.
+ * @returns whether any of those clocks advanced. If the constraints are unsatisfiable: the write that must precede itself,
+ *   or the read of the initial value that follows a write.
  */
 const saturateReplica = (
   process: number,
   steps: ReadonlyArray<Step>,
   writes: ReadonlyArray<ReadonlyArray<Write>>,
   hasTime: () => boolean,
-): boolean | undefined => {
+): boolean | Write | Step => {
   /** The vector clocks of other processes' writes at this replica, where they exceed the global ones. */
   const localClocks = new Map<Write, Int32Array>()
   const before = (write: Write): Int32Array => localClocks.get(write) ?? write.before
@@ -85,7 +86,8 @@ const saturateReplica = (
       else if (known === write.before) localClocks.set(write, known.slice())
       add(before(write), earlier)
     }
-    for (const { others, seen, write } of steps) {
+    for (const step of steps) {
+      const { others, seen, write } = step
       if (write !== undefined) {
         for (const [of, own] of writes.entries()) {
           const last = own[reached[of] - 1]
@@ -98,7 +100,7 @@ const saturateReplica = (
           const last = lastReceived(writes, reached)
           if (last === undefined || last === seen) continue
           // A read of the initial value cannot follow any write to its register.
-          if (seen === undefined) return undefined
+          if (seen === undefined) return step
           addEdge(seen, last)
         }
       }
@@ -117,7 +119,7 @@ const saturateReplica = (
             if (last !== undefined && (earlier.has(last) || changed.has(last))) addEdge(write, last)
           }
           // The write precedes itself.
-          if (before(write)[process] > rank) return undefined
+          if (before(write)[process] > rank) return write
         }
       }
     }
@@ -198,8 +200,10 @@ export const checkCausalRegisters = (
     isNew = false
     for (const [process, own] of steps.entries()) {
       const follows = saturateReplica(process, own, writes, hasTime)
-      if (follows === undefined) {
-        return { wrong: entries.flatMap(({ answer }, entry) => answer === undefined ? [] : [entry]) }
+      if (typeof follows !== "boolean") {
+        // These show the place. The conflict also needs the operations that make up the causal order.
+        const around = steps.flat().filter((step) => [step, step.write, step.seen].includes(follows))
+        return { wrong: around.map(({ entry }) => entry) }
       }
       isNew ||= follows
     }

@@ -1,10 +1,11 @@
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
 import { isCompleted, type Operations } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { windowOf } from "../../../../model-check/oracle/histories/window.ts"
 import {
   compareAndSetRegister,
+  type Consistency,
   explain,
   judge,
   type JudgedObject,
@@ -88,64 +89,74 @@ it("refutes a window only if the whole history is inconsistent", () => {
   )
 })
 
-describe("a stale result in a long history", () => {
-  const [COUNT, AFTER] = [12_000, 10_800]
-  const write = (value: number) => ({ _tag: "Write", value })
-  const read = { _tag: "Read" }
+const [COUNT, AFTER] = [12_000, 10_800]
+const write = (value: number) => ({ _tag: "Write", value })
+const read = { _tag: "Read" }
 
-  /** The violation, and the operations that were run alone, of which the last is stale. */
-  const violated = (
-    object: SequentialObject<any, any, any>,
-    processes: number,
-    operationOf: (index: number) => unknown,
-    operations: ReadonlyArray<unknown>,
-  ) => {
-    const interlude = { after: AFTER, operations, isStale: true }
-    const history = operationsOf(concurrentEvents(object, COUNT, processes, operationOf, interlude))
-    // A search that had to try every order of the earlier operations would exceed this memory.
-    const verdict = judge(object as JudgedObject, history, { bytes: 8_000_000 })
-    if (verdict.verdict !== "inconsistent") throw new Error(`it is ${verdict.verdict}`)
-    const alone = history.slice(AFTER, AFTER + operations.length)
-    expect(explain(verdict, (one) => one === alone.at(-1) ? " (stale)" : "")).toContain("(stale)")
-    expect(timeLine(history, verdict).length).toBeLessThan(200_000)
-    return { verdict, alone }
-  }
+/** The violation, and the operations that were run alone, of which the last is stale. */
+const violated = (
+  object: SequentialObject<any, any, any>,
+  processes: number,
+  operationOf: (index: number) => unknown,
+  operations: ReadonlyArray<unknown>,
+  consistency: Consistency = "linearizable",
+) => {
+  const interlude = { after: AFTER, operations, isStale: true }
+  const history = operationsOf(concurrentEvents(object, COUNT, processes, operationOf, interlude))
+  // A search that had to try every order of the earlier operations would exceed this memory.
+  const verdict = judge(object as JudgedObject, history, { bytes: 8_000_000, consistency })
+  if (verdict.verdict !== "inconsistent") throw new Error(`it is ${verdict.verdict}`)
+  const alone = history.slice(AFTER, AFTER + operations.length)
+  expect(explain(verdict, (one) => one === alone.at(-1) ? " (stale)" : "")).toContain("(stale)")
+  expect(timeLine(history, verdict).length).toBeLessThan(200_000)
+  return { verdict, alone }
+}
 
-  it.each(slowRows<readonly [string, number, (index: number) => unknown]>([
-    ["repeated values", 10, () => below(2) === 0 ? read : write(below(5))],
-    ["distinct values", 100, (index: number) => below(2) === 0 ? read : write(10 + index)],
-    [
-      "compare-and-set",
-      8,
-      () => [read, write(below(5)), { _tag: "CompareAndSet", expected: below(5), value: 0 }][below(3)],
-    ],
-  ]))("of a register has a small core: %s", (_, processes, operationOf) => {
-    const { alone, verdict } = violated(object, processes, operationOf, [write(1), write(2), read])
-    expect(verdict.isCoreMinimal).toBe(true)
-    expect(verdict.core.length).toBeLessThan(8)
-    expect(verdict.core.slice(-3)).toEqual(alone)
+it.each(slowRows<readonly [string, number, (index: number) => unknown]>([
+  ["repeated values", 10, () => below(2) === 0 ? read : write(below(5))],
+  ["distinct values", 100, (index: number) => below(2) === 0 ? read : write(10 + index)],
+  [
+    "compare-and-set",
+    8,
+    () => [read, write(below(5)), { _tag: "CompareAndSet", expected: below(5), value: 0 }][below(3)],
+  ],
+]))("a stale result of a register has a small core: %s", (_, processes, operationOf) => {
+  const { alone, verdict } = violated(object, processes, operationOf, [write(1), write(2), read])
+  expect(verdict.isCoreMinimal).toBe(true)
+  expect(verdict.core.length).toBeLessThan(8)
+  expect(verdict.core.slice(-3)).toEqual(alone)
+})
+
+slow("a stale result of a register has its write in the core, however long ago that was", () => {
+  const history = [
+    ...operationsOf<any, any>(concurrentEvents(object, COUNT, 5, (at) => at % 2 === 0 ? read : write(at))),
+  ]
+  const stale = { ...history[AFTER], outcome: { ...history[AFTER].outcome, result: { _tag: "ReadOk", value: 101 } } }
+  expect(judge(object, history.with(AFTER, stale))).toMatchObject({
+    core: [history[101], { operation: { _tag: "Write" } }, stale],
   })
+})
 
-  slow("of a register has its write in the core, however long ago that was", () => {
-    const history = [
-      ...operationsOf<any, any>(concurrentEvents(object, COUNT, 5, (at) => at % 2 === 0 ? read : write(at))),
-    ]
-    const stale = { ...history[AFTER], outcome: { ...history[AFTER].outcome, result: { _tag: "ReadOk", value: 101 } } }
-    expect(judge(object, history.with(AFTER, stale))).toMatchObject({
-      core: [history[101], { operation: { _tag: "Write" } }, stale],
-    })
-  })
+slow("a stale result of a queue has a small core", () => {
+  const [put, take] = [(value: number) => ({ _tag: "Enqueue", value }), { _tag: "Dequeue" }]
+  const { verdict } = violated(queue(), 10, (index) => below(5) < 2 ? put(index) : take, [put(-1), take, take])
+  expect(verdict.core).toHaveLength(2)
+})
 
-  slow("of a queue has a small core", () => {
-    const [put, take] = [(value: number) => ({ _tag: "Enqueue", value }), { _tag: "Dequeue" }]
-    const { verdict } = violated(queue(), 10, (index) => below(5) < 2 ? put(index) : take, [put(-1), take, take])
-    expect(verdict.core).toHaveLength(2)
-  })
+slow("a stale result of a counter is shown by the longest order, if its core is too long to shrink", () => {
+  const add = { _tag: "Add", amount: 1 }
+  const { verdict } = violated(sharedCounter(), 3, () => below(2) === 0 ? read : add, [add, read])
+  expect(verdict.isCoreMinimal).toBe(false)
+  expect(explain(verdict)).not.toContain("among these")
+})
 
-  slow("of a counter is shown by the longest order, if its core is too long to shrink", () => {
-    const add = { _tag: "Add", amount: 1 }
-    const { verdict } = violated(sharedCounter(), 3, () => below(2) === 0 ? read : add, [add, read])
-    expect(verdict.isCoreMinimal).toBe(false)
-    expect(explain(verdict)).not.toContain("among these")
-  })
+slow("a stale result is named under causal consistency", () => {
+  const { verdict } = violated(
+    object,
+    3,
+    (at) => below(2) === 0 ? read : write(10 + at),
+    [write(1), write(2), read],
+    "causal",
+  )
+  expect(verdict.isCoreMinimal).toBe(false)
 })
