@@ -68,17 +68,18 @@ export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
 export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
   const kit = kitOf(subject)
   const oracle = exampleIn("docs/generator/oracle-examples.md", subject.name)
-  const guide = `<p>See <a href="../${
+  const guide = `<p>This <a href="../${
     guidePath("docs/model-based-testing.md")
-  }#a-reference-as-the-oracle">the guide</a>.</p>`
+  }#a-reference-as-the-oracle">compares single steps</a>, including the reference's harmless choices, so a correct but
+independent implementation usually fails it.</p>`
   const parts = [
     ...kit === undefined ? [] : [
       `<p><a href="../${
         guidePath(kit.guide)
-      }#${kit.anchor}"><code>${kit.name}</code></a> tests your own async code.</p>`,
+      }#${kit.anchor}"><code>${kit.name}</code></a> tests any implementation against the specification.</p>`,
       folded("A complete test", "", codeMarkup(kit.example)),
     ],
-    ...oracle === "" ? [] : [folded("This reference as your oracle", "", codeMarkup(oracle) + guide)],
+    ...oracle === "" ? [] : [folded("For a port: this reference as your oracle", "", guide + codeMarkup(oracle))],
   ]
   return parts.length === 0 ? undefined : section("test", "Test your implementation", ...parts)
 }

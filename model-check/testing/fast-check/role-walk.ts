@@ -12,6 +12,10 @@ import { StepTraits } from "../../engine/walk/step-traits.ts"
 import { swarm } from "../../engine/walk/swarm.ts"
 import type { Walk } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
+import { tornRounds } from "./torn-rounds.ts"
+
+/** The share of the walks that start with torn rounds, if the system has broadcasts. */
+const IN_ROUNDS = 0.2
 
 /** A walk may spend this many ticks per unit of its depth on waiting for timers. They do not count as steps. */
 const TICKS_PER_STEP = 10
@@ -35,7 +39,11 @@ export const roleWalks = (model: AnyModel, role: string) => {
     }
     const waits = tick >= 0 && random.chance(0.75)
     const isSlow = random.chance(0.25)
+    // A generator of their own leaves the other walks of a seed as they are.
+    const forRounds = new Random(~seed >>> 0)
+    const hasRounds = forRounds.chance(IN_ROUNDS)
     const candidate = () => {
+      const round = hasRounds ? tornRounds(traits, forRounds) : undefined
       const [next, repeats] = [swarm(traits, random), random.oneOf([0.05, 0.2, 0.4])]
       const seen = new Set<number>()
       let [steps, ticks, last] = [0, waits ? depth * TICKS_PER_STEP : 0, NO_STEP]
@@ -56,7 +64,7 @@ export const roleWalks = (model: AnyModel, role: string) => {
         if (steps >= depth) return NO_STEP
         const hasTicked = last !== NO_STEP && traits.of(last).action === tick
         if (hasTicked && awaitsTimer(point) && point.changes(last) && ticks-- > 0) return last
-        last = idleStep(point) ?? (isSlow && steps < depth / 2 ? slowStep(point) : undefined) ??
+        last = idleStep(point) ?? round?.(point) ?? (isSlow && steps < depth / 2 ? slowStep(point) : undefined) ??
           next({ ...point, isEnabled: point.changes })
         steps++
         if (last !== NO_STEP && isOwn(last)) seen.add(last)

@@ -161,9 +161,12 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
   steps.map(({ event, now }) => `\n  ${now === 0 ? "" : `at ${now}: `}${JSON.stringify(event)}`).join("") + "\n"
 
 /**
- * Generates the runs of a system as the process `role` sees them. Feed each event to your implementation of that role,
- * and compare its response with the step's. A run has the messages that the reference ignores, but no input that it
- * rejects, and no message while it defers that message. It shrinks to another run of the system.
+ * Generates the runs of a system as the process `role` sees them, to test a port of that role. Feed each event to the
+ * port, and compare its response with the step's. A run has the messages that the reference ignores, but no input that
+ * it rejects, and no message while it defers that message. It shrinks to another run of the system.
+ *
+ * The steps include the reference's harmless choices, such as whether it responds to a stale request, so a correct but
+ * independent implementation usually differs from them. Test one with its kit in `touchstone/conformance`.
  *
  * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. Up to ten
  *   times as many ticks of waiting for timers do not count.

@@ -81,6 +81,27 @@ describe("stepsOf", () => {
     expect(late.length).toBeGreaterThan(15)
   })
 
+  slow("shows a Paxos proposer two different votes for one ballot, the older one first", () => {
+    const duel = singleDecreePaxos({
+      proposals: [{ value: "x", rounds: 2 }, { value: "y", rounds: 2 }],
+      quorums: majority(names("a", 3)),
+      network: unordered(),
+    })
+    const seen = { overruled: 0 }
+    const property = fc.property(stepsOf(duel, "p1"), (steps) => {
+      const messages = steps.flatMap(({ event }) => event._tag === "Message" ? [event.message] : [])
+      for (const { message: accept } of steps.flatMap(({ sends }) => sends.slice(0, 1))) {
+        if (accept._tag !== "Accept") continue
+        const [first] = messages.flatMap((one) =>
+          one._tag === "Promise" && one.ballot === accept.ballot && one.vote || []
+        )
+        if (first !== undefined && first.value !== accept.value) seen.overruled++
+      }
+    })
+    fc.assert(property, { seed: replay.seed, numRuns: 600 })
+    expect(seen.overruled).toBeGreaterThan(3)
+  })
+
   it("types the state by role, and gives each run its own copy", () => {
     const runs = stepsOf(paxos, "p1", { depth: 1 })
     const [[{ state }]] = fc.sample(runs, 1)
