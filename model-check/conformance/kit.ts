@@ -24,6 +24,7 @@ import { Caveats } from "./caveats.ts"
 import { excerptOf } from "./diagram-excerpt.ts"
 import { Incidents } from "./incidents.ts"
 import type { KitFault, KitSettings } from "./options.ts"
+import { ProgramExit } from "./program-dialogue.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
@@ -43,6 +44,8 @@ export interface Kit<Case extends string> {
   readonly limits?: ReadonlyArray<string>
   /** The limits that all subjects have. Only the result lists them. */
   readonly fixedLimits?: ReadonlyArray<string>
+  /** The assumptions on which the searches have relied, and which an option of the kit lifts. */
+  readonly assumptions?: () => ReadonlyArray<string>
   /** Present if the subject has a store. */
   readonly connector?: StoreConnector
   /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
@@ -59,6 +62,11 @@ export interface WorkloadLabel {
 }
 
 const UNCAUGHT = "No factory, timer or callback throws, and every rejection is handled."
+const NO_EXIT = "The program never exits."
+
+/** The first line of a violation's report. `requirement` is the sentence that describes the property. */
+const headlineOf = (kit: string, property: string, requirement: string): string =>
+  `${kit}: ${property} is violated. It requires that ${requirement[0].toLowerCase()}${requirement.slice(1)}`
 
 /** A client that polls until `timeout` takes many steps. One that polls without sleeping keeps time from advancing. */
 export const SEARCH_LIMITS = {
@@ -139,9 +147,13 @@ export class KitRun<Case extends string> {
   /** The result for a search that has found a violation. */
   violated(result: SimulationResult, workload?: WorkloadLabel): KitResult {
     const { name, properties, reference } = this.#kit
-    const { kind, message, property = kind === "deadlock" ? "progress" : "noUncaughtError" } = result.violation!
+    const { error, kind, message, property = kind === "deadlock" ? "progress" : "noUncaughtError" } = result.violation!
     const replay = this.#token(result, workload?.id ?? "")
-    const headline = `${name}: ${property} is violated. ${properties[property] ?? UNCAUGHT}`
+    const headline = headlineOf(
+      name,
+      property,
+      error instanceof ProgramExit ? NO_EXIT : properties[property] ?? UNCAUGHT,
+    )
     const story = [headline, ...workload ? [`Workload: ${workload.title}`] : [], ...result.schedule!, message].join(
       "\n",
     )
@@ -154,7 +166,7 @@ export class KitRun<Case extends string> {
       ...warningLines(warnings),
       ...writeFailurePage(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
       `  rerun: { replay: "${replay}" }`,
-      `  reference: touchstone/src/${reference}.ts, explained in specifications/${reference.replace("/", "-")}.html`,
+      `  reference: touchstone/src/${reference}.ts`,
     ].join("\n")
     const { executions } = this
     return {
@@ -181,14 +193,15 @@ export class KitRun<Case extends string> {
     const { errors } = this.#incidents
     const warnings = [...this.#caveats.warnings, ...this.#incidents.warnings]
     const limits = [...particular, ...fixedLimits, ...this.#caveats.limits]
-    const assumptions = assumed.map(({ message }) => message)
-    // A kit's user can lift only those about a fake store.
+    const own = this.#kit.assumptions?.() ?? []
+    const assumptions = [...own, ...assumed.map(({ message }) => message)]
+    // Of the simulation's assumptions, a kit's user can lift only those about a fake store.
     const liftable = assumed.filter(({ kind }) => kind === "ordered" || kind === "atomicCall")
     const omitted = limits.length - particular.length + assumed.length - liftable.length
     // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
     if (warnings.some(({ error }) => isReferenceError(error))) {
       const property = "noUncaughtError"
-      const report = [`${name}: ${property} is violated. No method throws a ReferenceError.`, ...warningLines(warnings)]
+      const report = [headlineOf(name, property, "No method throws a ReferenceError."), ...warningLines(warnings)]
       return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }
     }
     const cut = this.#cut
@@ -217,7 +230,7 @@ export class KitRun<Case extends string> {
       `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
       `  workloads: ${workloads}`,
       ...listed("limits", particular),
-      ...listed("assumptions", liftable.map(({ message }) => message)),
+      ...listed("assumptions", [...own, ...liftable.map(({ message }) => message)]),
       ...omitted > 0 ? [`  general limits: ${omitted}, in the result's limits and assumptions`] : [],
     ].join("\n")
     return {

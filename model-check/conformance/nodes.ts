@@ -5,7 +5,9 @@
  */
 import type * as FastCheck from "fast-check"
 import { takeTurns } from "../simulation/cluster/cluster.ts"
+import { currentExecution } from "../simulation/execution.ts"
 import type { FaultProfile, SimulatedNode, World } from "../simulation/index.ts"
+import { shown } from "../simulation/remote/payload.ts"
 import { loadFastCheck } from "../simulation/search/fast-check.ts"
 import { type Kit, type KitScenario, runKit } from "./kit.ts"
 import { type KitFault, type KitOptions, type KitSettings, settingsOf } from "./options.ts"
@@ -20,17 +22,32 @@ import { checkAtLeast } from "./validation.ts"
 export interface NodeKitOptions extends KitOptions {
   /** Whether a request may arrive twice. The default is `false`. A replay needs the same value. */
   readonly duplicates?: boolean
+  /**
+   * Whether the requests from one node to another arrive in order, as over TCP, and likewise their replies. Some may
+   * still be lost, and a node that restarts has new connections. The default is `false`. A replay needs the same value.
+   */
+  readonly ordered?: boolean
+  /**
+   * Whether consecutive disk writes of one step are atomic together. With `false`, a node can also crash between them;
+   * choose that unless your storage commits them in one transaction. The default is `true`. A replay needs the same
+   * value.
+   */
+  readonly atomicWrites?: boolean
 }
 
 /** The options with their defaults. */
 export interface NodeSettings extends KitSettings {
   readonly duplicates: boolean
+  readonly ordered: boolean
+  readonly atomicWrites: boolean
 }
 
 /** @throws {@link SimulationError} for an unknown or invalid option. */
 export const nodeSettingsOf = (kit: string, options: NodeKitOptions = {}): NodeSettings => ({
-  ...settingsOf(kit, options, { duplicates: "boolean?" }),
+  ...settingsOf(kit, options, { duplicates: "boolean?", ordered: "boolean?", atomicWrites: "boolean?" }),
   duplicates: options.duplicates ?? false,
+  ordered: options.ordered ?? false,
+  atomicWrites: options.atomicWrites ?? true,
 })
 
 /** The faults of the kits for replicas. */
@@ -111,15 +128,34 @@ export interface NodeKit<Case extends string, Workload> extends Kit<Case> {
   readonly scenario: (workload: Workload) => KitScenario<Case>
 }
 
+const ORDERED = "No message overtakes another on its link, as { ordered: true } declares."
+
+/** A store may have a key for each entry of its log. */
+const MAX_KEYS = 6
+
+const atomicityOf = (keys: ReadonlyArray<string>): string => {
+  const named = [...keys.slice(0, MAX_KEYS).map(shown), ...keys.length > MAX_KEYS ? ["…"] : []].join(", ")
+  return `No node crashes between consecutive writes of one step (${named}); { atomicWrites: false } lifts this.`
+}
+
 /** Runs a kit for nodes, as a swarm search. */
 export const runNodeKit = async <Case extends string, Workload>(
   kit: NodeKit<Case, Workload>,
-  settings: KitSettings,
+  settings: NodeSettings,
 ): Promise<KitResult> => {
-  const { effort, seed } = settings
+  const { atomicWrites, effort, ordered, seed } = settings
+  const joinedKeys = new Set<string>()
+  const assumedAtomic = (keys: ReadonlySet<string>): void => keys.forEach((key) => joinedKeys.add(key))
+  const assumptions = (): Array<string> => [
+    ...joinedKeys.size > 0 ? [atomicityOf([...joinedKeys])] : [],
+    ...ordered ? [ORDERED] : [],
+  ]
   const generated = kit.generated(await loadFastCheck(kit.name))
-  return runKit(kit, settings, {
-    scenario: (world, reach) => kit.scenario(world.choose("workload", generated))(world, reach),
+  return runKit({ ...kit, assumptions }, settings, {
+    scenario: (world, reach) => {
+      currentExecution().population.cluster.configure({ atomicWrites, assumedAtomic }, ordered)
+      return kit.scenario(world.choose("workload", generated))(world, reach)
+    },
     options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
     ordinarySteps: ORDINARY_STEPS,
     workloads: kit.workloads,

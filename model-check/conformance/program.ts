@@ -10,8 +10,9 @@ import { currentActor, outside } from "../simulation/actor.ts"
 import type { NodeContext } from "../simulation/index.ts"
 import { checkKeys, invalid, SimulationError } from "../simulation/simulation-error.ts"
 import type { AtomicCommitSubject } from "./atomic-commit.ts"
-import { nodesOf, type Program } from "./program-nodes.ts"
-import { type Connection, transport } from "./program-transport.ts"
+import { type Program, ProgramExit } from "./program-dialogue.ts"
+import { nodesOf } from "./program-nodes.ts"
+import { type Connection, MAX_LINE_BYTES, transport } from "./program-transport.ts"
 
 const TAIL_BYTES = 2_000
 
@@ -20,42 +21,55 @@ const abort = (error: SimulationError): never => {
   throw currentActor()?.environment.abort(error) ?? error
 }
 
-const tailOf = (descriptor: number): string => {
-  const buffer = Buffer.alloc(TAIL_BYTES)
-  const length = readSync(descriptor, buffer, { position: Math.max(0, fstatSync(descriptor).size - TAIL_BYTES) })
-  return buffer.toString("utf8", 0, length).trim()
-}
-
 const programOf = (connection: Connection, stderr: number, stallSeconds: number): Program => {
-  const fail: Program["fail"] = (reason, what) => {
-    const tail = outside(() => tailOf(stderr))
-    return abort(
-      new SimulationError({ reason, message: `the program ${what}${tail && `\nIts stderr ends with:\n${tail}`}` }),
-    )
-  }
-  const exchange = (line: string): string => {
+  let hasResponded = false
+  /** The size of stderr when the program last started. */
+  let launchedAt = 0
+  /** The end of stderr, as the last lines of a message. */
+  const tail = (): string =>
+    outside(() => {
+      const buffer = Buffer.alloc(TAIL_BYTES)
+      const position = Math.max(launchedAt, fstatSync(stderr).size - TAIL_BYTES)
+      const text = buffer.toString("utf8", 0, readSync(stderr, buffer, { position })).trim()
+      return text && `\nIts stderr ends with:\n${text}`
+    })
+  const fail: Program["fail"] = (reason, what) =>
+    abort(new SimulationError({ reason, message: `the program ${what}${tail()}` }))
+  const exchange: Program["exchange"] = (line) => {
     // This I/O cannot change the schedule, since it is synchronous.
     const response = outside(() => connection.exchange(line))
-    if (response === "exited") fail("invalid", `exits without a response to ${line}`)
-    if (response !== "silent") return response.text
-    return fail(
-      "stalled",
-      `is silent for ${stallSeconds} s (stallSeconds) after ${line}; print one line per event, and flush it`,
-    )
+    if (typeof response === "object") {
+      hasResponded = true
+      return response.text
+    }
+    if (response === "silent") {
+      const advice = "print one line per event, and flush it"
+      return fail("stalled", `is silent for ${stallSeconds} s (stallSeconds) after ${line}; ${advice}`)
+    }
+    if (response === "oversized") {
+      const advice = "end each response with a newline, and save only what has changed"
+      return fail("invalid", `responds to ${line} with a line of more than ${MAX_LINE_BYTES / 2 ** 20} MiB; ${advice}`)
+    }
+    // A program that has never worked has a mistake in its setup, such as a syntax error.
+    if (!hasResponded) return fail("invalid", `exits without a response to ${line}`)
+    const exit = new ProgramExit(`the program exits at the event ${line}${tail()}`)
+    launchedAt = outside(() => fstatSync(stderr).size)
+    return exit
   }
   return { exchange, fail }
 }
 
 /**
  * Runs a program in any language as the nodes of a kit, and ends it afterwards. It reads one JSON event per line, and
- * prints one line of commands for each: see the guide *Kits for any language*.
+ * prints one line of commands for each: see the guide *Kits for any language*. If it exits during a search, as after a
+ * failed assertion, the kit reports a violation of `noUncaughtError`.
  *
  * @param command - the executable and its arguments.
  * @param use - runs the kits, sequentially. It receives the `node` for {@link checkConsensus} or
  *   {@link checkReplicatedStore}, and the subject for {@link checkAtomicCommit}.
  * @param options - `stallSeconds` is the real time that a response may take; 20 by default.
- * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the program cannot start, is silent, exits,
- *   prints something else or is not deterministic.
+ * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the program cannot start, is silent,
+ *   prints something else or a line of more than 16 MiB, or is not deterministic.
  *
  * @example
  * ```ts
@@ -101,8 +115,7 @@ export const withProgram = async <A>(
     return await use(node, {
       participant: (context) => node({ ...context, peers: [...context.peers, context.coordinator] }),
       // The kit gives the coordinator no channel to itself.
-      coordinator: ({ disk, participants }) =>
-        node({ disk, id: participants.length, peers: [...participants, undefined] }),
+      coordinator: ({ participants }) => node({ id: participants.length, peers: [...participants, undefined] }),
       state: (participant) => participant.state(),
     })
   } finally {

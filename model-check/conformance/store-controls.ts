@@ -138,7 +138,7 @@ export class StoreControls {
     if (leak === undefined || Object(this.#connector.pool?.options).max === 1) return result
     const property = "noLeakedSession"
     const report =
-      `${this.#kit}: ${property} is violated. A connection to ${leak.target} returned to its pool with an ` +
+      `${this.#kit}: ${property} is violated: a connection to ${leak.target} returned to its pool with an ` +
       "open transaction or a session advisory lock, which another caller inherits under load.\n" +
       "  Instead of pool.query, keep one client from pool.connect() until the transaction or lock has ended."
     return { verdict: "violated", property, executions, report, warnings }

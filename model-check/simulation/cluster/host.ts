@@ -29,11 +29,20 @@ interface CrashSource {
   crashesBeforeWrite(host: Host): boolean
 }
 
+/** Whether a node can crash between consecutive writes of one step. */
+export interface WriteModel {
+  readonly atomicWrites: boolean
+  /** Receives the keys of the writes that a crash has not separated, instead of a general assumption of the search. */
+  readonly assumedAtomic?: (keys: ReadonlySet<string>) => void
+}
+
 /** After a crash, this many writes throw. Later ones are ignored, so that a loop that retries a write ends. */
 const MAX_UNWINDINGS = 1_000
 
 const DURABLE_WRITES = "A disk write is atomic, and durable when it returns: no crash tears it or loses it."
 const ATOMIC_STEPS = "A node never crashes between two disk writes of one step, unless it sends a message in between."
+
+const listedKeys = (keys: ReadonlyArray<string>): string => keys.map(shown).join(", ")
 
 const crashedInStep = new WeakSet<Actor>()
 
@@ -54,13 +63,17 @@ export class Host {
   writes = 0
   /** The last thing that it did in the current step, of those that outlast a crash. */
   lastEffect: "send" | "write" | undefined
+  /** The contents of its disk. */
+  readonly stored = new Map<string, unknown>()
+  writeModel: WriteModel = { atomicWrites: true }
   readonly #controller: Controller
   readonly #transport: CrashSource
   readonly #start: Start
-  readonly #stored = new Map<string, unknown>()
   readonly #openCalls = new Set<Settle>()
   #restart: PendingEvent | undefined
-  #hasConsecutiveWrites = false
+  #lastKeys: ReadonlyArray<string> = []
+  /** The keys of all writes that were atomic together only by assumption. */
+  readonly #joinedKeys = new Set<string>()
 
   constructor(controller: Controller, transport: CrashSource, name: string, order: number, start: Start) {
     this.name = this.role = name
@@ -101,7 +114,8 @@ export class Host {
     actor.onCrash(() => {
       this.instance = undefined
       if (this.writes > 0) this.#controller.assume(DURABLE_WRITES)
-      if (this.#hasConsecutiveWrites) this.#controller.assume(ATOMIC_STEPS)
+      const { assumedAtomic = () => this.#controller.assume(ATOMIC_STEPS) } = this.writeModel
+      if (this.#joinedKeys.size > 0) assumedAtomic(this.#joinedKeys)
       for (const settle of this.#openCalls) settle(true, this.unreachable())
     })
     actor.dispatch(() => {
@@ -189,42 +203,64 @@ export class Host {
     } else actor.enter(run)
   }
 
+  /** Writes several keys atomically, as the current incarnation. The values are not copied. */
+  save(entries: ReadonlyArray<readonly [key: string, value: unknown]>): void {
+    if (!this.#writes(this.actor, entries.map(([key]) => key))) throw this.unreachable()
+    for (const [key, value] of entries) this.stored.set(key, value)
+  }
+
   /**
    * Code that continues after its node has crashed must leave no trace. Its messages, timers and writes have no effect,
    * but it could still change a variable that the scenario observes. So a write at which the node crashes throws.
    */
   #diskOf(actor: Actor): Disk {
-    const stored = this.#stored
+    const { stored } = this
     let unwindings = 0
-    const write = (apply: () => unknown): void => {
-      if (!actor.hasEnded && this.#crashesBeforeWrite(actor)) crashedInStep.add(actor)
-      if (actor.hasEnded && hasCrashedInStep(currentActor()) && unwindings++ < MAX_UNWINDINGS) throw this.unreachable()
-      if (actor.hasEnded) return
-      apply()
-      this.#hasConsecutiveWrites ||= this.lastEffect === "write"
-      this.lastEffect = "write"
-      this.writes++
-      const step = this.#controller.trace?.steps.findLast(({ choice }) => choice.event !== undefined)
-      const event = step?.choice.event
-      // The current step has no line if a client has called the node locally.
-      if (event !== undefined && step?.time === this.#controller.now && receiverOf(event).name === this.name) {
-        step.hasWritten = true
-      }
+    const write = (key: string, apply: () => unknown): void => {
+      if (this.#writes(actor, [key])) apply()
+      else if (hasCrashedInStep(currentActor()) && unwindings++ < MAX_UNWINDINGS) throw this.unreachable()
     }
     return {
       get: <Value>(key: string) => this.copy(stored.get(key) as Value | undefined, "disk.get"),
-      set: (key, value) => write(() => stored.set(key, this.copy(value, "disk.set"))),
-      delete: (key) => write(() => stored.delete(key)),
+      set: (key, value) => write(key, () => stored.set(key, this.copy(value, "disk.set"))),
+      delete: (key) => write(key, () => stored.delete(key)),
     }
   }
 
-  /** Any other crash within a step equals one before or after it, if the writes of a step are atomic. */
-  #crashesBeforeWrite(actor: Actor): boolean {
+  /** Records a write and returns `true`, unless the incarnation has crashed or does so now. */
+  #writes(actor: Actor, keys: ReadonlyArray<string>): boolean {
+    if (!actor.hasEnded && this.#crashesBeforeWrite(actor, keys)) crashedInStep.add(actor)
+    if (actor.hasEnded) return false
+    if (this.lastEffect === "write" && this.writeModel.atomicWrites) {
+      for (const key of [...this.#lastKeys, ...keys]) this.#joinedKeys.add(key)
+    }
+    this.#lastKeys = keys
+    this.lastEffect = "write"
+    this.writes++
+    const step = this.#controller.trace?.steps.findLast(({ choice }) => choice.event !== undefined)
+    const event = step?.choice.event
+    // The current step has no line if a client has called the node locally.
+    if (event !== undefined && step?.time === this.#controller.now && receiverOf(event).name === this.name) {
+      step.hasWritten = true
+    }
+    return true
+  }
+
+  /** Any other crash within a step equals one before or after it. */
+  #crashesBeforeWrite(actor: Actor, keys: ReadonlyArray<string>): boolean {
     const controller = this.#controller
-    if (this.lastEffect !== "send" || controller.isLegacy || !controller.isScheduling) return false
+    const { lastEffect, name } = this
+    const isSeparable = lastEffect === "send" || (lastEffect === "write" && !this.writeModel.atomicWrites)
+    if (!isSeparable || controller.isLegacy || !controller.isScheduling) return false
     const stack = controller.stack()
     if (currentActor() !== actor || !this.#transport.crashesBeforeWrite(this)) return false
-    controller.trace?.note(actor, `${this.name} had sent a message, but not reached this write`, "note", placeIn(stack))
+    const done = lastEffect === "send" ? "sent a message" : `written ${listedKeys(this.#lastKeys)}`
+    controller.trace?.note(
+      actor,
+      `${name} had ${done}, but not yet written ${listedKeys(keys)}`,
+      "note",
+      placeIn(stack),
+    )
     return true
   }
 

@@ -12,6 +12,7 @@ import type { Delay } from "../delay.ts"
 import { NO_FAULTS } from "../fault-profile.ts"
 import { RandomStream, type Sample } from "../sample.ts"
 import type { Host } from "./host.ts"
+import type { OrderedLinks } from "./ordered-links.ts"
 import { type Packet, Transport } from "./transport.ts"
 import { TurnRouter } from "./turn-router.ts"
 
@@ -27,6 +28,8 @@ interface Broadcast {
 
 /** Samples the fate of each packet. */
 export class SampledTransport extends Transport {
+  /** Present if packets do not overtake each other. */
+  orderedLinks: OrderedLinks | undefined
   readonly #sample: Sample
   readonly #broadcasts = new Map<string, Broadcast>()
   readonly #minorities = new Map<string, ReadonlyArray<string>>()
@@ -72,6 +75,7 @@ export class SampledTransport extends Transport {
   }
 
   send(packet: Packet): void {
+    this.orderedLinks?.sent(packet)
     if (this.#router?.takes(packet)) return
     if (this.#stalled !== undefined && this.isPartitioned(packet)) return void this.#stalled.push(packet)
     const { controller } = this
@@ -99,10 +103,10 @@ export class SampledTransport extends Transport {
       packet.deliver()
       this.#disturb(isRequest ? callee : this.hosts.get(caller.name), random)
     }
-    this.post(packet, arrive, delay > 0 ? "late" : undefined, this.#after(latency + delay))
+    this.postAfter(latency + delay, packet, arrive, delay > 0 ? "late" : undefined)
     if (isRequest && sample.strikes(random, rates.duplicate)) {
       controller.injected("duplicate", caller.name)
-      this.post(packet, packet.deliver, "duplicate", this.#after(latency + delay + ownDelay))
+      this.postAfter(latency + delay + ownDelay, packet, packet.deliver, "duplicate")
     }
   }
 
@@ -130,8 +134,19 @@ export class SampledTransport extends Transport {
     return 1 + random.below(MAX_LATENCY)
   }
 
+  /** Schedules the arrival of a packet. */
   postAfter(delay: number, packet: Packet, run: () => void, fate: PendingEvent["fate"]): void {
-    this.post(packet, run, fate, this.#after(delay))
+    if (this.orderedLinks === undefined) return this.post(packet, run, fate, this.#after(delay))
+    const lane = this.orderedLinks.enter(packet)
+    if (lane === undefined) return this.post(packet, packet.fail, "lost", this.#after(delay))
+    // A duplicate follows its original immediately. Otherwise it would make its successors late.
+    this.post(packet, run, fate, this.#after(fate === "duplicate" ? 0 : delay), undefined, lane)
+  }
+
+  /** Delivers a packet within the current step, unless it would overtake others on an ordered link. */
+  deliverNow(packet: Packet): void {
+    if (this.orderedLinks?.enter(packet)?.length) this.postAfter(0, packet, packet.deliver, undefined)
+    else packet.deliver()
   }
 
   /** Runs an action of the network as a step that reports leave out. */

@@ -1,9 +1,9 @@
 /**
- * The network between nodes. It is unordered, and a call fails if its request or its reply does not arrive.
+ * The network between nodes. It is unordered by default, and a call fails if its request or its reply does not arrive.
  *
  * @module
  */
-import type { Actor, PendingEvent } from "../actor.ts"
+import type { Actor, Lane, PendingEvent } from "../actor.ts"
 import type { Controller } from "../controller.ts"
 import type { Delay } from "../delay.ts"
 import type { Host } from "./host.ts"
@@ -43,7 +43,7 @@ export abstract class Transport {
 
   abstract send(packet: Packet): void
 
-  /** Lets the search crash a node that has just sent a message and is about to write, and returns whether it does. */
+  /** Lets the search crash a node in the middle of a step, just before a write, and returns whether it does. */
   abstract crashesBeforeWrite(host: Host): boolean
 
   /** Is called after each step. */
@@ -86,6 +86,7 @@ export abstract class Transport {
     fate?: PendingEvent["fate"],
     held?: Delay,
     lose?: () => void,
+    lane?: Lane,
   ): void {
     const message = { remote: callee.actor, ordinal: Number(kind === "reply"), label: () => label, lose }
     this.controller.schedule({
@@ -99,6 +100,7 @@ export abstract class Transport {
       message,
       fate,
       held,
+      lane,
     })
   }
 }

@@ -20,6 +20,7 @@ interface Routed extends Message {
 /** The part of the sampled transport that carries out the decisions of the turns. */
 interface Carrier {
   crashAfterStep(host: Host, downtime: number): void
+  deliverNow(packet: Packet): void
   latency(random: RandomStream): number
   postAfter(delay: number, packet: Packet, run: () => void, fate: PendingEvent["fate"]): void
   later(actor: Actor, delay: number, run: () => void): void
@@ -69,7 +70,7 @@ export class TurnRouter {
     if (kind === "request") this.#outbox.push({ from, to, type: this.#typeOf(packet), packet })
     else if (data !== undefined) this.#outbox.push({ from, to, type: `${method} reply`, packet })
     // Most empty replies are to one-way messages. As steps of their own, they would take half of the budget.
-    else packet.deliver()
+    else this.#transport.deliverNow(packet)
     return true
   }
 

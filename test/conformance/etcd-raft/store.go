@@ -97,12 +97,14 @@ func (n *node) call(e event) {
 	}
 }
 
+// The entries and the hard state of a Ready are saved atomically, as in one record of a write-ahead log.
 func (n *node) persist(ready raft.Ready) {
+	values := map[string]any{}
 	if len(ready.Entries) > 0 {
 		n.storage.Append(ready.Entries)
 		n.log = append(n.log[:ready.Entries[0].Index-2], ready.Entries...)
 		if bug != "unsaved-entries" {
-			n.emit(command{"type": "save", "key": "log", "value": must(json.Marshal(n.log))})
+			values["log"] = must(json.Marshal(n.log))
 		}
 	}
 	if state := ready.HardState; !raft.IsEmptyHardState(state) && ready.MustSync {
@@ -110,7 +112,10 @@ func (n *node) persist(ready raft.Ready) {
 		if bug == "unsaved-vote" {
 			state.Vote = raft.None
 		}
-		n.emit(command{"type": "save", "key": "state", "value": must(json.Marshal(state))})
+		values["state"] = must(json.Marshal(state))
+	}
+	if len(values) > 0 {
+		n.emit(command{"type": "save", "values": values})
 	}
 }
 
@@ -128,12 +133,6 @@ func (n *node) apply(entry pb.Entry) {
 }
 
 func (n *node) handle(e event) {
-	// The library panics if it notices that entries were lost. The node then stays down until it restarts.
-	defer func() {
-		if bug != "none" && recover() != nil {
-			n.raft = nil
-		}
-	}()
 	before := n.raft.BasicStatus()
 	switch {
 	case e.Type == "call":
@@ -180,9 +179,7 @@ func main() {
 		}
 		n := nodes[e.Node]
 		n.commands = []command{}
-		if n.raft != nil {
-			n.handle(e)
-		}
+		n.handle(e)
 		output.Encode(n.commands)
 	}
 }

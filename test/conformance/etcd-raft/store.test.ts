@@ -13,7 +13,7 @@ beforeAll(() => compileGo(join(import.meta.dirname, "store.go"), executable))
 afterAll(() => rmSync(folder, { recursive: true }))
 
 const check = (bug: string, options?: NodeKitOptions) =>
-  withProgram([executable, bug], (node) => checkReplicatedStore({ node }, options))
+  withProgram([executable, bug], (node) => checkReplicatedStore({ node }, { atomicWrites: false, ...options }))
 
 it("passes the correct store", async () => {
   expect(await check("none", { effort: all ? 1 : 0.2 })).toMatchObject({ verdict: "passed" })
@@ -23,8 +23,8 @@ it.each(["local-read", "early-acknowledgement", "unsaved-entries", "sends-before
   "finds and replays %s",
   async (bug) => {
     const { property, replay } = await check(bug)
-    // The library stops a node that notices lost entries, which can cost the majority before a client reads a stale value.
-    expect(property).toMatch(/entries|saving/.test(bug) ? /linearizability|progress/ : "linearizability")
+    // The library panics if it notices lost entries, which can happen before a client reads a stale value.
+    expect(property).toMatch(/entries|saving/.test(bug) ? /linearizability|noUncaughtError/ : "linearizability")
     expect(await check(bug, { replay: replay! })).toMatchObject({ property })
   },
 )

@@ -94,10 +94,10 @@ describe("the verdict of a kit", () => {
 describe("the report of a violation", () => {
   it("has the property, source lines, a diagram, a replay token and the reference", async () => {
     const { replay, report } = await leaseRow.check("releases unconditionally", QUICK)
-    expect(report).toMatch(/^checkLock: mutualExclusion is violated. No two clients hold the lock at the same time.\n/)
+    expect(report).toMatch(/^checkLock: mutualExclusion is violated. It requires that no two clients hold the lock at/)
     expect(report).toMatch(/a → store.put\('lease', 0, {}\).*subjects[/\\]locks.ts:\d+\n/)
     expect(readFileSync(/diagram: (.*)/.exec(report)![1], "utf8")).toContain("<svg")
-    expect(report).toContain("touchstone/src/lock/fenced-lease.ts, explained in specifications/lock-fenced-lease.html")
+    expect(report).toMatch(/reference: touchstone\/src\/lock\/fenced-lease.ts$/)
     expect(await leaseRow.check("releases unconditionally", { replay: replay! })).toMatchObject({
       report,
       executions: 1,

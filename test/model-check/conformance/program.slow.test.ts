@@ -12,17 +12,20 @@ import {
   type NodeKitOptions,
   withProgram,
 } from "../../../model-check/conformance/index.ts"
-import { nodesOf } from "../../../model-check/conformance/program-nodes.ts"
-import { overNamedPipes, overThread } from "../../../model-check/conformance/program-transport.ts"
+import { commandsIn, entriesOf } from "../../../model-check/conformance/program-commands.ts"
+import { MAX_LINE_BYTES, overNamedPipes, overThread } from "../../../model-check/conformance/program-transport.ts"
+import { simulate } from "../../../model-check/simulation/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all } from "../../support/replay.ts"
 import { COMMIT, type Edit, PAXOS, python } from "./subjects/programs.ts"
 
+const STRICT = { atomicWrites: false, duplicates: true }
+
 const KITS = {
   consensus: (options: NodeKitOptions, edit?: Edit) =>
-    withProgram(python(PAXOS, edit), (node) => checkConsensus({ node }, { duplicates: true, ...options })),
+    withProgram(python(PAXOS, edit), (node) => checkConsensus({ node }, { ...STRICT, ...options })),
   store: (options: NodeKitOptions, edit?: Edit) =>
-    withProgram(python(PAXOS, edit), (node) => checkReplicatedStore({ node }, { duplicates: true, ...options })),
+    withProgram(python(PAXOS, edit), (node) => checkReplicatedStore({ node }, { ...STRICT, ...options })),
   commit: (options: NodeKitOptions, edit?: Edit) =>
     withProgram(python(COMMIT, edit), (_, commit) => checkAtomicCommit({ ...commit, recovers: true }, options)),
 }
@@ -58,6 +61,87 @@ it.each(all ? BUGS : BUGS.slice(0, 2))(
   },
 )
 
+// A token ends with a checksum of its execution, so a replay that took another schedule would throw.
+it.each([
+  [BUGS[0], "checkAtomicCommit//5:3:1gsq412:c2iwzn:14szvgx.0:177bbm1"],
+  [BUGS[1], "checkConsensus//5:3:bi58st::rn6cth.0.0.0.0.0.0.0.0:1tq6zl7"],
+])("replays a token of 0.11.0 for a program: %#", async ([kit, , property, edit], replay) => {
+  expect(await KITS[kit]({ replay, atomicWrites: true }, edit)).toMatchObject({ property })
+})
+
+describe("a report", () => {
+  it("shows messages, saves and the write that a crash prevented, on the program's clock, and no replies", async () => {
+    const { report } = await KITS.commit({}, ["log + sends", "sends + log"])
+    expect(report).toMatch(/^ +1000 ms {2}coordinator.run\(\) is called/m)
+    expect(report).toMatch(/ coordinator → p\d: 'prepare'; saves state = 'prepared'\n/)
+    expect(report).toContain("coordinator had sent a message, but not yet written 'state'")
+    expect(report).toMatch(/: timer 'wait' fires; saves state = 'aborted'\n/)
+    expect(report).not.toMatch(/←|receive|FAULT \w+: *\n/)
+  })
+
+  it("says that a message has found its receiver down", async () => {
+    const beating = python(`
+import json, sys
+for event in map(json.loads, sys.stdin):
+    beats = [{"type": "send", "to": to, "message": "beat"} for to in range(3)]
+    print(json.dumps(beats if event["type"] == "start" else []), flush=True)`)
+    const { report } = await withProgram(beating, async (node) =>
+      simulate((world) => {
+        const nodes = world.cluster("n", 3, node)
+        world.process("p", () => nodes[1].crash())
+        return () => false
+      }))
+    expect(report).toContain("n0 → n1: 'beat', but n1 is down")
+  })
+})
+
+describe("a program that exits", () => {
+  /** The author has overlooked that a vote can be late. */
+  const ASSERTING: Edit = [`    if disk:\n`, `$&        assert kind != "yes", "a vote after the decision"\n`]
+
+  it("violates noUncaughtError, with a shrunk schedule, its stderr and a token", async () => {
+    const { property, replay, report } = await KITS.commit({ without: ["crash", "lost"] }, ASSERTING)
+    expect(property).toBe("noUncaughtError")
+    expect(report).toContain("It requires that the program never exits.")
+    expect(report).toMatch(/→ coordinator: 'yes'\ncoordinator: the program exits at the event \{"node":2,/)
+    expect(report.match(/AssertionError: a vote after the decision/g)).toHaveLength(1)
+    expect((await KITS.commit({ without: ["crash", "lost"], replay: replay! }, ASSERTING)).report).toBe(report)
+  })
+
+  it("is not blamed on a schedule if the events of its node do not cause the exit", async () => {
+    const tired = python("for _ in range(4): input(); print([], flush=True)")
+    await expect(withProgram(tired, (node) => checkConsensus({ node }))).rejects.toMatchObject({
+      reason: "unrepeatable",
+      message: expect.stringContaining("it exits, but not when the events of that node are repeated"),
+    })
+  })
+})
+
+describe("a save", () => {
+  /** Each call saves a pair, and each start requires that both halves are there, or neither. */
+  const check = (saves: string, options: NodeKitOptions) =>
+    withProgram(
+      python(`
+import json, sys
+for event in map(json.loads, sys.stdin):
+    assert len(event.get("disk", {})) != 1
+    commands = ${saves} + [{"type": "return", "id": event["id"], "value": "v1"}] if "id" in event else []
+    print(json.dumps(commands), flush=True)`),
+      (node) => checkConsensus({ node }, { effort: 0.002, ...options }),
+    )
+
+  it("is separated from the preceding one by a crash only with atomicWrites: false", async () => {
+    const twice = `[{"type": "save", "key": key, "value": 1} for key in "ab"]`
+    expect((await check(twice, {})).report).toMatch(/no violation[^]*consecutive writes of one step \('a', 'b'\)/)
+    expect((await check(twice, { atomicWrites: false })).report).toMatch(/had written 'a', but not yet written 'b'/)
+  })
+
+  it("persists several keys atomically", async () => {
+    const { report } = await check(`[{"type": "save", "values": {"a": 1, "b": 1}}]`, { atomicWrites: false })
+    expect(report).toMatch(/no violation[^]* \d+ crash/)
+  })
+})
+
 describe("an error", () => {
   const check = (node: any) => checkConsensus({ node }, { effort: 0.01 })
   const responding = (statement: string) =>
@@ -66,7 +150,8 @@ describe("an error", () => {
     )
 
   it.each([
-    ["exits without a response", "invalid", `print([]) if "start" in line else sys.exit()`],
+    ["exits without a response", "invalid", `sys.exit()`],
+    ["with a line of more than 16 MiB", "invalid", `[print("x" * 2 ** 20, end="") for _ in iter(int, 1)]`],
     ["with hello; print one JSON array", "invalid", `print("hello")`],
     [`invalid command {"type":"send"}; the types are send (to, message)`, "invalid", `print('[{"type": "send"}]')`],
     ["unknown peer", "invalid", `print('[{"type": "send", "to": 9, "message": 0}]')`],
@@ -92,7 +177,7 @@ describe("an error", () => {
 
   it("is the only result of any malformed response", () => {
     const fields = Object.fromEntries(
-      ["to", "id", "key", "value", "message", "error"].map((key) => [key, fc.jsonValue({ maxDepth: 0 })]),
+      ["to", "id", "key", "value", "values", "message", "error"].map((key) => [key, fc.jsonValue({ maxDepth: 0 })]),
     )
     const command = fc.record({ type: fc.constantFrom("send", "save", "timer", "return", "fail"), ...fields })
     const seen = { accepted: 0, rejected: 0 }
@@ -104,7 +189,7 @@ describe("an error", () => {
     fc.assert(
       fc.property(responses, (response) => {
         try {
-          nodesOf({ exchange: () => response, fail })({ id: 0, peers: [], disk: new Map() as never })
+          for (const command of commandsIn(response, "", fail)) if (command.type === "save") entriesOf(command)
           return ++seen.accepted > 0
         } catch (error) {
           return error === rejection && ++seen.rejected > 0
@@ -137,12 +222,23 @@ describe.each(Object.entries({ overNamedPipes, overThread }))("%s", (_, transpor
     return transport({ command, folder, stderr, milliseconds })
   }
 
-  it("exchanges lines that exceed a pipe's buffer, until the program exits", async () => {
+  it("exchanges lines that exceed a pipe's buffer, and starts the program again after an exit", async () => {
     const { close, exchange } = await connect(python("for _ in range(2): print(input(), flush=True)"))
     const text = "€".repeat(100_000)
-    const responses = [text, "b", "c", "d"].map(exchange)
+    const responses = [text, "b", "c", "d", "e", "f", "g"].map(exchange)
     await close()
-    expect(responses).toEqual([{ text }, { text: "b" }, "exited", "exited"])
+    expect(responses).toEqual([{ text }, { text: "b" }, "exited", { text: "d" }, { text: "e" }, "exited", {
+      text: "g",
+    }])
+  })
+
+  it("rejects a line as soon as it exceeds the limit", async () => {
+    const { close, exchange } = await connect(
+      python(`print("x" * ${MAX_LINE_BYTES + 1}, end="", flush=True); input(); input()`),
+    )
+    const response = exchange("")
+    await close()
+    expect(response).toBe("oversized")
   })
 
   it("reports a missing or silent program", async () => {

@@ -32,7 +32,7 @@ describe.each<SimulationOptions>([
   it("separates a send from a later write, and replays", async () => {
     const scenario = announcing((disk, announce) => (announce(), disk.set("log", true)))
     const { replay, report, schedule } = await simulate(scenario, options)
-    expect(report).toMatch(/not reached this write .*node-crashes.test.ts:\d+[^]*logged is violated/)
+    expect(report).toMatch(/but not yet written 'log' .*node-crashes.test.ts:\d+[^]*logged is violated/)
     expect((await simulate(scenario, { ...options, replay: replay! })).schedule).toEqual(schedule)
   })
 
