@@ -105,11 +105,11 @@ Here a lock server fails before it has replicated a grant, and <a href="${
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
 <code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
 ${quoted(guides, "touchstone init", 1)}
-<p>Import a reference as your ${
-    link("model-based-testing", "oracle")
-  }. This coordinator counts a duplicated vote twice:</p>
+<p>A ${
+    link("conformance", "conformance kit")
+  } runs your code under faults. This coordinator takes a missing vote for a yes:</p>
 ${quoted(guides, "my-commit.mts", 2)}
-<p>A ${link("conformance", "conformance kit")} runs your whole implementation under faults. For any other async code, ${
+<p>For a port, the reference can be your ${link("model-based-testing", "oracle")}. For any other async code, ${
     link("simulation", "<code>simulate</code>")
   } explores its interleavings and faults. For a history
 that you recorded from a running system, ${link("linearizability", "<code>judge</code>")} checks linearizability.</p>

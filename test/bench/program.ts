@@ -12,7 +12,7 @@ import { PAXOS, python } from "../model-check/conformance/subjects/programs.ts"
 
 const options = { duplicates: true, effort: Number(process.argv[2] ?? 0.2) }
 const guide = readFileSync(new URL("../../docs/appendix/simulation-reference.md", import.meta.url), "utf8")
-const [, subject] = /ts messages\.test\.ts[^]*?assertConsensus\(([^]*?), \{ duplicates/.exec(guide)!
+const [, subject] = /ts messages\.test\.ts[^]*?assertConsensus\(([^]*?), \{ atomicWrites/.exec(guide)!
 
 /** User and system time, of this process and of its children that have ended. */
 const cpuSeconds = (): number =>
