@@ -52,11 +52,13 @@ export const guard = async (
     Number((await rowsOf<{ pid: string }>(client, "select pg_backend_pid() as pid"))[0].pid)
   const [watchedPid, guardianPid] = [await pidOf(watched), await pidOf(guardian)]
   void guardian.query(watch(watchedPid, undo)).catch(ignore)
-  return async () => {
+  const dismiss = async (): Promise<void> => {
     // A cancellation would have no effect before the block has started.
     const terminate = `select pg_terminate_backend(pid), pg_sleep(0.002) from pg_stat_get_activity(${guardianPid})`
     while ((await rowsOf(pool, terminate).catch(() => [])).length > 0);
     guardian.release(true)
     await discard(watched)
   }
+  let dismissal: Promise<void> | undefined
+  return () => dismissal ??= dismiss()
 }

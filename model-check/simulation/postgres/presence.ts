@@ -1,78 +1,174 @@
 /**
- * Shows a simulation to the others on its database, which test runners start in parallel. An idle session stands for it
- * in `pg_stat_activity`: the `application_name` has its state, and the last query lists its tables. A lock would show in
- * a scenario's own check for leaked locks. All of this runs outside the simulation.
+ * Keeps simulations apart that use the same tables, as the test files do that a runner starts in parallel. They run
+ * concurrently until one of them fails, since they may use different rows. That one then searches again, alone.
+ *
+ * An idle session stands for a simulation in `pg_stat_activity`: its `application_name` has the state, and its last query
+ * lists the tables. A lock would show in a scenario's own check for leaked locks. All of this runs outside the simulation.
  *
  * @module
  */
 import { randomInt, randomUUID } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { invalid } from "../simulation-error.ts"
+import { mixText } from "../hash.ts"
+import { invalid, SimulationError } from "../simulation-error.ts"
 import type { Timeline } from "../timeline.ts"
 import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { discard, NO_TIMEOUTS } from "./guardian.ts"
 
-/** A simulation `runs` until it `waits` for the others. One that `resets` the database keeps it until it is restored. */
-type State = "runs" | "waits" | "resets"
+/**
+ * - `runs`: others may run too;
+ * - `claims`: it runs alone, or will once those that run have ended;
+ * - `resets`: it has all tables until it has restored them;
+ * - `waits`: it sends nothing until no other claims or resets its tables.
+ */
+type State = "runs" | "claims" | "resets" | "waits"
+
+/** Another simulation that may use the same tables. */
+interface Rival {
+  readonly id: string
+  readonly state: State
+}
 
 /** How long a simulation waits for another, in real milliseconds. */
 export const PATIENCE = 600_000
 
-const ids = new WeakMap<Timeline, string>()
-
-/** The `application_name` of a session of a simulation. */
-export const sessionName = (timeline: Timeline, state: State): string =>
-  `touchstone ${getOrInsert(ids, timeline, () => `${process.pid}-${randomUUID().slice(0, 8)}`)} ${state}`
+/** How long after its setup has written a simulation may still be unannounced, in real milliseconds. */
+const ARRIVAL = 250
 
 const OTHERS = `select application_name as name, query from pg_stat_activity
-  where datname = current_database() and application_name ~ '^touchstone \\S+ (runs|resets)$'`
+  where datname = current_database() and application_name ~ '^touchstone \\S+ (runs|claims|resets|waits)$'`
+
+/** The server cuts a long query off, and hides that of another role. Either then stands for all tables. */
+const TABLES = /^select '\[(.*)\]'/
+
+const ignore = (): void => {}
+
+const ids = new WeakMap<Timeline, string>()
+
+const idOf = (timeline: Timeline): string =>
+  getOrInsert(ids, timeline, () => `${process.pid}-${randomUUID().slice(0, 8)}`)
+
+/** The `application_name` of a session of a simulation. */
+export const sessionName = (timeline: Timeline, state: State): string => `touchstone ${idOf(timeline)} ${state}`
+
+const excludes = ({ state }: Rival): boolean => state === "claims" || state === "resets"
+
+/** The presences of each simulation's current search. */
+const joined = new WeakMap<Timeline, Set<Presence>>()
 
 /** The part of one simulation in the use of a database. */
 export class Presence {
   readonly #pool: RealPool
   readonly #timeline: Timeline
-  #client: PoolClient | undefined
+  /** Hashes of the tables. Until they are known, it may use any. */
+  #tables: Set<string> | undefined
+  #state: State = "runs"
+  #client: Promise<PoolClient> | undefined
+  #joining: Promise<void> | undefined
+  /** The rivals that were waiting when the search began, and so cannot have disturbed it. */
+  #waiting: ReadonlySet<string> = new Set()
+  #hasMetRival = false
 
   constructor(pool: RealPool, timeline: Timeline) {
     this.#pool = pool
     this.#timeline = timeline
   }
 
-  /** Announces itself before it looks, so of two that start together at least one sees the other, and backs off. */
-  async waitUntilAlone(): Promise<void> {
-    for (const deadline = Date.now() + PATIENCE;; await sleep(randomInt(20, 100))) {
-      await this.#announce("runs")
-      let [rival] = await this.#rivals()
-      if (rival === undefined) return
-      await this.#announce("waits")
-      while (rival !== undefined) {
-        if (Date.now() > deadline) {
-          throw invalid(
-            `another simulation, "${rival}" in pg_stat_activity, has used the database for ten minutes; ` +
-              "give each test file its own database",
-          )
-        }
-        await sleep(50)
-        rival = (await this.#rivals())[0]
+  /** Is called before a statement is sent. A server without a spare connection must not fail the simulation. */
+  join(): Promise<void> {
+    getOrInsert(joined, this.#timeline, () => new Set()).add(this)
+    return this.#joining ??= this.#announce("runs").catch(ignore)
+  }
+
+  /** Announces the tables of an execution. If another simulation has claimed one, the search restarts after that. */
+  async use(tables: ReadonlyArray<string>): Promise<void> {
+    const hashes = tables.map((table) => (mixText(0, table) >>> 8).toString(36))
+    if (this.#joining === undefined || (this.#tables && hashes.every((hash) => this.#tables!.has(hash)))) return
+    this.#tables = new Set([...this.#tables ?? [], ...hashes])
+    const rivals = await this.#announce(this.#state).then(() => this.#rivals(), () => [])
+    this.#hasMetRival ||= rivals.some(({ state }) => state === "runs")
+    if (rivals.some(excludes)) this.#timeline.restartAfter(() => this.waitUntil(this.#state))
+  }
+
+  /** Whether another simulation may have changed the data during the search. */
+  async wasDisturbed(): Promise<boolean> {
+    const rivals = await this.#rivals().catch(() => [])
+    return this.#hasMetRival || rivals.some(({ id, state }) => state !== "waits" || !this.#waiting.has(id))
+  }
+
+  /** Announces a state before it looks, so of two that claim together at least one sees the other, and backs off. */
+  async waitUntil(state: State): Promise<void> {
+    const deadline = Date.now() + PATIENCE
+    const waitFor = async (isInTheWay: (rival: Rival) => boolean): Promise<ReadonlyArray<Rival>> => {
+      for (;; await sleep(randomInt(10, 50))) {
+        const rivals = await this.#rivals()
+        const rival = rivals.find(isInTheWay)
+        if (rival === undefined) return rivals
+        if (Date.now() < deadline) continue
+        throw invalid(
+          `another simulation ("touchstone ${rival.id}" in pg_stat_activity) has used the same tables for ten minutes; ` +
+            "give each test file its own database",
+        )
       }
     }
+    for (await this.#announce(state); (await this.#rivals()).some(excludes); await this.#announce(state)) {
+      await this.#announce("waits")
+      await sleep(randomInt(50))
+      await waitFor(excludes)
+    }
+    const rivals = await waitFor((rival) => state === "claims" && rival.state === "runs")
+    this.#waiting = new Set(rivals.filter((rival) => rival.state === "waits").map(({ id }) => id))
+    this.#hasMetRival = false
   }
 
   async leave(): Promise<void> {
     const client = this.#client
-    this.#client = undefined
-    if (client !== undefined) await discard(client)
+    this.#client = this.#joining = this.#tables = undefined
+    this.#hasMetRival = false
+    await client?.then(discard, ignore)
   }
 
   async #announce(state: State): Promise<void> {
-    if (this.#client === undefined) await (this.#client = await this.#pool.connect()).query(NO_TIMEOUTS)
-    await this.#client.query(`set application_name = '${sessionName(this.#timeline, state)}'`)
+    this.#state = state
+    const client = await (this.#client ??= this.#pool.connect())
+    const tables = this.#tables ? `select '[${[...this.#tables].join(" ")}]';` : ""
+    await client.query(`${tables} set application_name = '${sessionName(this.#timeline, state)}'; ${NO_TIMEOUTS}`)
   }
 
-  async #rivals(): Promise<ReadonlyArray<string>> {
-    const own = new Set([sessionName(this.#timeline, "runs"), sessionName(this.#timeline, "resets")])
-    const others = await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)
-    return others.map(({ name }) => name).filter((name) => !own.has(name))
+  async #rivals(): Promise<ReadonlyArray<Rival>> {
+    const own = this.#tables
+    return (await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)).flatMap(({ name, query }) => {
+      const [, id, state] = name.split(" ")
+      const overlaps = own === undefined || (TABLES.exec(query)?.[1].split(" ").some((hash) => own.has(hash)) ?? true)
+      return overlaps && id !== idOf(this.#timeline) ? [{ id, state: state as State }] : []
+    })
+  }
+}
+
+/** A mistake in the use of the API does not depend on the data. */
+const mayDependOnData = (error: unknown): boolean =>
+  !(error instanceof SimulationError) || error.reason === "unrepeatable" || error.reason === "stalled"
+
+/** Repeats a search that has failed while another simulation used the same tables, without that one. */
+export const undisturbed = async <A>(
+  timeline: Timeline,
+  search: () => Promise<A>,
+  hasFailed: (result: A) => boolean,
+): Promise<A> => {
+  try {
+    for (;;) {
+      const outcome = search()
+      const failure = await outcome.then((result) => hasFailed(result), (error) => mayDependOnData(error) && "error")
+      const presences = failure ? [...joined.get(timeline) ?? []] : []
+      // A single write causes an error. It cannot cause a violation, which has been repeated.
+      if (failure === "error" && presences.length > 0) await sleep(ARRIVAL)
+      const disturbed = await Promise.all(presences.map((presence) => presence.wasDisturbed()))
+      if (!disturbed.includes(true)) return await outcome
+      for (const presence of presences) await presence.waitUntil("claims")
+    }
+  } finally {
+    for (const presence of joined.get(timeline) ?? []) await presence.leave()
+    joined.delete(timeline)
   }
 }

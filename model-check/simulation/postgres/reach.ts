@@ -1,12 +1,14 @@
 /**
- * Finds the stored uses of the clock that a query may run, and the columns that it may read. It matches names without
- * their schemas, so it may find too many.
+ * Finds the stored uses of the clock that a query may run, and the columns that it may read. It does not parse the
+ * query, so it may find too many.
  *
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { type Definition, describe } from "./catalog.ts"
+import { type Definition, describe, OWN_PATH } from "./catalog.ts"
 import { type ClockUse, clockUsesOf, embeddedIn } from "./clock-uses.ts"
+import { resolverOf } from "./names.ts"
+import { mayChangePath, type SearchPath } from "./search-path.ts"
 import { hasKeyword, isName, isTableFromQuery, listAt, outlineOf, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 import { restored, withoutRedirected } from "./stored-sql.ts"
 
@@ -35,6 +37,10 @@ export interface Reach {
   readonly uses: ReadonlyArray<StoredUse>
   /** Whether it may read a column. Without one, the answer is `true`. */
   readonly reads: (column: Column | undefined) => boolean
+  /** The tables and views that it may use, with their schemas. */
+  readonly tables: ReadonlyArray<string>
+  /** Whether a function that it calls may change the search path of later queries. */
+  readonly changesPath: boolean
 }
 
 const WRITES = /^(?:insert|update|delete|merge|truncate|copy)$/
@@ -53,7 +59,7 @@ const omits = (tokens: Tokens, index: number, column: string): boolean => {
 const runs = (tokens: Tokens, index: number, { kind, name }: Definition): boolean => {
   if (kind === "default") return omits(tokens, index, name)
   if (kind === "function") return syntaxAt(tokens, index + 1) === "("
-  return kind === "view" || kind === "policy" || hasKeyword(tokens, WRITES)
+  return kind === "relation" || kind === "view" || kind === "policy" || hasKeyword(tokens, WRITES)
 }
 
 /** The start of dynamic SQL, whose table comes from `format` or a concatenation. */
@@ -113,29 +119,49 @@ const readsOf = (statements: ReadonlyArray<Tokens>): Reach["reads"] => {
     (readsRows && (column.table === undefined || names.has(column.table)))
 }
 
-/** Returns the function that follows the statements of a query through these definitions. */
-export const reachIn = (definitions: ReadonlyArray<Definition>): (statements: ReadonlyArray<Tokens>) => Reach => {
-  const byOwner = Map.groupBy(definitions, ({ owner }) => owner)
+/** Follows the statements of a query, which a session runs with a search path. */
+export type Follow = (statements: ReadonlyArray<Tokens>, path: SearchPath) => Reach
+
+/** Whether the names in some statements may be in a schema that is not on the caller's path. */
+const leavesPath = (statements: ReadonlyArray<Tokens>): boolean =>
+  statements.some((tokens) => mayChangePath(tokens) || hasKeyword(tokens, /^execute$/))
+
+/** Returns the function that follows a query through these definitions. */
+export const reachIn = (definitions: ReadonlyArray<Definition>): Follow => {
+  const resolve = resolverOf(definitions)
+  const settings = definitions.filter(({ kind }) => kind === "setting")
   const parsed = new Map<Definition, ReturnType<typeof parse>>()
   const parsedOf = (definition: Definition) => getOrInsert(parsed, definition, () => parse(definition))
-  const runBy = (tokens: Tokens): ReadonlyArray<Definition> => [
-    ...tokens.flatMap((token, index) =>
-      isName(token) ? byOwner.get(token.value)?.filter((definition) => runs(tokens, index, definition)) ?? [] : []
-    ),
+  const runBy = (tokens: Tokens, path: SearchPath): ReadonlyArray<Definition> => [
+    ...tokens.flatMap((_, index) => resolve(tokens, index, path).filter((one) => runs(tokens, index, one))),
     ...INSERTS_ANYWHERE.test(outlineOf(tokens))
       ? definitions.filter(({ kind }) => kind === "default")
       : [],
   ]
-  return (statements) => {
-    const queue = statements.flatMap(executedBy)
-    // The settings of the connection have no owner.
-    const reached = new Set(byOwner.get(""))
-    for (const tokens of queue) {
-      for (const definition of runBy(tokens)) {
-        if (!reached.has(definition)) queue.push(...parsedOf(definition).body)
-        reached.add(definition)
+  return (statements, path) => {
+    const executed = statements.flatMap(executedBy)
+    const queue = executed.map((tokens) => ({ tokens, path: leavesPath(executed) ? undefined : path }))
+    // A function inherits the path of its caller, so it may be reached once with each.
+    const [onPath, anywhere] = [new Set(settings), new Set<Definition>()]
+    let changesPath = false
+    for (const caller of queue) {
+      const seen = caller.path === undefined ? anywhere : onPath
+      for (const definition of runBy(caller.tokens, caller.path)) {
+        if (seen.has(definition)) continue
+        seen.add(definition)
+        const { body } = parsedOf(definition)
+        const isFunction = definition.kind === "function"
+        const leaves = isFunction && (definition.source!.includes(OWN_PATH) || leavesPath(body))
+        changesPath ||= isFunction && body.some(mayChangePath)
+        queue.push(...body.map((tokens) => ({ tokens, path: leaves ? undefined : caller.path })))
       }
     }
-    return { uses: [...reached].flatMap((definition) => parsedOf(definition).uses), reads: readsOf(queue) }
+    const reached = [...onPath.union(anywhere)]
+    return {
+      uses: reached.flatMap((definition) => parsedOf(definition).uses),
+      reads: readsOf(queue.map(({ tokens }) => tokens)),
+      tables: reached.filter(({ kind }) => kind === "relation").map(({ owner, schema }) => `${schema}.${owner}`),
+      changesPath,
+    }
   }
 }

@@ -32,7 +32,9 @@ const block = (body: string): string => `do $block$ begin ${body} end $block$;`
 const run = async (pool: RealPool, script: string, isolation = "read committed"): Promise<void> => {
   const client = await pool.connect()
   try {
-    await client.query(`begin isolation level ${isolation}; set local statement_timeout = 0; ${script} commit`)
+    await client.query(`begin isolation level ${isolation}; set local statement_timeout = 0; ${script}`)
+    // Sent on its own, so that nothing commits after the program has died and its guardian has looked.
+    await client.query("commit")
     client.release()
   } catch (error) {
     await client.query("rollback").catch(ignore)
@@ -68,7 +70,7 @@ export const snapshotOfPostgres = async (pool: RealPool, timeline: Timeline): Pr
   const name = sessionName(timeline, "resets")
   let dismiss: (() => Promise<void>) | undefined
   try {
-    await presence.waitUntilAlone()
+    await presence.waitUntil("claims")
     if (await hasSchema(pool, COPY)) await recover(pool)
     // The other backends of a dead program first finish their statements.
     dismiss = await guard(pool, { watched: name, guardian: name }, `perform pg_sleep(0.1); commit; ${FINISH}`)

@@ -36,17 +36,24 @@ const inExpression = (text: string, reading: Reading): Edit => ({
   text: `coalesce(${valueOf(`nullif(${settingOf(reading)}, '')`, reading)}, ${text.slice(reading.start, reading.end)})`,
 })
 const IN_EXPRESSION =
-  /COALESCE\(+NULLIF\(current_setting\('touchstone\.\w+_time'.*?, ([\w.]+\(\)|(?:CURRENT_|LOCAL)\w+(?:\(\d\))?)\)/g
+  /COALESCE\(+?NULLIF\(current_setting\('touchstone\.\w+_time'.*?, ([\w.]+\(\)|(?:CURRENT_|LOCAL)\w+(?:\(\d\))?)\)/g
 
 /** For the body of a function, which the server keeps verbatim. This form keeps the name of a column. */
 const inBody = (body: string, reading: Reading): string =>
   `/*touchstone*/cast(case when ${settingOf(reading)} <> '' and ${isBuiltIn(reading)} then ` +
   `${valueOf(settingOf(reading), reading)} else ${body.slice(reading.start, reading.end)} ` +
   `end as ${reading.type})/**/`
-const IN_BODY = /\/\*touchstone\*\/cast\(case when .*? else ([^]*?) end as [\w()]+\/\*\*\//g
+const IN_BODY = /\/\*touchstone\*\/cast\(case when .*? else (.*?) end as [\w()]+\/\*\*\//gs
 
 /** The text before it was redirected. */
 export const restored = (text: string): string => text.replaceAll(IN_BODY, "$1").replaceAll(IN_EXPRESSION, "$1")
+
+/** {@link restored} for an SQL expression. PostgreSQL takes the shortest match if the first quantifier is lazy. */
+export const restoredInSql = (text: string): string =>
+  [IN_BODY, IN_EXPRESSION].reduce(
+    (inner, { source }) => `regexp_replace(${inner}, $re$${source}$re$, $re$\\1$re$, 'g')`,
+    text,
+  )
 
 /** The text with only those readings that still use the real clock. */
 export const withoutRedirected = (text: string): string =>
