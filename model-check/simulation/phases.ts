@@ -9,6 +9,7 @@ import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import type { Idleness } from "./idleness.ts"
+import type { Probe } from "./leap.ts"
 import { lookAhead } from "./look-ahead.ts"
 import { isPackageTimer } from "./package-timers.ts"
 import { shown } from "./remote/payload.ts"
@@ -91,19 +92,13 @@ const checkHistories = (execution: Execution): string | undefined => {
   return undefined
 }
 
-/** Restarts the search if the execution has ended before a timer that does work. */
-const checkUnfired = async (execution: Execution): Promise<void> => {
-  const { packageTimers } = execution.session
-  const work = await lookAhead(execution, false)
-  if (work.length > 0 && execution.session.error === undefined) packageTimers.restartWith(work, execution.settledAt!)
-}
-
 /** Runs all phases before the teardown. */
-const runPhases = async (execution: Execution, firesAll: boolean): Promise<Ending> => {
+const runPhases = async (execution: Execution, probe: Probe | undefined): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
   const { assumptions, loop, scenario } = session
   for (const reset of session.timeline.resets) await reset()
   session.timeline.setupStarted()
+  session.timeline.repeatsJitter ||= session.packageTimers.recordedPlan !== undefined
   const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
   session.timeline.setupEnded()
   if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
@@ -128,10 +123,12 @@ const runPhases = async (execution: Execution, firesAll: boolean): Promise<Endin
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
-  if (firesAll) await lookAhead(execution, true)
+  await probe?.(execution)
+  if (execution.isAbandoned) return { type: "abandoned" }
   if (stop === "finished" && check !== undefined) await runCheck(execution, check)
   const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
-  if (!firesAll && execution.unfired.length > 0) await checkUnfired(execution)
+  const mayLearn = probe === undefined && !session.packageTimers.isFixed
+  if (mayLearn && execution.unfired.length > 0) execution.distant = await lookAhead(execution)
   return reason === undefined ? { type: "passed" } : { type: "cut", reason }
 }
 
@@ -160,12 +157,12 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
 /**
  * Runs a scenario once.
  *
- * @param firesAll - fires the remaining timers of packages before the final check.
+ * @param probe - runs before the final check, in an execution that only repeats another.
  * @throws {@link SimulationError}, or any error of the setup or a teardown.
  */
-export const runExecution = async (execution: Execution, firesAll = false): Promise<Ending> => {
+export const runExecution = async (execution: Execution, probe?: Probe): Promise<Ending> => {
   try {
-    const ending = await runPhases(execution, firesAll).catch(async (error) => {
+    const ending = await runPhases(execution, probe).catch(async (error) => {
       await tearDown(execution)
       throw error
     })

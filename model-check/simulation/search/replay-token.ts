@@ -17,11 +17,16 @@
  * base 36. The start of virtual time is in seconds, or 0 if it differs between executions. The signature is that of the
  * whole execution, so a replay that prints the same token has repeated it exactly.
  *
+ * Format 7 is `7:t<wait>-<leaps>-<work>-<endless>-<heartbeats>:<token>`, with a token of format 5 or 6. It holds the
+ * `TimerPlan` of a search that has waited for a poller, as lists in base 36.
+ *
  * @module
  */
 import { inspect } from "node:util"
+import type { Session } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
 import { type FaultModel, settingsOf } from "../options.ts"
+import type { TimerPlan } from "../package-timers.ts"
 import type { SamplePlan } from "../sample.ts"
 import { invalid } from "../simulation-error.ts"
 import { AT_EPOCH, ORIGINS, type RecordedClocks, type Timeline, VIRTUAL_SQL } from "../timeline.ts"
@@ -35,6 +40,7 @@ export interface Replay {
   readonly granularity: Granularity
   readonly plan?: SamplePlan
   readonly clocks: RecordedClocks
+  readonly timers?: TimerPlan | undefined
 }
 
 /** A hash of a run, by which a replay notices that the scenario has changed. */
@@ -46,8 +52,26 @@ const decoded = (text: string): Array<number> => text === "" ? [] : text.split("
 
 const PREFIX = /^(?:5|6:([1-3]\.[0-2](?:\.[0-9a-z]{1,7}){2})):/
 
+const NUMBER = "[0-9a-z]{1,10}"
+const [LIST, PAIRS] = [NUMBER, `${NUMBER}\\.${NUMBER}`].map((item) => `((?:${item}(?:\\.${item})*)?)`)
+const TIMERS = new RegExp(`^7:t(${NUMBER})?-${PAIRS}-${PAIRS}-${LIST}-${LIST}:(?=[56]:)`)
+
 /** Whether 0.7.0 or an earlier release printed a token. */
-export const isLegacyToken = (token: string): boolean => !PREFIX.test(token)
+export const isLegacyToken = (token: string): boolean => !PREFIX.test(token.replace(TIMERS, ""))
+
+const timersToken = ({ endless, heartbeats, leaps, wait, work }: TimerPlan): string => {
+  const lists = [wait === undefined ? [] : [wait], leaps.flat(), [...work].flat(), [...endless], [...heartbeats]]
+  return `7:t${lists.map(encoded).join("-")}:`
+}
+
+const pairsOf = (list: ReadonlyArray<number>): Array<[number, number]> =>
+  Array.from({ length: list.length / 2 }, (_, index) => [list[2 * index], list[2 * index + 1]])
+
+const parseTimers = (lists: ReadonlyArray<string | undefined>): TimerPlan => {
+  const [[wait], leaps, work, endless, heartbeats] = lists.map((list) => decoded(list ?? ""))
+  const sets = { endless: new Set(endless), heartbeats: new Set(heartbeats) }
+  return { wait, leaps: pairsOf(leaps), work: new Map(pairsOf(work)), ...sets }
+}
 
 const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string => {
   const { crash, duplicate, late, lost, maxDelay, pause } = faults
@@ -71,8 +95,10 @@ const prefixOf = ({ isRepeatable, mode: { origin, virtualSql }, start }: Timelin
 }
 
 /** The token that replays a run. */
-export const tokenOf = (model: FaultModel, timeline: Timeline, run: Run): string =>
-  `${model.isLegacy ? "" : prefixOf(timeline, run)}${scheduleToken(model, run)}`
+export const tokenOf = ({ packageTimers: { recordedPlan }, settings, timeline }: Session, run: Run): string => {
+  const prefix = settings.isLegacy ? "" : prefixOf(timeline, run)
+  return `${recordedPlan ? timersToken(recordedPlan) : ""}${prefix}${scheduleToken(settings, run)}`
+}
 
 const parseClocks = (text: string): RecordedClocks => {
   const [origin, virtualSql, seconds] = decoded(text)
@@ -105,17 +131,19 @@ const parseSwarmToken = (token: string, isLegacy: boolean): Omit<Replay, "clocks
 
 /** @throws {@link SimulationError} for anything but a token. */
 export const parseToken = (given: unknown): Replay => {
-  const printed = typeof given === "string" ? given : ""
+  const text = typeof given === "string" ? given : ""
+  const plan = TIMERS.exec(text)
+  const [printed, timers] = plan ? [text.slice(plan[0].length), parseTimers(plan.slice(1))] : [text]
   const [prefix = "", recorded] = PREFIX.exec(printed) ?? []
   const [token, isLegacy] = [printed.slice(prefix.length), prefix === ""]
   const clocks = recorded === undefined ? AT_EPOCH : parseClocks(recorded)
-  if (SWARM_TOKEN.test(token)) return { ...parseSwarmToken(token, isLegacy), clocks }
+  if (SWARM_TOKEN.test(token)) return { ...parseSwarmToken(token, isLegacy), clocks, timers }
   const [whole = "", budgets = "", deviations, checksum] = TOKEN.exec(token.replace(GRANULARITY, "")) ?? []
-  const numbers = (text: string): Array<number> => text.split(".").map((part) => parseInt(part))
+  const numbers = (list: string): Array<number> => list.split(".").map((part) => parseInt(part))
   const prolongsDelays = budgets.includes("+")
   const isWellFormed = whole !== "" && numbers(budgets).length === (whole.startsWith("1") ? 5 : 6) &&
     !(isLegacy && prolongsDelays)
-  const schedule = (deviations ? deviations.split("-") : []).map((text) => numbers(text) as [number, number])
+  const schedule = (deviations ? deviations.split("-") : []).map((pair) => numbers(pair) as [number, number])
   if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1][0])) {
     throw invalid(`replay is ${inspect(given)}; it must be a token that a report of this version printed`)
   }
@@ -126,5 +154,6 @@ export const parseToken = (given: unknown): Replay => {
     checksum,
     granularity: parseGranularity(token),
     clocks,
+    timers,
   }
 }

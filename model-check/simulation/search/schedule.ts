@@ -6,6 +6,7 @@
 import type { Ending } from "../ending.ts"
 import { Execution, type Session, type Strategy } from "../execution.ts"
 import { COARSE, type Granularity } from "../granularity.ts"
+import { type Probe, reviewed } from "../leap.ts"
 import { runExecution } from "../phases.ts"
 import type { Sample } from "../sample.ts"
 import { SimulationError } from "../simulation-error.ts"
@@ -73,19 +74,9 @@ export const execute = async (
   )
   const ending = await runExecution(execution)
   const run = { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers }
-  return { run: execution.unfired.length === 0 ? run : await confirmed(run, execution), execution }
-}
-
-/** Withdraws a violation that does not occur if the remaining timers of packages fire before the final check. */
-const confirmed = async (run: Run, { session, unfired }: Execution): Promise<Run> => {
-  const { ending, granularity, sample, schedule, signatures } = run
-  if (ending.type !== "violated") return run
-  const again = new Execution(session, following(schedule, signatures), false, granularity, sample?.rewound())
-  if ((await runExecution(again, true)).type !== "passed") return run
-  const names = [...new Set(unfired.map(({ housekeeper }) => housekeeper.name))].join(" and ")
-  const reason = `the final check passes only after the timers of ${names} have fired; add a process that sleeps ` +
-    "until then, or call world.stop() to check without them"
-  return { ...run, ending: { type: "cut", reason } }
+  const repeat = (probe: Probe): Promise<Ending> =>
+    runExecution(new Execution(session, following(schedule, []), false, granularity, sample?.rewound()), probe)
+  return { run: { ...run, ending: await reviewed(execution, ending, repeat) }, execution }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */

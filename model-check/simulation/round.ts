@@ -1,0 +1,96 @@
+/**
+ * Fires one timer of a package after the last step of an execution, and records what it causes. That happens in one
+ * schedule and without faults, so it gives no verdict.
+ *
+ * @module
+ */
+import { promiseHooks } from "node:v8"
+import { currentActor, type PendingEvent, receiverOf } from "./actor.ts"
+import type { Execution } from "./execution.ts"
+import { type Effects, isPackageTimer, MAX_TIMERS, type PackageTimer } from "./package-timers.ts"
+import { callingProject } from "./source-place.ts"
+
+/** A round with more steps is endless. */
+const MAX_STEPS = 1_000
+
+/** A timer of a package, and all that follows from it up to the next such timers. */
+export interface Round {
+  readonly timer: PackageTimer
+  readonly time: number
+  readonly effects: Effects
+  /** The timers of packages that it has set. The first continues its loop, if any does. */
+  readonly timers: ReadonlyArray<PackageTimer>
+}
+
+/** The end of a connection is never delivered here, since it would free a lock that has leaked. */
+const isClosing = ({ kind, message }: PendingEvent): boolean =>
+  kind === "request" && message.label() === "close" && message.lose === undefined
+
+const isEnabled = (event: PendingEvent): boolean =>
+  !event.isBackground && !isPackageTimer(event) && !isClosing(event) &&
+  (event.lane === undefined || event.lane[0] === event)
+
+/** Orders events by the time at which they are due. Those that are no timers come first. */
+export const byDueTime = (one: PendingEvent, other: PendingEvent): number =>
+  (one.timer?.due ?? 0) - (other.timer?.due ?? 0)
+
+const take = async (execution: Execution, event: PendingEvent): Promise<void> => {
+  const { agenda, arrivals, openCalls, realTime, watchdog } = execution
+  const { actor } = event
+  agenda.now = Math.max(agenda.now, event.timer?.due ?? 0)
+  agenda.remove(event)
+  // A timer of the scenario may belong to the test's own pool, whose sockets are real.
+  execution.current = actor.kind === "scenario" ? undefined : { action: "run", actor, event }
+  realTime.stepped()
+  watchdog.stepped()
+  receiverOf(event).dispatch(event.run)
+  await realTime.servers(openCalls)
+  for (const reply of arrivals.splice(0)) execution.schedule(reply)
+}
+
+/** Fires a timer at a time, or when it is due if that is later. The clock may move back for it. */
+export const fire = async (execution: Execution, timer: PackageTimer, earliest: number): Promise<Round> => {
+  const { agenda } = execution
+  const time = agenda.now = Math.max(earliest, timer.timer.due)
+  const others = new Set(agenda.events)
+  const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
+  const effects = new Set<string>()
+  const taken = { requests: 0, timers: 0, steps: 0 }
+  // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
+  const stop = promiseHooks.onInit(() => {
+    const place = currentActor() && callingProject()
+    if (place !== undefined) effects.add(place)
+  })
+  try {
+    for (let next: PendingEvent | undefined = timer; next && !execution.hasFailed; next = caused().find(isEnabled)) {
+      if (++taken.steps > MAX_STEPS || (next.kind === "timer" && ++taken.timers > MAX_TIMERS)) break
+      await take(execution, next)
+      if (next.kind === "request") effects.add(`request ${++taken.requests}`)
+      if (execution.violation !== undefined) effects.add("error")
+      execution.violation = undefined
+    }
+  } finally {
+    stop()
+  }
+  for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
+  const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
+  const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
+  return { timer, time, effects, timers }
+}
+
+/** Runs code that fires timers. The execution keeps its time, its trace and its violation. */
+export const lookingAhead = async <A>(execution: Execution, body: () => Promise<A>): Promise<A> => {
+  const { agenda, current, now, trace, violation } = execution
+  const lines = trace?.steps.length ?? 0
+  const earlier = new Set(agenda.events)
+  execution.violation = undefined
+  execution.isScheduling = execution.isLookingAhead = true
+  const result = await body()
+  for (const event of agenda.events.filter((one) => !earlier.has(one))) agenda.remove(event)
+  execution.isScheduling = execution.isLookingAhead = false
+  execution.violation = violation
+  execution.current = current
+  agenda.now = now
+  trace?.steps.splice(lines)
+  return result
+}
