@@ -164,7 +164,8 @@ export const runExecution = async (execution: Execution, probe?: Probe): Promise
   try {
     const ending = await runPhases(execution, probe).catch(async (error) => {
       await tearDown(execution)
-      throw error
+      // A teardown may know why the setup has stalled.
+      throw error?.reason === "stalled" ? execution.session.error ?? error : error
     })
     const { violation } = execution
     const starvation = violation && whyStarved(execution, false)

@@ -9,11 +9,15 @@
  */
 import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
+import { types } from "node:util"
+import type { Actor } from "../actor.ts"
+import { isUnderTest } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
+import { isLogFile, noteDescriptor, noteLogging, opensLog, readsLog } from "./log-files.ts"
 import { isLog } from "./logging.ts"
 import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
 
-/** The native functions that change files, under the name of the public one. */
+/** The native functions that may change a file or read a log, under the name of the public one. */
 const MUTATIONS = {
   chmod: ["chmod", "fchmod"],
   chown: ["chown", "fchown", "lchown"],
@@ -23,6 +27,7 @@ const MUTATIONS = {
   mkdir: ["mkdir"],
   mkdtemp: ["mkdtemp"],
   open: ["open", "openFileHandle"],
+  readFile: ["readFileUtf8"],
   rename: ["rename"],
   rm: ["rmSync"],
   rmdir: ["rmdir"],
@@ -42,7 +47,32 @@ const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = fs.constants
 const mutates = (name: string, [file, flags]: Array<any>): boolean =>
   name === "open"
     ? (flags & (O_CREAT | O_RDWR | O_TRUNC | O_WRONLY)) !== 0
-    : typeof file !== "number" || !isLog(file)
+    : name !== "readFile" && (typeof file !== "number" || !isLog(file))
+
+const requestIn = (args: Array<any>): any => args.find((arg) => typeof arg?.oncomplete === "function")
+
+const isLogging = (actor: Actor, name: string, args: Array<any>): boolean => {
+  const [file] = args
+  if (!isUnderTest(actor)) return false
+  if (name === "open") return opensLog(actor, file, args[1])
+  if (name === "writeFile" && typeof file !== "number") return opensLog(actor, file, args[2])
+  return (name === "mkdir" || name.startsWith("write")) && isLogFile(file)
+}
+
+/** Opens a file, and passes its descriptor to a function before the caller gets it. */
+const open = (args: Array<any>, original: Function, opened: (descriptor: number) => void): unknown => {
+  const request = requestIn(args)
+  if (request !== undefined) {
+    const { oncomplete } = request
+    request.oncomplete = (error: unknown, descriptor: number) => {
+      if (!error) opened(descriptor)
+      oncomplete.call(request, error, descriptor)
+    }
+  }
+  const result = original(...args)
+  if (typeof result === "number") opened(result)
+  return types.isPromise(result) ? result.then((handle: any) => (opened(handle.fd), handle)) : result
+}
 
 /** Refuses or reports an actor's changes to files, and the programs that it runs. */
 export const guardFiles = (interception: Interception): void => {
@@ -50,14 +80,20 @@ export const guardFiles = (interception: Interception): void => {
   for (const [name, keys] of Object.entries(MUTATIONS)) {
     for (const key of keys) {
       interception.substitute(binding, key, (actor, args, original) => {
-        if (!mutates(name, args)) return original(...args)
-        const file: unknown = args[Number(COPIES.has(name))]
-        const request = args.find((arg) => typeof arg?.oncomplete === "function")
+        const file = args[Number(COPIES.has(name))]
+        const logs = isLogging(actor, name, args)
+        const perform = (): unknown =>
+          name === "open"
+            ? open(args, original, (descriptor) => noteDescriptor(descriptor, logs ? file : undefined))
+            : original(...args)
+        if (logs) noteLogging(actor, file)
+        if (logs || !(mutates(name, args) || readsLog(actor, file))) return perform()
+        const request = requestIn(args)
         const isSynchronous = request === undefined && !args.includes(binding["kUsePromises"])
         const what = `does real I/O (${name}${isSynchronous ? "Sync" : ""})`
         const address = typeof file === "number" ? "an open file" : String(file)
         const error = refusalOf(actor, { what, address, isSynchronous })
-        if (error === undefined) return original(...args)
+        if (error === undefined) return perform()
         if (!failsAloud(actor)) return isSynchronous ? undefined : new Promise(() => {})
         if (request === undefined) throw error
         return process.nextTick(() => request.oncomplete(error))

@@ -5,12 +5,34 @@
  */
 import nodeCrypto from "node:crypto"
 import type { Actor } from "../actor.ts"
+import { programOf } from "../program.ts"
+import { callingPackage } from "../source-place.ts"
 import type { Interception } from "./interception.ts"
 
 /** Unlike an id, such a number typically decides something: a delay, a server, a sample. */
 const fraction = (actor: Actor): number => {
   actor.environment.drewNumber()
   return (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
+}
+
+/** So many consecutive numbers for one place in a package fill a buffer, from which it cuts ids. */
+const BUFFER_DRAWS = 200
+
+const buffers = new Set<string>()
+const streaks = new WeakMap<Actor, { readonly place: string; readonly length: number }>()
+
+/**
+ * Whether a package fills a buffer at the start of a program. It outlives the execution, and so may its ids, as those
+ * that a container gives to the classes of other packages. With the same numbers in each setup, they would collide.
+ */
+const fillsBuffer = (actor: Actor): boolean => {
+  const place = programOf(actor) && !actor.environment.isScheduling ? callingPackage()?.place : undefined
+  if (place === undefined) return false
+  const streak = streaks.get(actor)
+  const length = streak?.place === place ? streak.length + 1 : 1
+  streaks.set(actor, { place, length })
+  if (length >= BUFFER_DRAWS) buffers.add(place)
+  return buffers.has(place)
 }
 
 /** Fewer random bytes than this are a number, or an id that can collide. */
@@ -45,7 +67,7 @@ export const interceptRandomness = (interception: Interception): void => {
       return callback === undefined ? result : void setImmediate(callback, null, result)
     })
 
-  interception.substitute(Math, "random", fraction)
+  interception.substitute(Math, "random", (actor, _, original) => fillsBuffer(actor) ? original() : fraction(actor))
   interception.substitute(crypto, "randomUUID", uuid)
   interception.substitute(crypto, "getRandomValues", (actor, [target]) => fill(actor, target))
   generator("randomUUID", uuid)

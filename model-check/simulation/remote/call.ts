@@ -28,20 +28,20 @@ export class RequestMessage {
   readonly ordinal = 0
   readonly label: () => string
   lose: (() => void) | undefined
-  readonly #call: Call
+  readonly call: Call
 
   constructor(call: Call, label: () => string, lose: (() => void) | undefined) {
-    this.#call = call
+    this.call = call
     this.label = label
     this.lose = lose
   }
 
   get remote(): Actor {
-    return this.#call.remote
+    return this.call.remote
   }
 
   get access(): Access | undefined {
-    return this.#call.access
+    return this.call.access
   }
 }
 
@@ -54,6 +54,7 @@ export abstract class Call implements OpenCall {
   /** The progress of the call. Only its first reply counts: a subscription has several. */
   protected phase: "request" | "remote" | "reply" | "done" = "request"
   #text = ""
+  readonly #descriptions: Array<() => string> = []
   #replies = 0
   #firstReply: PendingEvent | undefined
   /** The parts in flight of a reply that is streamed. */
@@ -167,6 +168,16 @@ export abstract class Call implements OpenCall {
     return settled
   }
 
+  /** What it does to the application's data on a real server, without any values. */
+  get work(): ReadonlyArray<string> {
+    return []
+  }
+
+  /** Describes the request, even in an execution that is not traced. */
+  get summary(): string {
+    return this.#descriptions.map((describe) => describe()).join("")
+  }
+
   get subject(): string {
     if (this.#isBroken) return `${this.#text} (its call has failed)`
     return this.#isAbandoned ? `${this.#text} (aborted)` : this.#text
@@ -177,6 +188,7 @@ export abstract class Call implements OpenCall {
     const { connection: { network, options }, request } = this
     request.content = mixText(request.content, name)
     if (!options.volatile) request.content = fingerprintAll(request.content, content)
+    this.#descriptions.push(describe)
     if (network.isTraced) this.#text += describe()
   }
 

@@ -63,6 +63,11 @@ export class Origins {
     return isSimulated ? this.serverFor(url) : undefined
   }
 
+  /** Whether a handler would serve some request to this host. */
+  hasHost(host: string): boolean {
+    return this.#servers.keys().some((origin) => origin === ANY_ORIGIN || new URL(origin).hostname === host)
+  }
+
   /** The simulated origin that a connection to this address would reach, if any. */
   at(host: string, port: unknown): string | undefined {
     return this.#addresses.get(addressOf(host, port))

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import { randomBytes } from "node:crypto"
-import { stat } from "node:fs/promises"
+import { mkdir, stat } from "node:fs/promises"
 import { setImmediate as immediate, setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it, vi } from "vitest"
 import {
@@ -141,7 +141,8 @@ it.each(["fetch", "remote"] as const)(
   async (kind) => {
     const scenario: Scenario = (world) => {
       const db = world.remote("db", nothing)
-      const handler = (_request: unknown) => Promise.all([readDisk(), db()]).then(() => new Response())
+      const handler = (_request: unknown) =>
+        Promise.all([mkdir(import.meta.dirname, { recursive: true }), db()]).then(() => new Response())
       const call = kind === "fetch" ? world.fetch(handler) : world.remote("http", handler)
       world.process("a", () => call("https://shop.example"))
     }

@@ -2,7 +2,7 @@ import assert from "node:assert"
 import nodeCrypto, { pbkdf2Sync, randomBytes, randomInt, randomUUID } from "node:crypto"
 import { once } from "node:events"
 import { closeSync, mkdirSync, openSync, readFileSync } from "node:fs"
-import { readFile } from "node:fs/promises"
+import { mkdir, readFile } from "node:fs/promises"
 import { type AddressInfo, connect, createServer, Socket } from "node:net"
 import { devNull } from "node:os"
 import { scheduler, setImmediate as immediate, setInterval as every, setTimeout as sleep } from "node:timers/promises"
@@ -222,8 +222,8 @@ describe("code that escapes control is an error that names the place", () => {
   })
 
   it.each<[string, () => unknown]>([
-    ["does real I/O \\(FSREQ", () => readFile(import.meta.filename)],
-    ["does real I/O \\(FSREQ", () => void readFile(import.meta.filename).catch(() => {})],
+    ["does real I/O \\(mkdir", () => mkdir(import.meta.dirname, { recursive: true })],
+    ["does real I/O \\(mkdir", () => void mkdir(import.meta.dirname, { recursive: true }).catch(() => {})],
     ["does real I/O \\(mkdirSync", () => mkdirSync(import.meta.dirname, { recursive: true })],
     ["does real I/O \\(openSync", () => closeSync(openSync(devNull, "w"))],
     ["starts a real timer", () => saved(() => {}, 1)],
@@ -238,6 +238,10 @@ describe("code that escapes control is an error that names the place", () => {
   it("but not reading a file synchronously, as loading a module does", async () => {
     const reading = alone(() => [readFileSync(import.meta.filename), closeSync(openSync(import.meta.filename, "r"))])
     expect((await simulate(reading)).verdict).toBe("holds")
+  })
+
+  it("but not reading a file asynchronously, which is one step", async () => {
+    expect(await simulate(alone(() => readFile(import.meta.filename)))).toMatchObject({ verdict: "holds", steps: 2 })
   })
 
   it("but not synchronous work or logging", async () => {

@@ -4,7 +4,8 @@
  * @module
  */
 import { Effect } from "effect"
-import { stat } from "node:fs/promises"
+import { once } from "node:events"
+import { mkdir } from "node:fs/promises"
 import { createServer, get, request } from "node:http"
 import { setTimeout as sleep } from "node:timers/promises"
 import { promisify } from "node:util"
@@ -23,7 +24,12 @@ const { origin } = real
 afterAll(() => real[Symbol.asyncDispose]())
 
 const savedSleep = promisify(setTimeout)
-const readDisk = async (): Promise<void> => void await stat(import.meta.filename)
+const touchDisk = async (): Promise<void> => void await mkdir(import.meta.dirname, { recursive: true })
+const useChannel = (): Promise<unknown> => {
+  const { port1 } = new MessageChannel()
+  port1.close()
+  return once(port1, "close")
+}
 
 const assumptionsOf = async (scenario: Scenario, options?: SimulationOptions): Promise<string> => {
   const { assumptions = [], verdict } = await simulate(scenario, options)
@@ -32,7 +38,7 @@ const assumptionsOf = async (scenario: Scenario, options?: SimulationOptions): P
 }
 
 it.each<[string, () => Promise<unknown>]>([
-  ["does real I/O (FSREQPROMISE)", readDisk],
+  ["does real I/O (MESSAGEPORT)", useChannel],
   ["starts a real timer", () => savedSleep(1)],
 ])("warns of a handler that %s, which hides its race", async (what, wait) => {
   const { verdict, warnings } = await simulate((world) => {
@@ -86,7 +92,7 @@ describe("a real server behind world.remote", () => {
     ["does not close the real connection of db", undefined, { faults: { lost: 1 } }],
     ["does not close the real connection of db", undefined, { faults: { crash: 1 } }],
   ])("is named where it differs from a fake: %s", async (text, delay, options) => {
-    expect(await assumptionsOf(calling(readDisk, delay), options)).toContain(text)
+    expect(await assumptionsOf(calling(touchDisk, delay), options)).toContain(text)
     expect(await assumptionsOf(calling(async () => {}, delay), options)).toBe("")
   })
 })
@@ -174,7 +180,7 @@ it("names the limit of a delay if the final check has a deadline", async () => {
 it("names a handler's real I/O if that makes an execution unrepeatable", async () => {
   let isConnected = false
   const connect = async (): Promise<unknown> =>
-    isConnected || (isConnected = true, readDisk().then(() => void sleep(1)))
+    isConnected || (isConnected = true, touchDisk().then(() => void sleep(1)))
   await expect(simulate((world) => {
     world.fetch(async () => (await connect(), new Response()), { origin, name: "shop" })
     for (const name of "ab") world.process(name, () => fetch(origin))

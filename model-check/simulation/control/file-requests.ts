@@ -1,0 +1,84 @@
+/**
+ * Makes the asynchronous file operations of the code under test complete in the order in which they were started.
+ * `file-io.ts` has refused a change before it gets here, so these are reads, logging, and the start of a program.
+ *
+ * @module
+ */
+import { createHook } from "node:async_hooks"
+import fs from "node:fs"
+import { types } from "node:util"
+import { type Actor, outside } from "../actor.ts"
+import { programOf } from "../program.ts"
+import { captureStack } from "../source-place.ts"
+import { isUnderTest, startBackgroundWork } from "./background-work.ts"
+import { bindingOf, type Interception } from "./interception.ts"
+import { isLogFile } from "./log-files.ts"
+
+const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSREQCALLBACK", "FSREQPROMISE"])
+
+/** For `readFile` and a stream, only `open` is a step. An import reads in the first execution only, and takes none. */
+const INTERNAL = /\breadFileHandle\b|fs\/read\/context|\._read \(node:internal\/fs\/|\bgetSource\b.*node:internal/
+
+/** The operations that are no steps, since they only prepare or end others. */
+const AUXILIARY = /^(?:close|fstat|fsync|fdatasync|write.*)$/
+
+const isStep = (key: string, [file]: Array<unknown>): boolean =>
+  !AUXILIARY.test(key) && !isLogFile(file) && !INTERNAL.test(captureStack())
+
+/** Node passes every status of a file in the same array. */
+const copyOf = (result: unknown): unknown =>
+  types.isFloat64Array(result) || types.isBigInt64Array(result) ? result.slice() : result
+
+/** Takes control of the completion of each native operation. */
+export const interceptFileRequests = (interception: Interception): void => {
+  const binding = bindingOf("fs")
+  const intercept = (holder: object, key: string): void =>
+    interception.substitute(holder, key, (actor, args, original) => {
+      const result = original(...args)
+      const request = args.find((arg) => typeof arg?.oncomplete === "function")
+      if ((request === undefined && !types.isPromise(result)) || !isUnderTest(actor)) return result
+      const complete = startBackgroundWork(actor, "a file operation", isStep(key, args))
+      if (request === undefined) return result.finally(() => new Promise<void>(complete))
+      const { oncomplete } = request
+      request.oncomplete = (...results: Array<unknown>) => {
+        const copies = results.map(copyOf)
+        complete(() => oncomplete.apply(request, copies))
+      }
+      return result
+    })
+  for (const key of Object.keys(binding)) if (/^(?!internal|legacy|get)[a-z]/.test(key)) intercept(binding, key)
+  intercept(binding["FileHandle"]?.prototype ?? {}, "close")
+  // All listeners of a file share one watcher.
+  interception.substitute(fs, "watchFile", (actor, args, original) => {
+    if (programOf(actor) === undefined) return original(...args)
+    actor.environment.teardown(() => fs.unwatchFile(args[0], args.at(-1)))
+    return outside(() => original(...args))
+  })
+}
+
+/** The functions that release the steps which wait for a directory. */
+const listings = new Map<number, () => void>()
+
+const completions = createHook({
+  after: (id) => {
+    listings.get(id)?.()
+    if (listings.delete(id) && listings.size === 0) completions.disable()
+  },
+  trackPromises: false,
+})
+
+/** Takes control of a new resource of the file system, and returns whether it does. */
+export const interceptFileResource = (actor: Actor, id: number, type: string, resource: object): boolean => {
+  // A watcher would keep its program, and Node, alive.
+  if (type === "FSEVENTWRAP" && programOf(actor) !== undefined) {
+    actor.environment.teardown(() => (resource as { close: () => void }).close())
+    return true
+  }
+  if (!REQUESTS.has(type) || !isUnderTest(actor)) return false
+  // Node does not expose the binding behind `opendir`, so the step waits until the callback has run.
+  if (type.startsWith("FSREQ") && captureStack().includes("node:internal/fs/dir:")) {
+    listings.set(id, actor.environment.holdStep())
+    completions.enable()
+  }
+  return true
+}

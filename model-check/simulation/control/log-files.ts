@@ -1,0 +1,42 @@
+/**
+ * Recognises the files to which loggers write. A log has no effect on the code under test, unless that reads it.
+ *
+ * @module
+ */
+import { constants } from "node:fs"
+import type { Actor } from "../actor.ts"
+import { programOf } from "../program.ts"
+
+/** Such as `error.log`, `app.log.1` or `logs/today.txt`. A logger creates that folder too. */
+const LOG_PATH = /\.log(?:[.-][^\\/]*)?$|(?:^|[\\/])logs?(?:[\\/][^\\/]*)?$/
+
+/** The paths of the open logs, by descriptor. A package may keep its logger for all executions. */
+const descriptors = new Map<number, string>()
+
+/** The logs that each execution has written in its steps. */
+const written = new WeakMap<object, Set<string>>()
+
+/** Whether a path or descriptor is that of a log. */
+export const isLogFile = (file: unknown): boolean =>
+  typeof file === "number" ? descriptors.has(file) : typeof file === "string" && LOG_PATH.test(file)
+
+/** Whether a file is opened as a log: only to append, and under such a name or at the start of a program. */
+export const opensLog = (actor: Actor, path: unknown, flags: number): boolean =>
+  (flags & constants.O_APPEND) !== 0 && (flags & constants.O_RDWR) === 0 &&
+  (isLogFile(path) || (programOf(actor) !== undefined && !actor.environment.isScheduling))
+
+/** Notes what a new descriptor refers to. The number may have been that of a log before. */
+export const noteDescriptor = (descriptor: number, log: string | undefined): void => {
+  if (log === undefined) descriptors.delete(descriptor)
+  else descriptors.set(descriptor, log)
+}
+
+/** Notes a write to a log. */
+export const noteLogging = ({ environment }: Actor, file: string | number): void => {
+  const path = typeof file === "number" ? descriptors.get(file)! : file
+  if (environment.isScheduling) written.set(environment, (written.get(environment) ?? new Set<string>()).add(path))
+}
+
+/** Whether a step would read what a step has logged. Then the file is shared state, such as a write-ahead log. */
+export const readsLog = ({ environment }: Actor, path: unknown): boolean =>
+  environment.isScheduling && written.get(environment)?.has(path as string) === true
