@@ -59,6 +59,8 @@ const crosses = ({ from, to }: Connection, { side }: Partition): boolean =>
 const portName = ({ listen }: ClusterNode, port: number): string | undefined =>
   Object.keys(listen).find((name) => listen[name] === port)
 
+const MIN_BATCH_DELAY = 20
+
 /** The proxies of a cluster. */
 export class ClusterNetwork {
   readonly #nodes: ReadonlyArray<ClusterNode>
@@ -70,6 +72,8 @@ export class ClusterNetwork {
   readonly #arrived: Array<Connection> = []
   /** Whether a partition has ever found a connection between two nodes. */
   #carriesPeers = false
+  /** The milliseconds for which arriving connections are collected. */
+  #batchDelay = MIN_BATCH_DELAY
 
   /** @param nodes - filled in by the caller, before any of them starts. */
   constructor(nodes: ReadonlyArray<ClusterNode>, warn: (warning: ClusterWarning) => void) {
@@ -90,6 +94,7 @@ export class ClusterNetwork {
   partition(side: ReadonlyArray<ClusterNode>, fault: LinkFault): () => void {
     const partition: Partition = { side, fault, ends: [] }
     this.#partitions.add(partition)
+    this.inspect()
     this.#apply([partition], [...this.#connections])
     return () => {
       this.#partitions.delete(partition)
@@ -143,18 +148,21 @@ export class ClusterNetwork {
       one.socket.resume()
     }
     if (this.#partitions.size === 0) return forward(connection)
-    // A query is costly, and peers may reconnect in a tight loop, so one query serves a batch of connections.
+    // A query blocks all links, and peers may reconnect in a tight loop. So one query serves a batch of connections,
+    // and queries take at most a fifth of the time.
     if (this.#arrived.push(connection) > 1) return
     setTimeout(() => {
-      const arrived = this.#arrived.splice(0)
+      const [arrived, start] = [this.#arrived.splice(0), performance.now()]
       this.#apply([...this.#partitions], arrived)
+      this.#batchDelay = Math.max(MIN_BATCH_DELAY, 4 * (performance.now() - start))
       arrived.forEach(forward)
-    }, 20)
+    }, this.#batchDelay)
   }
 
   /** Applies each partition to the connections that cross it. */
   #apply(partitions: ReadonlyArray<Partition>, connections: ReadonlyArray<Connection>): void {
     const identify = () => {
+      if (connections.every(({ from }) => from !== undefined)) return
       const sockets = this.inspect()
       for (const connection of connections) {
         const { localPort, remotePort } = connection.socket
@@ -164,7 +172,7 @@ export class ClusterNetwork {
     }
     identify()
     // The kernel's table is not read atomically, so it may omit a socket while others open and close.
-    if (connections.some(({ from }) => from === undefined)) identify()
+    identify()
     this.#carriesPeers ||= connections.some(({ from, to }) => from !== "client" && from !== to)
     for (const partition of partitions) {
       for (const connection of connections) {

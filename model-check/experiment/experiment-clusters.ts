@@ -32,7 +32,8 @@ const observeCluster = Effect.fnUntraced(function*(cluster: RunningCluster, faul
   yield* Effect.acquireRelease(Effect.sync(() => leadership?.watch(nodes)), (stop) => Effect.sync(() => stop?.()))
   return Effect.map(ask, (): ClusterObservations => {
     // A new leader shows that a partition had an effect, in spite of a leak.
-    const leak = leadership?.elections === elections ? cluster.warnings.find(isLeak) : undefined
+    const hasNewLeader = leaders.length > 0 && leadership?.elections !== elections
+    const leak = hasNewLeader ? undefined : cluster.warnings.find(isLeak)
     const isolations = faults.filter(({ _tag, server }) => _tag === "Isolate" && clusterOf(server) === cluster)
     return {
       annotations: [

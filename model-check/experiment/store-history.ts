@@ -36,6 +36,8 @@ type Call = Omit<StoreOperation, "process" | "outcome"> & {
 export class StoreHistory {
   /** The first result of `read` that no client wrote. It is more likely an error response than corrupted data. */
   alienRead: { readonly node: ClusterNode; readonly key: string; readonly value: unknown } | undefined
+  /** The keys to which a write was invoked. */
+  readonly keys = new Set<string>()
   readonly #client: StoreClient
   readonly #calls: Array<Call> = []
   readonly #written = new Set<unknown>()
@@ -51,11 +53,6 @@ export class StoreHistory {
   get counts(): { readonly invoked: number; readonly completed: number } {
     const completed = this.#calls.filter(({ outcome }) => outcome._tag === "Ok")
     return { invoked: this.#calls.length, completed: completed.length }
-  }
-
-  /** The keys that were ever written. */
-  get keys(): ReadonlySet<string> {
-    return new Set(this.#calls.flatMap(({ operation }) => operation._tag === "Put" ? operation.key : []))
   }
 
   /**
@@ -80,32 +77,38 @@ export class StoreHistory {
   }
 
   /** Writes a new value. */
-  write(node: ClusterNode, key: string): Promise<void> {
+  async write(node: ClusterNode, key: string): Promise<void> {
     const value = `v${this.#written.size + 1}`
     this.#written.add(value)
-    return this.#record(node, { _tag: "Put", key, value }, async () => {
-      await this.#client.write(node, key, value)
-      return { _tag: "PutOk" }
-    })
+    this.keys.add(key)
+    const complete = this.#invoke(node, { _tag: "Put", key, value })
+    await this.#client.write(node, key, value)
+    complete({ _tag: "PutOk" })
   }
 
   /** Reads a key. */
-  read(node: ClusterNode, key: string): Promise<void> {
-    return this.#record(node, { _tag: "Get", key }, async () => {
-      const value = await this.#client.read(node, key) ?? null
-      if (value !== null && !this.#written.has(value)) {
-        this.alienRead ??= { node, key, value }
-        throw new Error("`read` returned a value that no client wrote")
-      }
-      this.#read.add(value)
-      return { _tag: "GetOk", value }
-    })
+  async read(node: ClusterNode, key: string): Promise<void> {
+    const complete = this.#invoke(node, { _tag: "Get", key })
+    const value = await this.#client.read(node, key) ?? null
+    const isAlien = value !== null && !(this.#written.has(value) && this.keys.has(key))
+    if (isAlien) return void (this.alienRead ??= { node, key, value })
+    this.#read.add(value)
+    complete({ _tag: "GetOk", value })
   }
 
-  async #record(node: ClusterNode, operation: KeyValueOperation, work: () => Promise<KeyValueResult>): Promise<void> {
+  /** Records an invocation. The returned function records its result. */
+  #invoke(node: ClusterNode, operation: KeyValueOperation): (result: KeyValueResult) => void {
     const call: Call = { node, operation, invoked: now() - this.start, outcome: { _tag: "Unknown" } }
     this.#calls.push(call)
-    const result = await work()
-    call.outcome = { _tag: "Ok", result, at: now() - this.start }
+    return (result) => call.outcome = { _tag: "Ok", result, at: now() - this.start }
   }
+}
+
+/** Adds the writes of the values that some reads have returned, which the reader of a timeline will look for. */
+export const withTheirWrites = (
+  some: ReadonlyArray<StoreOperation>,
+  all: ReadonlyArray<StoreOperation>,
+): ReadonlyArray<StoreOperation> => {
+  const values = new Set(some.map(({ outcome }) => outcome._tag === "Ok" && Object(outcome.result).value))
+  return all.filter((one) => some.includes(one) || (one.operation._tag === "Put" && values.has(one.operation.value)))
 }

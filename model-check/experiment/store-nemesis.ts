@@ -113,7 +113,8 @@ export class StoreNemesis {
   async start(): Promise<void> {
     const { nodes } = this.#cluster
     await this.#served(nodes, "write", this.#key)
-    await this.#served(nodes, "read", this.#key)
+    // This shows early whether `read` copes with a missing key, and whether the store has data from an earlier run.
+    await this.#served(nodes, "read", "k1")
     for (const node of nodes) void this.#client(node, new Random(this.#random.seed()))
   }
 
@@ -150,9 +151,11 @@ export class StoreNemesis {
     let successor: ClusterNode | undefined
     try {
       if (!isReadOnly) void tried(0, history.write(victims[0], `${key}alone`))
-      await this.#served(survivors, "read", `${key}before`, 10)
-      await this.#served(survivors, "write", key)
+      // Frequent reads catch a new leader that responds before it has applied its log.
+      await this.#served(survivors, "read", `${key}before`, 20)
+      // Until there is a new leader, a client may be directed to the old one.
       successor = chosen === undefined ? await cluster.leader(survivors) : undefined
+      await this.#served(survivors, "write", key)
       // A paused node finds these reads waiting when it resumes, before it can learn of its successor.
       await Promise.all(victims.flatMap((node) => [1, 2, 3].map(() => tried(300, history.read(node, key)))))
     } finally {
@@ -188,8 +191,10 @@ export class StoreNemesis {
     key: string,
     interval?: number,
   ): Promise<void> {
+    const isMissing = method === "read" && !this.#history.keys.has(key)
+    const call = isMissing ? "`read` of a missing key" : `\`${method}\``
     await this.#cluster.until(
-      `no \`${method}\` succeeded at ${nodes.map(({ name }) => name).join(", ")}`,
+      `no ${call} succeeded at ${nodes.map(({ name }) => name).join(", ")}`,
       () => Promise.any(nodes.map((node) => this.#history[method](node, key))).then(() => true),
       { interval },
     )

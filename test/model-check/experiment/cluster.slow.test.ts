@@ -1,0 +1,136 @@
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, readFileSync, rmSync } from "node:fs"
+import { connect } from "node:net"
+import { dirname, join } from "node:path"
+import { describe, expect, it } from "vitest"
+import {
+  type Cluster,
+  experiment,
+  type InjectedFault,
+  isolate,
+  kill,
+  pause,
+  startCluster,
+} from "../../../model-check/experiment/index.ts"
+import { socketsOf } from "../../../model-check/experiment/sockets.ts"
+import { assertConsistent } from "../../../model-check/oracle/index.ts"
+import { register } from "../../../src/index.ts"
+import { quorumClient, quorumCluster } from "./quorum-store.ts"
+
+const runOn = (cluster: Cluster, ...faults: ReadonlyArray<InjectedFault>) =>
+  experiment({
+    object: register(null),
+    clients: { file: "./quorum-store.ts", count: 1, turns: 3 },
+    servers: cluster.servers,
+    faults,
+    operationTimeout: 60_000,
+  })
+
+describe("an experiment on a cluster", () => {
+  it("isolates a node from its peers but not from clients, and shows that in a violation", async () => {
+    await using cluster = await startCluster(quorumCluster("stale reads"))
+    const run = await runOn(cluster, isolate(cluster.nodes[0], { turn: 1 }))
+    const message = await (async () => assertConsistent(run.object, run))().then(String, String)
+    expect(message).toMatch(/conflicting calls:\n[^]*n0 is isolated\n[^]*client 0: Read → /)
+    const logs = /logs: (.*)/.exec(message)![1]
+    expect(readFileSync(join(logs, "n2.log"), "utf8")).toContain("started")
+    rmSync(logs, { recursive: true })
+  })
+
+  it("pauses a node, and restarts a killed one with its files", async () => {
+    await using cluster = await startCluster(quorumCluster())
+    const [node] = cluster.nodes
+    const { pid } = node
+    const run = await runOn(
+      cluster,
+      pause(node, { turn: 0, before: "Read", milliseconds: 50 }),
+      kill(node, { turn: 2, after: "Read", milliseconds: 60_000 }),
+    )
+    expect(run.annotations.map(({ text }) => text)).toEqual(["n0 is paused", "n0 resumes", "n0 is killed"])
+    expect(run.warnings).toEqual([])
+    assertConsistent(run.object, run)
+    // The end of the experiment ends its faults.
+    await expect.poll(() => quorumClient.read(node, "x"), { timeout: 60_000 }).toBeTypeOf("string")
+    expect(node.pid).not.toBe(pid)
+    expect(existsSync(join(node.directory, "data"))).toBe(true)
+  })
+
+  it("does not pass if the nodes bypass the partition", async () => {
+    await using cluster = await startCluster(quorumCluster("bypass"))
+    const run = await runOn(cluster, isolate(cluster.nodes[0], { turn: 1 }))
+    expect(() => assertConsistent(run.object, run)).toThrow(/isolate\(n0, { turn: 1 }\) may have had no effect: n\d /)
+  })
+
+  it("rejects faults that do not fit", async () => {
+    await using cluster = await startCluster({ ...quorumCluster(), nodes: 1 })
+    const [node] = cluster.nodes
+    await expect(runOn(cluster, isolate({ ...node }))).rejects.toThrow("it needs a node of startCluster")
+    await expect(runOn(cluster, kill(node, { restart: async () => node }))).rejects.toThrow("omit restart")
+    await expect(cluster.leader()).rejects.toThrow("give the cluster `isLeader`")
+  })
+})
+
+describe("the start of a cluster fails", () => {
+  it.each([
+    [["no-such-program"], /exited with status 127[^]*no-such-program.* not found/],
+    [["true"], /A node must stay in the foreground/],
+  ])("with the command %j", async (command, message) => {
+    await expect(startCluster({ command: () => command })).rejects.toThrow(message)
+  })
+
+  it("with the last error of its setup, and the output of its nodes", async () => {
+    const setup = () => Promise.reject(new Error("no table"))
+    await expect(startCluster({ command: () => ["sleep", "600"], setup, timeout: 200 })).rejects.toThrow(
+      /`setup` did not succeed within 200 ms; the last error was Error: no table\nThe output of n0 ends:/,
+    )
+  })
+
+  it("if a node does not listen", async () => {
+    await expect(startCluster({ command: () => ["sleep", "600"], timeout: 200 })).rejects.toThrow(
+      "n0 did not listen on listen.client",
+    )
+  })
+})
+
+it("the operating system lists the sockets of a node", async () => {
+  await using cluster = await startCluster({ ...quorumCluster("udp"), nodes: 1 })
+  const [{ listen, pid, port }] = cluster.nodes
+  const client = connect(port, "127.0.0.1").on("error", () => {})
+  await expect.poll(() => socketsOf([pid]), { timeout: 60_000 }).toHaveLength(4)
+  const onLoopback = { pid, isTcp: true, isLoopback: true, remotePort: 0 }
+  const expected = new Set([
+    { ...onLoopback, port },
+    { ...onLoopback, port: listen.peer },
+    { ...onLoopback, port, remotePort: client.localPort },
+    { ...onLoopback, isTcp: false, port: expect.any(Number) },
+  ])
+  expect(new Set(socketsOf([pid]))).toEqual(expected)
+  client.destroy()
+})
+
+const isRunning = (pid: number): boolean => {
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
+}
+
+it.each(["SIGINT", "SIGKILL"] as const)("%s leaves no process or file, even of a paused node", async (signal) => {
+  const urlOf = (path: string) => JSON.stringify(new URL(path, import.meta.url).href)
+  const script = `import { startCluster } from ${urlOf("../../../model-check/experiment/cluster.ts")}
+import { pauseTree, treeOf } from ${urlOf("../../../model-check/experiment/process-tree.ts")}
+import { quorumCluster } from ${urlOf("./quorum-store.ts")}
+const { command, timeout } = quorumCluster()
+const twoProcesses = (...args) => ["sh", "-c", 'sleep 600 & "$@"; exit', "sh", ...command(...args)]
+const { nodes } = await startCluster({ command: twoProcesses, nodes: 2, timeout })
+pauseTree(nodes[0].pid)
+console.log(JSON.stringify({ pids: nodes.flatMap(({ pid }) => treeOf(pid)), directory: nodes[0].directory }))`
+  const test = spawn(process.execPath, ["--input-type=module", "-e", script], { stdio: ["ignore", "pipe", "inherit"] })
+  const { directory, pids } = JSON.parse(String(await once(test.stdout, "data")))
+  expect(pids.filter(isRunning)).toHaveLength(6)
+  test.kill(signal)
+  await expect.poll(() => pids.filter(isRunning), { timeout: 60_000 }).toEqual([])
+  await expect.poll(() => existsSync(dirname(directory)), { timeout: 60_000 }).toBe(false)
+})

@@ -1,0 +1,106 @@
+import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { join } from "node:path"
+import { describe, expect, it, onTestFinished } from "vitest"
+import {
+  assertRealStore,
+  checkRealStore,
+  type RealStore,
+  type RealStoreOptions,
+  type StoreFaultKind,
+} from "../../../model-check/experiment/index.ts"
+import { quorumClient, quorumCluster } from "./quorum-store.ts"
+
+const KINDS = ["partition", "pause", "crash", "outage"] as const
+const only = (kind: StoreFaultKind): RealStoreOptions => ({ without: KINDS.filter((other) => other !== kind) })
+
+const check = async (store: Partial<RealStore>, options?: RealStoreOptions) => {
+  const result = await checkRealStore({ ...quorumCluster(), ...quorumClient, ...store }, options)
+  const { logs } = result
+  if (logs !== undefined) onTestFinished(() => rmSync(logs, { recursive: true }))
+  return result
+}
+
+it("passes a correct store, after each node has had each fault", async () => {
+    const { faults, logs, report, warnings } = await assertRealStore({ ...quorumCluster(), ...quorumClient })
+    expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ nodes }) => nodes)).toEqual(["n0", "n1", "n2"])
+    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(KINDS))
+    expect(report).toContain("Without `isLeader`, the faults hit each node in turn.")
+    expect({ logs, warnings }).toEqual({ warnings: [] })
+})
+
+it("shows a stale read in one timeline with its partition, and keeps the logs but no data", async () => {
+  let directory = ""
+  const setup: RealStore["setup"] = async ([node]) => directory = node.directory
+  const { logs = "", report, verdict } = await check({ ...quorumCluster("stale reads"), setup }, only("partition"))
+  expect(verdict).toBe("violated")
+  expect(report).toMatch(/ms {2}n\d is isolated\n[^]*: Put "(\w+)" [^]*: Get "\1" → /)
+  expect(readFileSync(/diagram: (.*)/.exec(report)![1], "utf8")).toMatch(/n\d is isolated/)
+  expect(readdirSync(logs)).toEqual(["n0.log", "n1.log", "n2.log"])
+  expect(readFileSync(join(logs, "n0.log"), "utf8")).toContain("started")
+  expect(existsSync(directory)).toBe(false)
+})
+
+it("finds that an outage loses what is not on disk", async () => {
+  const { report, verdict } = await check(quorumCluster("no disk"), only("outage"))
+  expect(verdict).toBe("violated")
+  expect(report).toMatch(/n0, n1, n2 are killed\n[^]*→ null/)
+})
+
+describe("a check is incomplete", () => {
+  it.each([
+    ["bypass", /n\d connects to listen\.peer of n\d, past the proxy; it should use advertise\.peer/],
+    ["udp", /n0 has a UDP socket/],
+  ] as const)("if a leak may have spoilt the partitions: %s", async (kind, warning) => {
+    const { reason, report, verdict, warnings } = await check(quorumCluster(kind), only("partition"))
+    expect({ reason, verdict }).toEqual({ reason: "leak", verdict: "incomplete" })
+    expect(new Set(warnings.map((one) => one.kind))).toEqual(new Set([kind]))
+    expect(report).toMatch(warning)
+  })
+
+  it("if no other node takes over", async () => {
+    // The short timeout may also end the start on a slow machine, which is no violation either.
+    const result = await check({ isLeader: async ({ id }) => id === 0, timeout: 5_000 }, only("pause"))
+    expect(result).toMatchObject({ verdict: "incomplete", reason: "timeout" })
+  })
+
+  it("if `read` returns an error response as a value", async () => {
+    const { reason, report } = await check({ read: async (node, key) => await quorumClient.read(node, key) ?? "404" })
+    expect(reason).toBe("read")
+    expect(report).toContain(`\`read\` returned "404" for k1`)
+  })
+
+  it("if a node exits, and the assertion shows its output", async () => {
+    const store = { ...quorumClient, command: () => ["sh", "-c", "echo unknown flag; exit 2"] }
+    const { _tag, message } = await assertRealStore(store).catch((error) => error)
+    rmSync(/logs: (.*)/.exec(message)![1], { recursive: true })
+    expect(_tag).toBe("StoreNotPassed")
+    expect(message).toMatch(/^incomplete: n\d exited with status 2\. Its output ends:\n.*\n {2}unknown flag/)
+  })
+})
+
+it("stops and cleans up when it is aborted", async () => {
+  const abort = new AbortController()
+  let directory = ""
+  const write: RealStore["write"] = (node) => {
+    directory = node.directory
+    abort.abort()
+    return new Promise(() => {})
+  }
+  await expect(check({ write }, { signal: abort.signal })).rejects.toThrow("aborted")
+  expect([directory === "", existsSync(directory)]).toEqual([false, false])
+})
+
+it.each<readonly [object, object, string]>([
+  [{ reed: 1 }, {}, "reed"],
+  [{ read: undefined }, {}, "read is undefined; expected a function"],
+  [{ command: ["etcd"] }, {}, "expected a function"],
+  [{ command: () => "etcd" }, {}, `command returned "etcd"; expected an array of strings`],
+  [{ ports: ["peer", "peer"] }, {}, "expected distinct names"],
+  [{ nodes: 1 }, {}, "the number of nodes is 1; expected an integer of at least 2"],
+  [{ timeout: NaN }, {}, "the timeout is NaN"],
+  [{}, { rounds: 0 }, "the number of rounds is 0"],
+  [{}, { without: ["kill"] }, `unknown kind of fault "kill"; expected one of: partition, pause, crash, outage`],
+  [{}, { without: KINDS }, "without excludes every fault"],
+])("rejects %o with the options %o", async (store, options, message) => {
+  await expect(check(store, options)).rejects.toThrow(message)
+})
