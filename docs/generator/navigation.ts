@@ -51,6 +51,7 @@ export const GUIDES = {
     guide("conformance", "Test your implementation", "conformance kit", "test my lock", "correctness oracle"),
     guide("conformance-clusters", "Test your cluster", "test my Raft", "test my Paxos"),
     guide("any-language", "Kits for any language", "Go", "Python", "Java", "Rust", "line protocol"),
+    guide("real-clusters", "Testing real servers", "test my database", "etcd", "split brain", "partition servers"),
     guide("conformance-services", "Test your services", "test my load balancer", "test my saga", "test my outbox"),
     guide("model-based-testing", "Model-based testing", "vitest", "MBT"),
     guide(

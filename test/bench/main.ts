@@ -17,6 +17,7 @@ const BENCHMARKS = [
   "oracle",
   "program",
   "quorums",
+  "real-clusters",
   "scaling",
   "servers",
   "simulation",

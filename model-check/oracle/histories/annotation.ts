@@ -32,7 +32,7 @@ export const annotationLines = (events: ReadonlyArray<Annotation>): ReadonlyArra
   events.map(({ at, text }) => `${timeText(at).padStart(11)}  ${text}`)
 
 /** The annotations during some operations, and the last few before them. */
-const annotationsAround = (
+export const annotationsAround = (
   operations: Operations,
   annotations: ReadonlyArray<Annotation>,
 ): ReadonlyArray<Annotation> => {

@@ -103,7 +103,7 @@ export const messageOf = <Operation, Result>(
   if (verdict.verdict !== "inconsistent") return explanation
   const { annotations = [], saveLogs } = "operations" in history ? history : {}
   const text = annotations.length === 0 ? explanation : [explanation, ...chronology(verdict, annotations)].join("\n")
-  const page = () => timeLinePage("A history", recordedIn(history), verdict, text)
+  const page = () => timeLinePage("A history", recordedIn(history), verdict, text, annotations)
   return [
     text,
     ...writeFailurePage("history", text, page),

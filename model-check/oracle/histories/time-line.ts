@@ -6,6 +6,7 @@
 import { maximum } from "../../../src/model/values/extremes.ts"
 import { THEME, withColours } from "../../report/diagram/theme.ts"
 import { escaped } from "../../report/text/markup.ts"
+import { type Annotation, annotationsAround } from "./annotation.ts"
 import { explain } from "./explanation.ts"
 import type { HistoryVerdict } from "./history-verdict.ts"
 import { recordedText } from "./operation-text.ts"
@@ -69,26 +70,41 @@ const STYLE = withColours(`
   .stuck .bar { stroke: var(--bad); stroke-width: 2; stroke-dasharray: 6 3 }
   .core.stuck .bar { stroke-width: 3; stroke-dasharray: none }
   text.place { fill: var(--quiet); font-size: 9px; font-weight: 400 }
+  .annotation line { stroke: var(--quiet); stroke-dasharray: 2 3 }
+  .annotation text { font-style: italic }
   .cross { stroke: var(--bad); stroke-width: 2.5; stroke-linecap: round }`)
 
 const labelOf = (one: RecordedOperation): string => truncate(recordedText(one), MAX_LABEL_LENGTH)
 const widthOf = (one: RecordedOperation): number => labelOf(one).length * CHARACTER + 14
 
+/** An interval of time, and the width of its label. */
+interface Span {
+  readonly from: number
+  readonly until: number
+  readonly width: number
+}
+
 /** The position of each time, and the right edge. The axis is stretched to fit the labels. */
-const timeAxis = (shown: Operations, left: number) => {
-  const times = new Set(shown.flatMap((one) => [one.invoked, completedAt(one)]).filter((time) => time !== Infinity))
-  const byEnd = Map.groupBy(shown, completedAt)
+const timeAxis = (spans: ReadonlyArray<Span>, left: number) => {
+  const times = new Set(spans.flatMap(({ from, until }) => [from, until]).filter((time) => time !== Infinity))
+  const byEnd = Map.groupBy(spans, ({ until }) => until)
   const x = new Map<number, number>()
-  const endOf = (one: RecordedOperation): number => x.get(one.invoked)! + widthOf(one)
+  const endOf = ({ from, width }: Span): number => x.get(from)! + width
   let at = left
   for (const time of [...times].toSorted((one, other) => one - other)) {
     const ending = byEnd.get(time) ?? []
-    x.set(time, at = maximum([at, ...ending.filter(({ invoked }) => invoked < time).map(endOf)]))
+    x.set(time, at = maximum([at, ...ending.filter(({ from }) => from < time).map(endOf)]))
     // Instantaneous operations get a width too, so that later ones lie to their right.
-    at += GAP + maximum([0, ...ending.filter(({ invoked }) => invoked === time).map(widthOf)])
+    at += GAP + maximum([0, ...ending.filter(({ from }) => from === time).map(({ width }) => width)])
   }
-  return { x, right: maximum([at, ...shown.map(endOf)]) }
+  return { x, right: maximum([at, ...spans.map(endOf)]) }
 }
+
+/** Draws an annotation as a labelled line across all lanes. */
+const marker = (text: string, x: number, height: number): string =>
+  `<g class="annotation"><line x1="${x}" x2="${x}" y1="4" y2="${height}"/><text x="${x + 5}" y="15">${
+    escaped(text)
+  }</text></g>`
 
 /** Draws one operation. */
 const bar = (one: RecordedOperation, marks: Marks, begin: number, end: number, y: number): string => {
@@ -120,6 +136,7 @@ const bar = (one: RecordedOperation, marks: Marks, begin: number, end: number, y
  * history, only the part around the violation is drawn.
  *
  * @param operations - the history that was checked.
+ * @param annotations - faults and other events, which are drawn as vertical lines.
  *
  * @example
  * ```ts
@@ -138,6 +155,7 @@ const bar = (one: RecordedOperation, marks: Marks, begin: number, end: number, y
 export const timeLine = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   verdict: HistoryVerdict<Operation, Result>,
+  annotations: ReadonlyArray<Annotation> = [],
 ): string => {
   const marks = marksOf(verdict)
   const shown = drawnOperations(operations, verdict)
@@ -146,7 +164,12 @@ export const timeLine = <Operation, Result>(
   const names = processes.map((process) => truncate(process, 24))
   const left = Math.ceil(maximum([0, ...names.map((name) => name.length)]) * CHARACTER) + 20
 
-  const { right, x } = timeAxis(shown, left + 4)
+  const markers = [...Map.groupBy(annotationsAround(shown, annotations), ({ at }) => at)]
+    .map(([at, simultaneous]) => ({ at, text: simultaneous.map(({ text }) => text).join("; ") }))
+  const { right, x } = timeAxis([
+    ...shown.map((one) => ({ from: one.invoked, until: completedAt(one), width: widthOf(one) })),
+    ...markers.map(({ at, text }) => ({ from: at, until: at, width: text.length * CHARACTER })),
+  ], left + 4)
   const bars = shown.map((one) => {
     const begin = x.get(one.invoked)!
     const end = one.outcome._tag === "Unknown" ? right : Math.max(begin + widthOf(one), x.get(completedAt(one))!)
@@ -162,6 +185,7 @@ export const timeLine = <Operation, Result>(
       const y = TOP + lane * LANE + BAR / 2
       return `<line class="lane" x1="${left}" x2="${right}" y1="${y}" y2="${y}"/>`
     }),
+    ...markers.map(({ at, text }) => marker(text, x.get(at)!, height)),
     ...bars,
     `<g class="names"><rect width="${left - 4}" height="${height}"/>`,
     ...names.map((name, lane) => `<text x="8" y="${TOP + lane * LANE + 17}">${escaped(name)}</text>`),
@@ -175,6 +199,7 @@ export const timeLine = <Operation, Result>(
  *
  * @param title - the title of the page.
  * @param reason - the explanation; by default, that of {@link explain}.
+ * @param annotations - faults and other events, such as those of an experiment's run.
  *
  * @example
  * ```ts
@@ -195,9 +220,10 @@ export const timeLinePage = <Operation, Result>(
   operations: ReadonlyArray<RecordedOperation<Operation, Result>>,
   verdict: HistoryVerdict<Operation, Result>,
   reason: string = explain(verdict),
+  annotations: ReadonlyArray<Annotation> = [],
 ): string => {
   const isWrong = verdict.verdict === "inconsistent"
-  const picture = timeLine(operations, verdict)
+  const picture = timeLine(operations, verdict, annotations)
   const left = operations.length - drawnOperations(operations, verdict).length
   return `<!doctype html>
 <html lang="en">

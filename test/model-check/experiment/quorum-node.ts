@@ -66,8 +66,11 @@ const listen = (port: string, handle: (key: string, argument: any) => unknown) =
 
 if (mistake === "udp") createSocket("udp4").bind(0, "127.0.0.1")
 listen(peerPort, merge)
-listen(clientPort, (key, value) =>
-  serve(key, value).catch((error) =>
-    mistake === "stale reads" && value === undefined ? merge(key, MISSING).value : Promise.reject(error)
-  ))
+listen(
+  clientPort,
+  (key, value) =>
+    serve(key, value).catch((error) =>
+      mistake === "stale reads" && value === undefined ? merge(key, MISSING).value : Promise.reject(error)
+    ),
+)
 process.stdout.write("started\n")

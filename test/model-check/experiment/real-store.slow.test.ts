@@ -21,11 +21,11 @@ const check = async (store: Partial<RealStore>, options?: RealStoreOptions) => {
 }
 
 it("passes a correct store, after each node has had each fault", async () => {
-    const { faults, logs, report, warnings } = await assertRealStore({ ...quorumCluster(), ...quorumClient })
-    expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ nodes }) => nodes)).toEqual(["n0", "n1", "n2"])
-    expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(KINDS))
-    expect(report).toContain("Without `isLeader`, the faults hit each node in turn.")
-    expect({ logs, warnings }).toEqual({ warnings: [] })
+  const { faults, logs, report, warnings } = await assertRealStore({ ...quorumCluster(), ...quorumClient })
+  expect(faults.filter(({ kind }) => kind === "pause").flatMap(({ nodes }) => nodes)).toEqual(["n0", "n1", "n2"])
+  expect(new Set(faults.map(({ kind }) => kind))).toEqual(new Set(KINDS))
+  expect(report).toContain("Without `isLeader`, the faults hit each node in turn.")
+  expect({ logs, warnings }).toEqual({ warnings: [] })
 })
 
 it("shows a stale read in one timeline with its partition, and keeps the logs but no data", async () => {
@@ -47,10 +47,12 @@ it("finds that an outage loses what is not on disk", async () => {
 })
 
 describe("a check is incomplete", () => {
-  it.each([
-    ["bypass", /n\d connects to listen\.peer of n\d, past the proxy; it should use advertise\.peer/],
-    ["udp", /n0 has a UDP socket/],
-  ] as const)("if a leak may have spoilt the partitions: %s", async (kind, warning) => {
+  it.each(
+    [
+      ["bypass", /n\d connects to listen\.peer of n\d, past the proxy; it should use advertise\.peer/],
+      ["udp", /n0 has a UDP socket/],
+    ] as const,
+  )("if a leak may have spoilt the partitions: %s", async (kind, warning) => {
     const { reason, report, verdict, warnings } = await check(quorumCluster(kind), only("partition"))
     expect({ reason, verdict }).toEqual({ reason: "leak", verdict: "incomplete" })
     expect(new Set(warnings.map((one) => one.kind))).toEqual(new Set([kind]))

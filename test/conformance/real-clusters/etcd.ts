@@ -1,0 +1,30 @@
+/**
+ * etcd with its default timeouts, called through its JSON gateway.
+ *
+ * @module
+ */
+import type { RealStore } from "../../../model-check/experiment/index.ts"
+import { debianCommand } from "./debian-command.ts"
+import { callEtcd } from "./etcd-gateway.ts"
+
+const url = (port: number): string => `http://127.0.0.1:${port}`
+
+/** @param serializable - whether a node may serve reads from its own state. */
+export const etcd = async ({ serializable = false } = {}): Promise<RealStore> => {
+  const program = await debianCommand("usr/bin/etcd")
+  return {
+    command: ({ advertise, listen, name }, nodes) => [
+      ...program,
+      `--name=${name}`,
+      `--listen-client-urls=${url(listen.client)}`,
+      `--advertise-client-urls=${url(listen.client)}`,
+      `--listen-peer-urls=${url(listen.peer)}`,
+      `--initial-advertise-peer-urls=${url(advertise.peer)}`,
+      `--initial-cluster=${nodes.map((node) => `${node.name}=${url(node.advertise.peer)}`)}`,
+    ],
+    isLeader: (node) => callEtcd(node, "maintenance/status").then(({ header, leader }) => leader === header.member_id),
+    write: (node, key, value) => callEtcd(node, "kv/put", { key: btoa(key), value: btoa(value) }),
+    read: (node, key) =>
+      callEtcd(node, "kv/range", { key: btoa(key), serializable }).then(({ kvs }) => kvs && atob(kvs[0].value)),
+  }
+}
