@@ -91,7 +91,8 @@ export class Trace {
   scheduled(event: PendingEvent): void {
     event.scheduledAt = this.steps.length - 1
     // A reply belongs to the client of its request.
-    if (event.actor.service !== undefined) getOrInsert(this.#clients, keyOf(event), () => this.#client)
+    const isNew = event.actor.service !== undefined && !this.#clients.has(keyOf(event))
+    if (isNew) this.#clients.set(keyOf(event), this.#client)
   }
 
   add(time: number, choice: Taken): void {
