@@ -57,7 +57,9 @@ export const guard = async (
     const terminate = `select pg_terminate_backend(pid), pg_sleep(0.002) from pg_stat_get_activity(${guardianPid})`
     while ((await rowsOf(pool, terminate).catch(() => [])).length > 0);
     guardian.release(true)
-    await discard(watched)
+    // A guardian that the role could not end must not keep watching a connection of the pool.
+    await watched.query("reset application_name").catch(ignore)
+    watched.release(true)
   }
   let dismissal: Promise<void> | undefined
   return () => dismissal ??= dismiss()

@@ -2,6 +2,9 @@
  * Unpacks Debian's packages of real servers into a folder, without installing them or needing privileges. They are used
  * even if the machine has its own servers, so that every machine tests the same ones.
  *
+ * `TOUCHSTONE_SERVERS` may list folders of other builds, as `PATH` does. A program that is in one of them is taken from
+ * there. Under root, the user `nobody` must be able to run PostgreSQL's.
+ *
  * `node test/conformance/servers/debian.ts` unpacks them ahead of the tests.
  *
  * @module
@@ -10,7 +13,7 @@ import { execFile, spawnSync } from "node:child_process"
 import { createHash } from "node:crypto"
 import { existsSync, globSync } from "node:fs"
 import { chmod, mkdir, mkdtemp, readdir, rename, rm } from "node:fs/promises"
-import { dirname, join } from "node:path"
+import { basename, delimiter, dirname, join, resolve } from "node:path"
 import { promisify } from "node:util"
 
 const run = promisify(execFile)
@@ -130,6 +133,14 @@ const unpacked = async (selection: Selection): Promise<string> => {
   }
 }
 
+/** The program of that name in the folders of `TOUCHSTONE_SERVERS`. A misspelled folder would test Debian's unnoticed. */
+const otherBuildOf = (name: string): string | undefined => {
+  const folders = process.env["TOUCHSTONE_SERVERS"]?.split(delimiter).filter(Boolean) ?? []
+  const missing = folders.find((folder) => !existsSync(folder))
+  if (missing !== undefined) throw new ServersMissing(`TOUCHSTONE_SERVERS names ${missing}, which does not exist`)
+  return folders.map((folder) => resolve(folder, name)).find(existsSync)
+}
+
 let once: Promise<string> | undefined
 
 /**
@@ -142,6 +153,8 @@ let once: Promise<string> | undefined
 export const program = async (
   path: string,
 ): Promise<{ readonly path: string; readonly env: Readonly<Record<string, string>> }> => {
+  const other = otherBuildOf(basename(path))
+  if (other !== undefined) return { path: other, env: { LC_ALL: "C", PATH: "/usr/bin:/bin" } }
   const folder = await (once ??= unpacked(SERVERS))
   const found = globSync(path, { cwd: folder })[0]
   if (found === undefined) {
