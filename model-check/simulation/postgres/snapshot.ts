@@ -47,8 +47,8 @@ const hasSchema = async (pool: RealPool, name: string): Promise<boolean> =>
   (await rowsOf(pool, `select from pg_namespace where nspname = '${name}'`)).length > 0
 
 const failure = (what: string, { code, message }: NodeJS.ErrnoException, remedy: string): SimulationError => {
-  const lock = code === LOCK_NOT_AVAILABLE ? "End the open transaction of the test's own client. " : ""
-  return invalid(`{ reset: true } cannot ${what}: ${message}. ${lock}${remedy}`)
+  const hint = code === LOCK_NOT_AVAILABLE ? " (another session, such as the test's own, has an open transaction)" : ""
+  return invalid(`{ reset: true } cannot ${what}: ${message}${hint}. ${remedy}`)
 }
 
 /** Restores the copy of a simulation whose guardian has died with it, as in a restart of the server. */
@@ -89,7 +89,11 @@ export const snapshotOfPostgres = async (pool: RealPool, timeline: Timeline): Pr
   }
   const restore = (body: string): Promise<void> =>
     run(pool, block(body)).catch((error) => {
-      throw failure("restore the database", error, `Run migrations before the simulation. ${KEPT}`)
+      throw failure(
+        "restore the database",
+        error,
+        `${error.code === LOCK_NOT_AVAILABLE ? "End it" : "Run migrations before the simulation"}. ${KEPT}`,
+      )
     })
   return { restore: () => restore(RESTORE), finish: () => restore(FINISH).finally(dismiss) }
 }

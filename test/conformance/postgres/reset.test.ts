@@ -3,6 +3,8 @@
  *
  * @module
  */
+import assert from "node:assert"
+import { setTimeout as sleep } from "node:timers/promises"
 import { Client } from "pg"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
@@ -139,6 +141,29 @@ it("finds a race, replays it, and passes its fix", async () => {
   expect((await simulate(withdrawals(url, ""), { ...OPTIONS, replay: replay! })).replay).toBe(replay)
   expect((await simulate(withdrawals(url, "for update"), OPTIONS)).verdict).toBe("holds")
   expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
+})
+
+it("rejects a setup that has used the server before it was copied", async () => {
+  const url = await newDatabase()
+  await expect(simulate((world) => run(url, "select").then(() => withdrawals(url, "")(world)), OPTIONS))
+    .rejects.toThrow("before world.server; with { reset: true }, call world.server first")
+})
+
+it("keeps seeded times, while a default follows virtual time", async () => {
+  const url = await newDatabase()
+  const before = await dumpOf(url)
+  const { edited, verdict } = await simulate((world) => {
+    world.server(url, { reset: true })
+    for (const name of ["a", "b"]) {
+      world.process(name, async () => {
+        await sleep(3_600_000)
+        await run(url, `insert into "Shop"."Orders" (buyer) values (1)`)
+        assert.equal((await run(url, `select from "Shop"."Orders" where at < now() - interval '1 hour'`)).length, 2)
+      })
+    }
+  }, OPTIONS)
+  expect([verdict, edited]).toEqual(["holds", [{ kind: "default", schema: "Shop", name: "Orders", column: "at" }]])
+  expect(await dumpOf(url)).toBe(before)
 })
 
 it("lets concurrent simulations take turns", async () => {

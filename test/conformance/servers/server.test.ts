@@ -1,7 +1,9 @@
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { existsSync } from "node:fs"
-import { expect, test, vi } from "vitest"
+import { join } from "node:path"
+import { expect, onTestFinished, test, vi } from "vitest"
+import { program } from "./debian.ts"
 import { redisServer } from "./redis.ts"
 
 const runs = (pid: number): boolean => {
@@ -38,6 +40,14 @@ setInterval(() => {}, 1_000)`,
   expect([runs(pid), existsSync(folder)]).toEqual([true, true])
   killed.kill("SIGKILL")
   await vi.waitFor(() => expect([runs(pid), existsSync(folder)]).toEqual([false, false]), { timeout: 60_000 })
+})
+
+test("a program is taken from the folders of TOUCHSTONE_SERVERS, which must exist", async () => {
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv("TOUCHSTONE_SERVERS", import.meta.dirname)
+  expect((await program("usr/bin/redis.ts")).path).toBe(join(import.meta.dirname, "redis.ts"))
+  vi.stubEnv("TOUCHSTONE_SERVERS", "misspelled")
+  await expect(redisServer()).rejects.toThrow("TOUCHSTONE_SERVERS names misspelled, which does not exist")
 })
 
 test("a failed start reports the server's error", async () => {
