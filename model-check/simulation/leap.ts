@@ -9,7 +9,7 @@
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import { fireAll, YEAR } from "./look-ahead.ts"
-import { keyOf, type Leap, type PackageTimer } from "./package-timers.ts"
+import { keyOf, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
 import { fire, lookingAhead } from "./round.ts"
 
 /** Fires timers after the last step of an execution. */
@@ -71,7 +71,7 @@ const leapFor = async (execution: Execution, timer: PackageTimer, repeat: Repeat
     if (found === undefined) return undefined
     // The time may differ between executions, and then never be exact.
     const isFinal = found.isExact || found.busy - found.idle >= known.busy - known.idle
-    if (isFinal) return [Math.ceil(found.busy), timer.timer.delay]
+    if (isFinal) return [Math.ceil(found.busy), loopOf(timer)]
     known = found
   }
 }

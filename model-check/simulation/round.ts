@@ -55,23 +55,27 @@ export const fire = async (execution: Execution, timer: PackageTimer, earliest: 
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
   const effects = new Set<string>()
+  const [places, findings] = [new Set<string>(), new Set<string>()]
   const taken = { requests: 0, timers: 0, steps: 0 }
   // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
   const stop = promiseHooks.onInit(() => {
     const place = currentActor() && callingProject()
-    if (place !== undefined) effects.add(place)
+    if (place !== undefined) places.add(place)
   })
   try {
     for (let next: PendingEvent | undefined = timer; next && !execution.hasFailed; next = caused().find(isEnabled)) {
       if (++taken.steps > MAX_STEPS || (next.kind === "timer" && ++taken.timers > MAX_TIMERS)) break
       await take(execution, next)
       if (next.kind === "request") effects.add(`request ${++taken.requests}`)
+      if (next.hasData) findings.add(`data ${findings.size + 1}`)
       if (execution.violation !== undefined) effects.add("error")
       execution.violation = undefined
     }
   } finally {
     stop()
   }
+  // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
+  if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
   const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
   const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))

@@ -16,6 +16,8 @@ export interface Reply {
   readonly isError: boolean
   /** The values by which two executions are compared. */
   readonly content: ReadonlyArray<unknown>
+  /** Whether a server has found or changed anything. */
+  readonly hasData?: boolean
   /** Only called in a traced execution. */
   readonly describe: () => string
   readonly deliver: () => void
@@ -320,7 +322,7 @@ export abstract class Call implements OpenCall {
     for (const forward of this.#earlyAborts) this.forwardEarlyAbort(forward)
   }
 
-  #send({ content, deliver, describe, isError }: Reply, canBeLost: boolean, isPart = false): void {
+  #send({ content, deliver, describe, hasData, isError }: Reply, canBeLost: boolean, isPart = false): void {
     if (this.#isAbandoned || this.#isBroken) return
     if (!isPart) this.#withdraw()
     const { caller, connection, remote, request } = this
@@ -339,6 +341,7 @@ export abstract class Call implements OpenCall {
       serial: request.serial,
       content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, content),
       lane: isLocal ? undefined : this.#parts ?? connection.lanesOf(caller)?.replies,
+      hasData,
       thread: request.thread,
       stack: request.stack,
       run: () => receive(deliver),
