@@ -10,7 +10,7 @@ import { invalid, SimulationError } from "../simulation-error.ts"
 import { EPOCH } from "../timeline.ts"
 import type { Wire } from "./driver.ts"
 import { Scripts } from "./scripts.ts"
-import { Server } from "./server.ts"
+import { type Clock, Server } from "./server.ts"
 import type { Session } from "./session.ts"
 
 /** A blocking command that waits. */
@@ -30,17 +30,28 @@ export class Backend {
   readonly waiters = new Set<Waiter>()
   /** The functions that restore the clients once `close` has ended. */
   readonly cleanups: Array<() => void> = []
+  /** If present, it is given the virtual time of the next deadline after each job, and keys expire with their events. */
+  onNextDeadline: ((time: number) => void) | undefined
+  /** Whether the simulation itself is changing deadlines, whose keyspace events no client must see. */
+  isExpiring = false
   readonly #network: Network
   readonly #servers: Array<Server> = []
-  readonly #deadlines = new Set<number>()
+  readonly #clock: Clock
   #tail: Promise<unknown> = Promise.resolve()
 
   constructor(network: Network) {
     this.#network = network
+    this.#clock = {
+      timeline: network.timeline,
+      issued: new Set(),
+      seededAt: this.#now,
+      isSeeded: false,
+      isObserved: false,
+    }
   }
 
   serverOf(wire: Wire): Server {
-    const server = new Server(wire, this.#deadlines, this.#network.timeline)
+    const server = new Server(wire, this.#clock)
     this.#servers.push(server)
     return server
   }
@@ -48,11 +59,17 @@ export class Backend {
   /** Runs a job outside of any actor. If a real connection fails, the simulation ends with an error. */
   enqueue(job: (now: number) => Promise<unknown>, settled?: () => void): void {
     const network = this.#network
-    const now = this.#now
+    const [now, isSeeded] = [this.#now, network.isScheduling || network.step > 0]
     const run = async (): Promise<void> => {
       try {
-        for (const server of this.#servers) await server.expire(now)
+        Object.assign(
+          this.#clock,
+          { isSeeded, isObserved: this.onNextDeadline !== undefined },
+          !isSeeded && { seededAt: now },
+        )
+        await this.#expire(now)
         await job(now)
+        this.onNextDeadline?.(Math.min(...this.#servers.map(({ nextDeadline }) => nextDeadline)) - EPOCH)
       } catch (error) {
         network.abort(
           error instanceof SimulationError
@@ -81,6 +98,13 @@ export class Backend {
         ...this.#servers.map((server) => server.release(now)),
       ])
     })
+  }
+
+  async #expire(now: number): Promise<void> {
+    this.isExpiring = true
+    for (const server of this.#servers) await server.adopt().then(() => server.expire(now))
+    if (this.#clock.isObserved) await this.wakeWaiters(now)
+    this.isExpiring = false
   }
 
   /** Whether a command needs the time is known only afterwards, so this is no reading of the clock. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Command, USE_A_FAKE_CHANNEL } from "./driver.ts"
-import { REAL_CLOCK } from "./lua.ts"
+import { FIELD_TTL, IDLE_TIME, REAL_CLOCK } from "./lua.ts"
 
 /** The name of a command, in capitals. */
 export const nameOf = ({ args }: Command): string => String(args[0]).toUpperCase()
@@ -24,13 +24,15 @@ const setsExpiry = (command: Command): boolean => {
 }
 
 const TIMED = setOf("TTL PTTL EXPIRETIME PEXPIRETIME TIME RENAME RENAMENX COPY MOVE RESTORE XADD")
+  .union(new Set([...FIELD_TTL, ...IDLE_TIME]))
 
 /** Whether a command reads the clock, or sets or moves a deadline. */
 export const involvesTime = (command: Command): boolean => TIMED.has(nameOf(command)) || setsExpiry(command)
 
 /** Whether a command uses the server's clock in a way that cannot be rewritten. */
 export const usesRealClock = (command: Command): boolean =>
-  REAL_CLOCK.has(nameOf(command)) || (nameOf(command) === "OBJECT" && /^idletime$/i.test(String(command.args[1])))
+  REAL_CLOCK.has(nameOf(command)) || streamOption(command, "CLAIM") >= 0 ||
+  (nameOf(command) === "OBJECT" && /^idletime$/i.test(String(command.args[1])))
 
 const MANY_KEYS = setOf("MGET EXISTS TOUCH WATCH MSETNX SINTER SUNION SDIFF PFCOUNT")
 const NO_KEYS = setOf("DEL UNLINK PING ECHO INFO CLIENT CONFIG SCRIPT FLUSHDB FLUSHALL PUBLISH KEYS SCAN")
@@ -55,7 +57,7 @@ const TIMEOUT_LAST = setOf("BLPOP BRPOP BRPOPLPUSH BLMOVE BZPOPMIN BZPOPMAX")
 const TIMEOUT_FIRST = setOf("BLMPOP BZMPOP")
 
 /** The position of an option of XREAD or XREADGROUP, or -1. The names of a group and its consumer are not options. */
-export const streamOption = (command: Command, option: "BLOCK" | "STREAMS"): number => {
+export const streamOption = (command: Command, option: "BLOCK" | "CLAIM" | "GROUP" | "STREAMS"): number => {
   const name = nameOf(command)
   if (name !== "XREAD" && name !== "XREADGROUP") return -1
   for (let index = 1; index < command.args.length; index++) {
@@ -65,6 +67,14 @@ export const streamOption = (command: Command, option: "BLOCK" | "STREAMS"): num
     if (word === "GROUP") index += 2
   }
   return -1
+}
+
+/** The streams from which a command delivers entries to a consumer, each with its group. */
+export const groupsOf = (command: Command): Array<Command["args"]> => {
+  const { args } = command
+  const [group, streams] = [streamOption(command, "GROUP"), streamOption(command, "STREAMS")]
+  if (group < 0 || streams < 0 || usesRealClock(command)) return []
+  return args.slice(streams + 1, (args.length + streams + 1) / 2).map((key) => [key, args[group + 1]])
 }
 
 /** How many milliseconds a blocking command waits. There is no result for any other command. */

@@ -9,24 +9,32 @@
  * @module
  */
 import { EPOCH } from "../timeline.ts"
+import { HEX } from "./deadlines.ts"
+import { STREAMS } from "./lua-streams.ts"
 
 /** The commands that use the server's clock in a way that cannot be rewritten. */
 export const REAL_CLOCK = new Set(
-  ("HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HTTL HPTTL HGETEX HSETEX MSETEX XCLAIM XAUTOCLAIM XPENDING XINFO WAIT WAITAOF " +
-    "FCALL FCALL_RO CL.THROTTLE TS.ADD TS.MADD TS.INCRBY TS.DECRBY").split(" "),
+  "MSETEX XINFO WAIT WAITAOF FCALL FCALL_RO CL.THROTTLE TS.ADD TS.MADD TS.INCRBY TS.DECRBY".split(" "),
 )
+
+/** The commands that set or read the TTLs of hash fields. */
+export const FIELD_TTL = "HEXPIRE HPEXPIRE HEXPIREAT HPEXPIREAT HGETEX HSETEX HTTL HPTTL HEXPIRETIME HPEXPIRETIME"
+  .split(" ")
+
+/** The commands that read the idle times of stream entries. */
+export const IDLE_TIME = ["XCLAIM", "XAUTOCLAIM", "XPENDING"]
 
 /**
  * A script reports these notes before its result, as strings:
  *
  * - `clock`: it has used the virtual clock;
- * - `due KEY DEADLINE DB`: it has given a key a virtual deadline;
- * - `moved KEY DEADLINE DB`: it has renamed or copied a key that has a deadline;
- * - `seen KEY DEADLINE`: it has used a key that already had a deadline, which may be a real one;
+ * - `due KEY DEADLINE DB FIELD`: it has given a key or a hash field a virtual deadline;
+ * - `moved KEY DEADLINE DB FIELD`: it has renamed or copied one that has a deadline;
+ * - `seen KEY DEADLINE DB FIELD`: it has used one that already had a deadline, which may be a real one;
  * - `real COMMAND`: it has called a command of {@link REAL_CLOCK};
  * - `outdated`: it has not run, because the server is older than Redis 7.
  *
- * Keys are hexadecimal. The database is empty unless the script has named one.
+ * Keys and fields are hexadecimal. The database is empty unless the script has named one.
  */
 export type NoteKind = "clock" | "due" | "moved" | "seen" | "real" | "outdated"
 
@@ -36,12 +44,20 @@ const PRELUDE = `
 if not redis.REDIS_VERSION_NUM then return { { "outdated" } } end
 local redis, __notes = redis, {}
 do
+local seededAt = tonumber(table.remove(ARGV))
 local shift = tonumber(table.remove(ARGV))
 local real, now, notes, db = redis, tonumber(table.remove(ARGV)), __notes, ""
 local function text(number) return string.format("%.0f", number) end
-local function note(kind, key, at, where)
-  local hex = string.gsub(key, ".", function(byte) return string.format("%02x", string.byte(byte)) end)
-  notes[#notes + 1] = kind .. " " .. hex .. " " .. text(at) .. " " .. (where or db)
+${HEX}
+local function note(kind, key, at, where, field)
+  notes[#notes + 1] = table.concat({ kind, hex(key), text(at), where or db, field and "." .. hex(field) or "" }, " ")
+end
+local function noteFields(key, due)
+  for _, field in ipairs(real.pcall("hkeys", key)) do
+    local at = real.pcall("hpexpiretime", key, "FIELDS", 1, field)[1]
+    if not at then return end
+    if at >= 0 then note(at == due and "due" or at >= ${EPOCH} and "moved" or "seen", key, at, db, field) end
+  end
 end
 local function deadline(key) return tonumber(real.pcall("pexpiretime", key)) or -2 end
 local function clock() if notes[1] ~= "clock" then table.insert(notes, 1, "clock") end return now end
@@ -96,6 +112,32 @@ local function rewrite(name, args)
   end
   return at
 end
+local function onFields(name, args)
+  local unit, index, at = name ~= "HSETEX" and UNITS[string.sub(name, 2)], 3, nil
+  while (name == "HGETEX" or name == "HSETEX") and index < #args and not unit do
+    local option = string.upper(args[index])
+    if option == "FIELDS" then break end
+    if string.find(" EX PX EXAT PXAT ", " " .. option .. " ", 1, true) then unit = option end
+    index = index + 1
+  end
+  at = unit and absolute(unit, args[index], 0)
+  if at then
+    args[index] = at > now and text(at) or "1"
+    if index == 3 then args[1] = "HPEXPIREAT" else args[index - 1] = "PXAT" end
+  end
+  local reply = real.pcall(unpack(args))
+  if type(reply) == "table" and reply.err then return reply end
+  noteFields(args[2], at)
+  if not string.find(name, "TTL$") and not string.find(name, "TIME$") then return reply end
+  for position, current in ipairs(real.call("hpexpiretime", unpack(args, 2))) do
+    if current >= ${EPOCH} then
+      local value = current - (string.find(name, "TTL$") and clock() or shift)
+      reply[position] = string.find(name, "^HP") and value or math.ceil(value / 1000)
+    end
+  end
+  return reply
+end
+${STREAMS}
 local function run(call, ...)
   local args = { ... }
   for index = 1, select("#", ...) do
@@ -110,6 +152,15 @@ local function run(call, ...)
 } ", " " .. name .. " ", 1, true) then notes[#notes + 1] = "real " .. name end
   if name == "OBJECT" and string.upper(tostring(key)) == "IDLETIME" then notes[#notes + 1] = "real OBJECT" end
   if key == nil then return call(...) end
+  local own = string.find(" ${FIELD_TTL.join(" ")} ", " " .. name .. " ", 1, true) and onFields or
+    string.find(" ${
+  IDLE_TIME.join(" ")
+} ", " " .. name .. " ", 1, true) and inGroup or name == "XREADGROUP" and readGroup
+  if own and #args > 2 then
+    local reply = own(name, args)
+    if call == real.call and type(reply) == "table" and reply.err then error(reply) end
+    return reply
+  end
   local at = rewrite(name, args)
   local carried = (name == "RENAME" or name == "RENAMENX" or name == "COPY" or name == "MOVE") and deadline(key)
   local reply = call(unpack(args))
@@ -120,6 +171,7 @@ local function run(call, ...)
     for index = 4, #args - 1 do if string.upper(args[index]) == "DB" then where = args[index + 1] end end
     note("moved", name == "MOVE" and key or args[3], carried, where)
   end
+  if carried and name ~= "MOVE" then noteFields(args[3]) end
   local current = deadline(key)
   if current == at then
     if at > now then note("due", key, at) else real.call("del", key) end
@@ -150,7 +202,10 @@ if not isOk and type(result) ~= "table" then
 end
 return { __notes, result }`
 
-/** Makes a script run at the time and shift that are its last arguments, and return its notes and its result. */
+/**
+ * Makes a script run in virtual time, and return its notes and its result. Its last arguments are the time, the shift, and
+ * the time at which stream entries without a stamp count as delivered.
+ */
 export const inVirtualTime = (source: string): string => {
   const [shebang = ""] = /^#!.*\n/.exec(source) ?? []
   return shebang + PRELUDE + source.slice(shebang.length) + POSTLUDE
@@ -158,16 +213,3 @@ export const inVirtualTime = (source: string): string => {
 
 /** Runs its arguments as a command. */
 export const SINGLE_COMMAND = inVirtualTime("return redis.pcall(unpack(ARGV))")
-
-/**
- * Gives keys their remaining time as a real TTL, which deletes those that are due. Its arguments are the time, a database,
- * and a deadline for each key. A key whose deadline has changed since is left alone.
- */
-export const SETTLE = `
-if ARGV[2] ~= "" then redis.call("select", ARGV[2]) end
-for index, key in ipairs(KEYS) do
-  local deadline = tonumber(ARGV[index + 2])
-  if redis.call("pexpiretime", key) == deadline then
-    redis.call("pexpire", key, string.format("%.0f", deadline - ARGV[1]))
-  end
-end`

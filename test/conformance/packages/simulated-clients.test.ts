@@ -161,18 +161,14 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect(client.sendCommand).toBe(sendCommand)
   })
 
-  it("warns of a key with a real TTL that is used, but not of one that is reset", async () => {
-    const warningsOf = async (...command: Array<string>): Promise<Array<string>> => {
-      await send("SET", "foreign", "1", "EX", "1000")
-      return clockWarnings(await run((world) => world.process("a", () => send(...command))))
-    }
-    const warning = [expect.stringContaining("the key foreign of redis expires on the real clock")]
-    expect(await warningsOf("GET", "foreign")).toEqual(warning)
-    expect(await warningsOf("MGET", "key", "foreign")).toEqual(warning)
-    expect(await warningsOf("SET", "foreign", "2", "NX", "PX", "5")).toEqual(warning)
-    expect(await warningsOf("EVAL", "return redis.call('get', 'foreign')", "0")).toEqual(warning)
-    expect(await warningsOf("DEL", "foreign")).toEqual([])
-    expect(await warningsOf("SET", "foreign", "2")).toEqual([])
+  it("expires a key that the test has seeded in virtual time, and then gives it back", async () => {
+    await send("SET", "foreign", "1", "EX", "1000")
+    const deadline = await send("PEXPIRETIME", "foreign")
+    const replies = await resultOf(
+      async () => [await send("GET", "foreign"), await sleep(1e6), await send("GET", "foreign")],
+    )
+    expect(replies).toEqual(["1", undefined, null])
+    expect([await send("GET", "foreign"), await send("PEXPIRETIME", "foreign")]).toEqual(["1", deadline])
   })
 
   it("warns of a key whose real TTL ends after the start of virtual time, as after a killed test", async () => {
@@ -197,13 +193,13 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
   it("names the commands that stay on the real clock", async () => {
     const result = await run((world) =>
       world.process("a", async () => {
-        await send("HEXPIRE", "key", "1", "FIELDS", "1", "f").catch(() => {})
-        await send("EVAL", "redis.pcall('xpending', 'key', 'group')", "0")
+        await send("FCALL", "missing", "0").catch(() => {})
+        await send("EVAL", "redis.pcall('xinfo', 'groups', 'key')", "0")
       })
     )
     expect(clockWarnings(result)).toEqual([
-      expect.stringMatching(/^HEXPIRE uses/),
-      expect.stringMatching(/^XPENDING uses/),
+      expect.stringMatching(/^FCALL uses/),
+      expect.stringMatching(/^XINFO uses/),
     ])
   })
 
