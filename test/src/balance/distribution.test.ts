@@ -163,3 +163,15 @@ describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () 
     expect(fits(counts, Array(20).fill(requests / 20))).toBe(false)
   })
 })
+
+it.each<Balancer<any, any>>([uniformRandom, weightedRandom, leastConnections, powerOfTwoChoices])(
+  "$name with a sampled choice selects no backend if none is healthy, or all are drained",
+  (balancer) => {
+    const state = balancer.start(equal(2))
+    for (const candidates of [[], backends({ b1: 0, b2: 0 })]) {
+      const request = { key: "", candidates }
+      const choice = sampleChoice(balancer.chances(state, request), 0.5)
+      expect(balancer.choose(state, request, choice)).toEqual({ state, backend: null })
+    }
+  },
+)
