@@ -29,6 +29,8 @@ export interface Deployable {
   /** Whether the workload begins an instance for each request. Otherwise each process runs `main`. */
   readonly hasInstances?: boolean
   readonly trace?: boolean
+  /** The milliseconds that pass on the nodes' clocks in one of the deployment. Default: 1. */
+  readonly clockRate?: number
   /** The runtime of another release. */
   readonly start?: typeof start
 }
@@ -202,16 +204,20 @@ export class Deployment {
   }
 
   #clock() {
-    const nanos = () => BigInt(this.now) * 1_000_000n
+    const { clockRate = 1 } = this.deployable
+    const millis = () => this.now * clockRate
+    const nanos = () => BigInt(millis()) * 1_000_000n
     return Layer.succeed(Clock.Clock)({
-      currentTimeMillisUnsafe: () => this.now,
-      currentTimeMillis: Effect.sync(() => this.now),
+      currentTimeMillisUnsafe: millis,
+      currentTimeMillis: Effect.sync(millis),
       currentTimeNanosUnsafe: nanos,
       currentTimeNanos: Effect.sync(nanos),
       monotonicTimeNanosUnsafe: nanos,
       monotonicTimeNanos: Effect.sync(nanos),
       sleep: (duration) =>
-        Effect.callback((resume) => Effect.sync(this.#after(Duration.toMillis(duration), () => resume(Effect.void)))),
+        Effect.callback((resume) =>
+          Effect.sync(this.#after(Duration.toMillis(duration) / clockRate, () => resume(Effect.void)))
+        ),
     })
   }
 

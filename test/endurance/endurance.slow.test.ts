@@ -6,9 +6,20 @@ import { locks } from "./protocols/locks.ts"
 import { replication } from "./protocols/replication.ts"
 import { services } from "./protocols/services.ts"
 import { scenariosOf } from "./scenarios.ts"
-import { Trial } from "./trial.ts"
+import { shortOutages } from "./short-outages.ts"
+import { type Protocol, Trial } from "./trial.ts"
 
 const protocols = [...agreement, ...locks, ...replication, ...services]
+
+const titled = (rows: ReadonlyArray<Protocol>) =>
+  rows.map((row) => [[row.suite, row.variant ?? []].flat().join(", "), row] as const)
+
+/** A row whose processes give every message this subject. */
+const withSubject = (row: Protocol, subject: string | undefined): Protocol => {
+  const { definition } = row.system
+  const processes = definition.processes.map((one) => ({ ...one, process: withSubjects(one.process, () => subject) }))
+  return { ...row, system: { definition: { ...definition, processes } } }
+}
 
 const NOT_DEPLOYABLE = {
   "commit/three-phase-commit": "It is safe only with a fail-stop detector, which the runtime rejects.",
@@ -22,7 +33,7 @@ it("has a row for every protocol that can be deployed", async () => {
   expect(listed.toSorted()).toEqual(suites.toSorted())
 })
 
-it.each(protocols.map((protocol) => [[protocol.suite, protocol.variant ?? []].flat().join(", "), protocol] as const))(
+it.each(titled(protocols))(
   "%s survives load and outages",
   (_, protocol) => {
     const { assumptions = [] } = protocol
@@ -45,9 +56,27 @@ it.each([
   ["commit/two-phase-commit", "coordinator is down"],
 ])("finds the backlog of %s without subjects, if the %s", (suite, scenario) => {
   const row = protocols.find((one) => one.suite === suite && one.system.definition.network.loss === 0)!
-  const { definition } = row.system
-  const processes = definition.processes.map((one) => ({ ...one, process: withSubjects(one.process, () => undefined) }))
-  const trial = new Trial({ ...row, system: { definition: { ...definition, processes } } })
+  const trial = new Trial(withSubject(row, undefined))
   new Map(scenariosOf(row)).get(scenario)!(trial)
   expect([...trial.failures.keys()]).toEqual(["backlog"])
+})
+
+const hasSubjects = ({ system }: Protocol) => system.definition.processes.some(({ process }) => process.subjectOf)
+
+/** Short outages need a network without loss, so a lossy variant would repeat the other one. */
+const superseding = protocols.filter((row) => hasSubjects(row) && !row.variant?.endsWith("lossy"))
+
+const WITHOUT_REQUESTS = new Set(["lock/leader-election", "replication/heartbeat"])
+
+it.each(titled(superseding))("%s completes the requests in flight after an outage within its timeouts", (_, row) => {
+  const { failures, interruptions } = shortOutages(row)
+  expect(failures).toEqual([])
+  expect(interruptions > 0).toBe(!WITHOUT_REQUESTS.has(row.suite))
+})
+
+it("finds the requests that a short outage loses, if a request supersedes those with other keys", () => {
+  const row = superseding.find(({ suite }) => suite === "service/idempotency-key")!
+  expect(shortOutages(withSubject(row, "any")).failures).toContainEqual(
+    expect.stringContaining("recovery: a request in flight never completes"),
+  )
 })

@@ -36,6 +36,10 @@ export const instances = (trial: Trial, { begin, isConsistent, succeeded }: Inst
       if (open.size < MAX_OPEN) open.add(`t${id}`)
       for (const instance of open) begin(instance)
     },
+    isIdle: () => {
+      collect()
+      return open.size === 0
+    },
     verify: () => {
       collect()
       trial.expect("recovery", open.size === 0, `${[...open]} never finished`)

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { RunnableSystem } from "../../src/runtime/index.ts"
 import { type Deployable, Deployment } from "./deployment.ts"
 
 /** The milliseconds between two requests. */
@@ -21,6 +22,8 @@ export type Check = "stop" | "safety" | "availability" | "recovery" | "stability
 export interface Workload {
   /** Runs once in each period. */
   readonly request: (id: number) => unknown
+  /** Whether all requests so far have completed. Absent if the protocol has no requests. */
+  readonly isIdle?: () => boolean
   /** Checks the data, after the faults and the load have ended. */
   readonly verify?: () => void
 }
@@ -33,6 +36,8 @@ export interface Protocol extends Deployable {
   readonly roles: ReadonlyArray<string>
   /** The processes without which it must keep serving. If the last role is one, it must also tolerate the cut link. */
   readonly spare?: ReadonlyArray<string>
+  /** The system for short outages, if `system` has a timeout that is shorter than they are. */
+  readonly patient?: RunnableSystem
   readonly workload: (trial: Trial) => Workload
   /** Whether it stores values of the trial's `valueBytes`. */
   readonly hasValues?: boolean
@@ -119,14 +124,36 @@ export class Trial extends Deployment {
     }
   }
 
+  /**
+   * Ends the load and the partition, expects the requests in flight to succeed, and checks the data. Further load would
+   * hide a lost request, since clients repeat it. Returns whether any request was in flight.
+   */
+  drain(): boolean {
+    const { isIdle = () => true } = this.#workload
+    const wasBusy = !isIdle()
+    this.#isLoaded = false
+    this.drops = () => false
+    for (let waited = 0; waited < 1_000 && !isIdle(); waited += 10) this.run(10)
+    this.expect("recovery", isIdle(), "a request in flight never completes")
+    this.expect("availability", this.failed === 0, `${this.failed} requests have failed`)
+    this.#verify()
+    return wasBusy
+  }
+
+  /** Lets the nodes settle, and checks the data. Returns whether no node has stopped. */
+  #verify(): boolean {
+    this.run(750)
+    this.expect("stop", this.stops.length === 0, this.stops[0])
+    if (this.stops.length === 0) this.#workload.verify?.()
+    return this.stops.length === 0
+  }
+
   /** Expects the throughput to return, ends the load, and checks the data and the costs. */
   finish(): void {
     this.run(2_000)
     this.serves("recovery", 1_500)
     this.#isLoaded = false
-    this.run(750)
-    if (this.stops.length > 0) return this.expect("stop", false, this.stops[0])
-    this.#workload.verify?.()
+    if (!this.#verify()) return
     for (const [kind, bytes] of Object.entries(this.bytes)) {
       const factor = bytes / this.#work / this.names.length
       this.expect("bytes", factor <= 3.5, `${factor.toFixed(1)} times the work ${kind} for each process`)

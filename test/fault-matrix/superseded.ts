@@ -10,7 +10,7 @@ import { isModel } from "../../src/model/model.ts"
 import type { Processes } from "../../src/system/blueprint.ts"
 import { unqueued } from "../../src/system/environment/in-flight.ts"
 import { type Channel, channelName, type Envelope } from "../../src/system/environment/network.ts"
-import { inInstance, withoutSuperseded } from "../../src/system/process/subjects.ts"
+import { scoped, withoutSuperseded } from "../../src/system/process/subjects.ts"
 import type { AnySystem, FaultMatrix } from "./declaration.ts"
 
 /** The step of an action that has the parameters of `deliver`. */
@@ -19,7 +19,7 @@ type Loss = (s: AnyState, args: { readonly channel: Channel; readonly envelope?:
 const subjectOf = ({ definition }: AnySystem, { from, message, to }: Envelope) => {
   const processes: Processes = definition.processes
   const subject = processes.find(({ name }) => name === from)!.process.subjectOf?.(message, to)
-  return subject === undefined ? undefined : inInstance("main", subject)
+  return subject === undefined ? undefined : scoped("main", subject)
 }
 
 const queueOf = (system: AnySystem, { channels }: AnyState, channel: Channel) =>

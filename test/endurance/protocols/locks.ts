@@ -17,6 +17,8 @@ const queued = { lease: { term: 20, lease: 40 }, requests: MANY, delay, clock: {
 
 const competing = (names: ReadonlyArray<string>): Protocol["workload"] => (trial) => {
   const lastHeld = new Map<string, number>()
+  const isAny = (phase: string) => names.some((name) => trial.state(name)?.phase === phase)
+  let isAwaited = false
   return {
     request: () => {
       const holders = names.filter((name) => trial.state(name)?.phase === "holding")
@@ -27,6 +29,11 @@ const competing = (names: ReadonlyArray<string>): Protocol["workload"] => (trial
         trial.input(name, "release")
       }
       for (const name of names) if (!holders.includes(name)) trial.input(name, "acquire")
+    },
+    // Only one of the waiting clients can get the lock, since a release is part of the load.
+    isIdle: () => {
+      isAwaited ||= isAny("waiting")
+      return !isAwaited || isAny("holding")
     },
     verify: () =>
       names.forEach((name) => trial.expect("recovery", lastHeld.get(name)! > trial.now - 3_000, `${name} is blocked`)),
@@ -40,6 +47,7 @@ const fencedIncrements: Protocol["workload"] = (trial) => ({
     trial.served = value
     for (const name of id % 2 === 0 ? clients : clients.toReversed()) trial.input(name, "acquire")
   },
+  isIdle: () => trial.state("resource").value > trial.served,
 })
 
 const optimisticUpdates: Protocol["workload"] = (trial) => {
@@ -75,6 +83,7 @@ export const locks: ReadonlyArray<Protocol> = [
   ...onBothNetworks((network) => ({
     suite: "lock/redlock",
     system: lock.redlock({ ...leased, nodes: 3, persistence: "delayedRestart", network }),
+    patient: lock.redlock({ ...leased, nodes: 3, persistence: "delayedRestart", timeout: 9, network }),
     milliseconds,
     roles: ["c1", "n1"],
     spare: ["c1", "n1"],

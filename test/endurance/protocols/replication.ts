@@ -34,7 +34,7 @@ const electing = (more = {}): Protocol["milliseconds"] => (name) => {
 }
 
 const storing = (isRead: (id: number) => boolean): Protocol["workload"] => (trial) => {
-  let [acknowledged, requested, least] = [0, 0, 0]
+  let [acknowledged, requested, least, accepted] = [0, 0, 0, 0]
   trial.application = () => ({
     reply: (_, writes) => {
       trial.expect("safety", writes >= least && writes <= requested, "a write is lost or repeated")
@@ -46,9 +46,11 @@ const storing = (isRead: (id: number) => boolean): Protocol["workload"] => (tria
     request: (id) => {
       const operation = isRead(id) ? "read" : [requested % KEYS, "x".repeat(trial.valueBytes)]
       if (!trial.input("c1", "ask", { operation })) return
+      accepted++
       requested += Number(!isRead(id))
       least = acknowledged + Number(!isRead(id))
     },
+    isIdle: () => trial.served === accepted,
     verify: () => {
       for (const name of servers) {
         const { applied, sessions = applied } = trial.state(name)
@@ -67,7 +69,7 @@ const serversAreConnected: NonNullable<Protocol["assumptions"]> = [{
 }]
 
 const register: Protocol["workload"] = (trial) => {
-  let [requested, written] = [0, 0]
+  let [requested, written, accepted] = [0, 0, 0]
   trial.application = () => ({
     reply: (_, { _tag, value }) => {
       if (_tag === "WriteOk") written = requested
@@ -78,8 +80,11 @@ const register: Protocol["workload"] = (trial) => {
   return {
     request: (id) => {
       const operation = id % 2 === 1 ? { _tag: "Read" } : { _tag: "Write", value: id }
-      if (trial.input("c1", "ask", { operation })) requested = id
+      if (!trial.input("c1", "ask", { operation })) return
+      accepted++
+      requested = id
     },
+    isIdle: () => trial.served === accepted,
   }
 }
 

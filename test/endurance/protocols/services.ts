@@ -38,8 +38,21 @@ const called = (processes: Processes, messages: unknown) =>
   system({ name: "called", processes: [caller(processes[0].name, messages), ...processes], network: lossy })
 
 const calls = (served: ReadonlyArray<string>): Protocol["workload"] => (trial) => {
-  trial.application = () => ({ reply: (_, { _tag }) => trial.served += Number(served.includes(_tag)) })
-  return { request: (id) => trial.input("c1", "send", { message: { _tag: "Call", caller: "c1", id, request: null } }) }
+  let [latest, answered] = [0, 0]
+  trial.application = () => ({
+    reply: (_, { _tag, id }) => {
+      trial.served += Number(served.includes(_tag))
+      if (_tag === "Answer") answered = id
+    },
+  })
+  return {
+    request: (id) => {
+      latest = id
+      trial.input("c1", "send", { message: { _tag: "Call", caller: "c1", id, request: null } })
+    },
+    // A call replaces the earlier ones of its caller.
+    isIdle: () => answered === latest,
+  }
 }
 
 /** Repeats each request in every period until it has a result. */
@@ -181,6 +194,7 @@ export const services: ReadonlyArray<Protocol> = [
     workload: (trial) => ({
       request: (order) =>
         trial.served += Number(["begin", "commit"].every((input) => trial.input("service", input, { order }))),
+      isIdle: () => trial.state("consumer").object === trial.served,
       verify: () =>
         trial.expect("safety", trial.state("consumer").object === trial.served, "an event is lost or repeated"),
     }),

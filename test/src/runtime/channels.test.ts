@@ -2,7 +2,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { range } from "../../../src/index.ts"
 import { SendBuffer } from "../../../src/runtime/send-buffer.ts"
-import { inInstance } from "../../../src/system/process/subjects.ts"
+import { scoped } from "../../../src/system/process/subjects.ts"
 import { reaching } from "../../support/reaching.ts"
 import { deliversItems, MessagePair } from "./message-pair.ts"
 
@@ -38,7 +38,7 @@ describe("a channel without loss", () => {
 
   it.each([
     { subject: undefined, size: 100_001, overflows: true },
-    { subject: inInstance("main", "x"), size: 1, overflows: false },
+    { subject: scoped("main", "x"), size: 1, overflows: false },
   ])("keeps $size of 100,001 traced messages, and overflows: $overflows", ({ overflows, size, subject }) => {
     const buffer = new SendBuffer(true)
     for (let number = 1; number <= 100_001; number++) {

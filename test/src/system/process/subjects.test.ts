@@ -2,12 +2,12 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { composedProcess, fifo, machine, named, subsystem } from "../../../../src/index.ts"
 import type { AnyProcess, Subject } from "../../../../src/system/process/process.ts"
-import { byTag, inInstance, withoutSuperseded, withSubjects } from "../../../../src/system/process/subjects.ts"
+import { byTag, scoped, withoutSuperseded, withSubjects } from "../../../../src/system/process/subjects.ts"
 
 /** The indexes of the messages that a channel keeps. */
 const kept = (subjects: ReadonlyArray<Subject | undefined>, instances = subjects.map(() => "main")) =>
   withoutSuperseded(
-    subjects.map((one, index) => ({ index, subject: one === undefined ? one : inInstance(instances[index], one) })),
+    subjects.map((one, index) => ({ index, subject: one === undefined ? one : scoped(instances[index], one) })),
   ).map(({ index }) => index)
 
 it("a message supersedes no earlier one of a higher rank, or above its upTo", () => {
@@ -15,10 +15,10 @@ it("a message supersedes no earlier one of a higher rank, or above its upTo", ()
   expect(kept([1, 2, 3].map((rank) => ({ name: "x", rank, upTo: rank - 2 })))).toEqual([1, 2])
 })
 
-it("a message supersedes those of other instances only if its subject spans them", () => {
+it("a message supersedes none of another instance, even with the deprecated spansInstances", () => {
   expect(kept(["x", "x", "1x"], ["t1", "t2", "t"])).toEqual([0, 1, 2])
   const spanning = { name: "x", rank: 0, spansInstances: true }
-  expect(kept([spanning, spanning], ["t1", "t2"])).toEqual([1])
+  expect(kept([spanning, spanning], ["t1", "t2"])).toEqual([0, 1])
 })
 
 const role = (tag: string, peer: string) =>
