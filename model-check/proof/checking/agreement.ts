@@ -7,6 +7,7 @@
 import { isSameValue } from "../../../src/model/values/encoding.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
+import { type Formula, rebuild, symbolsOf, TRUE } from "../logic/formula.ts"
 import { candidates, type Environment, evaluate, type Structure } from "../logic/structure.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { HIDDEN } from "../symbolic/template.ts"
@@ -30,6 +31,31 @@ const covers = (decoded: unknown, real: unknown): boolean => {
   if (decoded === HIDDEN) return true
   if (!isPlainObject(decoded) || !isPlainObject(real)) return isSameValue(abstracted(decoded), abstracted(real))
   return Object.keys({ ...decoded, ...real }).every((key) => covers(decoded[key], real[key]))
+}
+
+/** A path's condition without the assumptions that mention one of these symbols. */
+const ignoring = (symbols: ReadonlySet<string>, condition: Formula): Formula => {
+  if (condition.operator === "and" || condition.operator === "or") {
+    return rebuild(condition, condition.operands.map((operand) => ignoring(symbols, operand)))
+  }
+  return symbolsOf([condition]).values().some((symbol) => symbols.has(symbol)) ? TRUE : condition
+}
+
+const comparedPaths = new WeakMap<Transition, ReadonlyArray<Path>>()
+
+/**
+ * The paths of a transition, for a finite structure. With a focus, a path also assumes addresses for the collections
+ * that other outcomes of its guesses build, whereas the structure has only those of the real step. An address that the
+ * path itself stores is still checked, as part of its result.
+ */
+const pathsToCompare = ({ space }: Translation, transition: Transition): ReadonlyArray<Path> => {
+  if (space.focus === undefined) return transition.paths
+  if (!comparedPaths.has(transition)) {
+    const witnesses = space.vocabulary.witnesses.values()
+    const addresses = new Set(witnesses.filter(({ isAddress }) => isAddress).map(({ name }) => name))
+    comparedPaths.set(transition, transition.paths.map((path) => ({ ...path, when: ignoring(addresses, path.when) })))
+  }
+  return comparedPaths.get(transition)!
 }
 
 export class Agreement {
@@ -108,7 +134,7 @@ export class Agreement {
     const when = `after ${JSON.stringify(occurrence)} in the state ${JSON.stringify(before.state[occurrence.process])}`
     let mismatch = new Mismatch(`${when}: no transition has this event`)
     for (const [transition, values] of this.#transitionsFor(occurrence, structure)) {
-      const { paths } = transition
+      const paths = pathsToCompare(this.#translation, transition)
       const possible = paths.filter(({ when }) => evaluate(when, structure, values))
       mismatch = new Mismatch(`${when}, the formulas do not select one path`)
       if (possible.length > 1 && this.#translation.space.focus === undefined) throw mismatch

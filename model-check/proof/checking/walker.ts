@@ -8,8 +8,7 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import type { Timer } from "../../../src/system/environment/clock.ts"
 import { type Envelope, unordered } from "../../../src/system/environment/network.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
-import { definitionOf } from "../../../src/system/proof/model.ts"
-import { system } from "../../../src/system/system.ts"
+import { modelsOf } from "../../../src/system/proof/model.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { Mismatch } from "./interpretation.ts"
@@ -72,9 +71,7 @@ export class Walker {
     const faults = instance.system.recovery === false ? {} : { crashRecovery: "unbounded" } as const
     this.#instance = instance
     this.#omitsMessages = omitsMessages
-    this.#model = new CompiledModel(
-      system<any, any, any, any, any>({ ...definitionOf("instance", instance.system), ...lossy, faults }).model(),
-    )
+    this.#model = new CompiledModel(modelsOf("instance", instance.system, { ...lossy, faults }).model({}))
   }
 
   #snapshot(state: CompiledState): Snapshot {

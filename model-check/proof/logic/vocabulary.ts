@@ -96,6 +96,8 @@ export interface Witness extends Signature {
   readonly variables: ReadonlyArray<Variable>
   readonly variable: Variable
   readonly property: Formula
+  /** Whether it is the address of a collection that a handler builds. */
+  readonly isAddress: boolean
 }
 
 /** A name for a formula about the state before a step. It may use earlier abbreviations. */

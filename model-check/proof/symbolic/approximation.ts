@@ -141,16 +141,30 @@ export const approximateLoop = (samples: Values, body: Body, variables: Readonly
   return "returned" in outcome ? { returned: [outcome["returned"]] } : undefined
 }
 
-/** The methods of arrays, Sets and strings that change nothing, and call nothing but their first argument. */
+/** The methods of strings that take a callback, as their second argument. */
+export const REPLACING_METHODS: ReadonlySet<unknown> = new Set(["replace", "replaceAll"])
+
+/** The methods of arrays, Sets and strings that change nothing, and call nothing but their callback. */
 const PURE_METHODS: ReadonlySet<unknown> = new Set([
   ...["some", "every", "find", "findIndex", "findLast", "includes", "indexOf", "at", "concat", "slice"],
-  ...["filter", "toSorted", "toReversed", "map", "flatMap", "reduce", "startsWith", "endsWith", "has"],
+  ...["filter", "toSorted", "toReversed", "map", "flatMap", "reduce", "join", "has"],
+  ...["startsWith", "endsWith", "lastIndexOf", "search", "match", "matchAll", "localeCompare", "split", "substring"],
+  ...["charAt", "charCodeAt", "codePointAt", "trim", "trimStart", "trimEnd", "padStart", "padEnd", "repeat"],
+  ...["toLowerCase", "toUpperCase", "toLocaleLowerCase", "toLocaleUpperCase", "normalize", "toString", "substr"],
+  ...["isWellFormed", "toWellFormed"],
+  ...REPLACING_METHODS,
 ])
+
+/** Whether a function is such a method of this array or string, so that a focus needs no translation of it. */
+export const isPureMethod = (self: unknown, callee: Function): boolean =>
+  (Array.isArray(self) || typeof self === "string") && PURE_METHODS.has(callee.name) &&
+  callee === Reflect.get(Object.getPrototypeOf(self), callee.name)
 
 /** A method of a list or of an arbitrary value. `refusal` says why it has no exact translation. */
 export const approximateMethod = (self: unknown, method: string, args: Values, refusal: () => Refusal): unknown => {
   if (!PURE_METHODS.has(method) || (method === "reduce" && args.length !== 2)) throw refusal()
-  const [samples, unknown, [callback, initial]] = [joined(samplesOf(partsOf(self))), arbitrary(refusal), args]
+  const [samples, unknown] = [joined(samplesOf(partsOf(self))), arbitrary(refusal)]
+  const [callback, initial] = REPLACING_METHODS.has(method) ? args.slice(1) : args
   if (method === "reduce") {
     const step = (value: unknown): unknown => (callback as Callback)(value, oneOf(samples), unknown, self)
     return samples.length === 0 ? initial : oneOf(memoized(() => afterAnySteps(initial, step)))

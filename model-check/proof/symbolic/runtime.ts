@@ -5,7 +5,6 @@
  * @module
  */
 import { truth } from "../logic/formula.ts"
-import { INT } from "../logic/vocabulary.ts"
 import { approximateLoop, exactOr, joined, samplesOf, TRUSTED_RESULT } from "./approximation.ts"
 import { argumentList, call, callMethod, spread, unspread } from "./calls.ts"
 import { isTruthy } from "./comparison.ts"
@@ -26,6 +25,7 @@ import {
   describe,
   isArbitrary,
   isPrimitive,
+  isUnknownString,
   orArbitrary,
   requireKnown,
   resolved,
@@ -41,7 +41,15 @@ let held: unknown
 
 const isNullish = (value: unknown): value is null | undefined => value === null || value === undefined
 
-const memberOf = (object: any, key: any): unknown => {
+/** With a focus, the properties and methods of an unknown string are those of an arbitrary value. */
+const receiverOf = (value: unknown, key: unknown): unknown => {
+  if (currentTracking() === undefined || !isUnknownString(value)) return value
+  // Reading any property of it is refused, and the refusal names the property.
+  return orArbitrary(() => Reflect.get(value as object, typeof key === "string" ? key : "[…]"))
+}
+
+const memberOf = (given: any, key: any): unknown => {
+  const object: any = receiverOf(given, key)
   if ((symbolicOf(object) ?? symbolicOf(key)) === undefined) return object[key]
   if (isArbitrary(object) || (isArbitrary(key) && currentTracking())) {
     return isArbitrary(object) ? object : UNTRACKED
@@ -58,7 +66,8 @@ const owned = ({ get }: Local): any => shared.has(get()) ? refuse(`changing ${sh
 /** The methods of arbitrary values, which may not exist. */
 const uncertainMethods = new WeakSet<object>()
 
-const boundMethod = (self: any, key: any): unknown => {
+const boundMethod = (given: any, key: any): unknown => {
+  const self: any = receiverOf(given, key)
   const symbolic = symbolicOf(self)
   if ((symbolic?.kind === "list" || symbolic?.kind === "arbitrary") && typeof key === "string") {
     const method = (...args: Args): unknown => callMethod(self, key, args)
@@ -143,7 +152,7 @@ export const runtime = {
       return typeof value
     }
     if (symbolic.kind === "arbitrary") throw symbolic.refusal()
-    return symbolic.kind === "digits" || (symbolic.kind === "term" && symbolic.sort !== INT) ? "string" : "number"
+    return isUnknownString(value) ? "string" : "number"
   },
   /** An operand of `switch`, which compares by identity. */
   label: (value: unknown): unknown => {

@@ -50,6 +50,7 @@ export const requireHandler = (): Handler =>
 export const witness = (
   sorts: ReadonlyArray<Sort>,
   test: (variables: ReadonlyArray<Formula>) => Formula,
+  { isAddress = false } = {},
 ): ReadonlyArray<Formula> => {
   const { parameters, vocabulary } = requireHandler()
   const [variables, property] = merge(sorts, test)
@@ -66,6 +67,7 @@ export const witness = (
       variables,
       variable,
       property,
+      isAddress,
     }
     vocabulary.witnesses.set(key, symbol)
     return apply(symbol.name, ...termsOf(free))

@@ -181,10 +181,11 @@ export class CollectionHeap implements Heap {
       )
       return or(lacks, exceeds)
     }
-    return witness([INT], ([address]) =>
+    const holdsEntries = ([address]: ReadonlyArray<Formula>): Formula =>
       and(
         this.length === undefined ? TRUE : equal(apply(this.length.name, address), extentOf(entries)!),
         ...this.columns.flat().map((column) => not(differs(address, column))),
-      ))[0]
+      )
+    return witness([INT], holdsEntries, { isAddress: true })[0]
   }
 }

@@ -16,7 +16,7 @@ import { type Envelope, unordered } from "../environment/network.ts"
 import type { Ghosts } from "../process/ghost.ts"
 import { untyped } from "../process/machine.ts"
 import { type AnyProcess, type Context, type Event, type Next, type Reaction, recovered } from "../process/process.ts"
-import { system } from "../system.ts"
+import { SystemModels } from "../system-models.ts"
 import type { ProofInstance } from "./instance.ts"
 import type { ProofSystem } from "./language.ts"
 import { holdsDespiteRepeats } from "./repeated-messages.ts"
@@ -73,17 +73,19 @@ const seeingRestarts = (ghosts: Ghosts): Ghosts =>
     },
   }))
 
-/** The system of an instance, without crashes. No loss is declared: a lost message is one that is never delivered. */
-export const definitionOf = (
+/**
+ * The models of an instance, by default without crashes. No loss is declared: a lost message is one that is never
+ * delivered. The prover translates the processes as they are deployed, so these models keep the rules and inputs that
+ * those of a system may omit.
+ */
+export const modelsOf = (
   name: string,
   { clock = false, duplication = true, ghosts = {}, processes }: ProofSystem,
-): SystemDefinition<ProofSystem["processes"]> => ({
-  name,
-  processes,
-  network: unordered({ duplication: duplication ? "unbounded" : 0 }),
-  ghosts,
-  ...(clock && { clock: CLOCK }),
-})
+  changes: Partial<SystemDefinition<any, any, any, any, any>>,
+): SystemModels => {
+  const network = unordered({ duplication: duplication ? "unbounded" : 0 })
+  return new SystemModels({ name, processes, network, ghosts, ...(clock && { clock: CLOCK }), ...changes }, true)
+}
 
 const concreteOf = (s: AnyState): ConcreteState => ({
   state: (process) => s.state[process],
@@ -95,15 +97,14 @@ const concreteOf = (s: AnyState): ConcreteState => ({
 
 /** The model of an instance. */
 export const instanceModel = (name: string, { statements, system: given }: ProofInstance): AnyModel => {
-  const { always, model, step } = system<any, any, any, any, any>({
-    ...definitionOf(name, given),
-    ...(given.recovery !== false && {
-      processes: given.processes.map(({ name, process }) => named(name, withCrashInput(process))),
-      ghosts: seeingRestarts(given.ghosts ?? {}),
-    }),
-  })
+  const crashing = given.recovery === false ? {} : {
+    processes: given.processes.map(({ name, process }) => named(name, withCrashInput(process))),
+    ghosts: seeingRestarts(given.ghosts ?? {}),
+  }
+  const models = modelsOf(name, given, crashing)
+  const { always, step } = models.language
   const view = viewsOf(given)
-  const made = model(Record.map(statements, (statement, name) => {
+  const made = models.model(Record.map(statements, (statement, name) => {
     const holdsIn = ([before, after = before]: ReadonlyArray<ConcreteState>): boolean =>
       statementHolds(name, statement, view(before), view(after))
     const holds = (...states: ReadonlyArray<AnyState>): boolean =>

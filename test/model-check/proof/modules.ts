@@ -40,7 +40,7 @@ export const relocated = (path: string, text: string, beside: ReadonlyArray<stri
 
 /** The imports that a written proof may need, on one line. */
 export const IMPORTS = [
-  `import { Match, pipe, Predicate, Schema } from "${import.meta.resolve("effect")}"`,
+  `import { Match, pipe, Predicate, Schema, Struct } from "${import.meta.resolve("effect")}"`,
   ...Object.entries({
     named: "blueprint",
     machine: "process/machine",
@@ -55,6 +55,7 @@ export const IMPORTS = [
   `import { tryApply } from "${ROOT.href}src/history/failed-operation.ts"`,
   `import { tryCallback } from "${ROOT.href}src/model/caught-error.ts"`,
   `import { returnedJson } from "${ROOT.href}src/service/returned-json.ts"`,
+  `import { distinctNames } from "${ROOT.href}src/model/validation/definition.ts"`,
   `import { range } from "${ROOT.href}src/model/variables/domain.ts"`,
 ].join("; ")
 
@@ -69,6 +70,9 @@ export const translationOf = async ({ define, module, name }: Proof): Promise<Tr
 
 /** Whether code for `nodeProof` uses its records or its list of structs. */
 const hasCollections = (code: string): boolean => /\bs\.(?:r|g|es)\b|\b(?:r|g|es):|'N'/.test(code)
+
+/** Whether code for `nodeProof` uses the timers `wake:p1`, `wake:p2`, …. Each stores its name in `o`. */
+const hasNamedTimers = (code: string): boolean => code.includes("`wake:")
 
 /**
  * A proof about nodes `p1`, `p2`, … with a field of every kind. `handler` is the reaction to a message, on the first line
@@ -92,7 +96,7 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
   }r: Counts, g: Schema.Record(Schema.Int, Names), es: Schema.Array(Schema.Struct({ a: Schema.Int, w: Schema.String })),
     },
     messages,
-    timers: ["t"],
+    timers: ["t", ...${hasNamedTimers(handler)} ? all.map((name) => \`wake:\${name}\`) : []],
   })
   const { input, next, process, send, setTimer } = made
   const node = (self) => process({
@@ -107,7 +111,8 @@ export const ${name} = proof({ name: "${name}", module: import.meta.url }, (any)
     },
     receive: { M: on${name}({ ...made, all, k, messages, self }),
       ...${hasCollections(handler + claim)} && { N: (s, { r, xs }) => next({ ...s, r: { ...s.r, ...r }, xs }) } },
-    timers: { t: (s) => next(s) },
+    timers: { t: (s) => next(s),
+      ...${hasNamedTimers(handler)} && Object.fromEntries(all.map((o) => [\`wake:\${o}\`, (s) => next({ ...s, o })])) },
   })
   const { always } = any.system({ processes: all.map((name) => named(name, node(name))), ${options} })
   return { claim: always("", (v) => all.every((self) => ((s) => Boolean(${claim}))(v.state(self)))) }

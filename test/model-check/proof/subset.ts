@@ -114,6 +114,7 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   timers: {
     command: [
       ...["setTimer('t')", "cancelTimer('t')", "$list.map(() => cancelTimer('t'))"],
+      ...["setTimer(`wake:${$name}`)", "[all.map((X) => setTimer(`wake:${X}`)), cancelTimer(`wake:${$name}`)].flat()"],
       "setTimer('t', backOff('a node', { min: 1, max: 9 })(Math.abs(s.n) + 1))",
       "setTimer('t', Array(3).fill(1).reverse().length)",
       "($bool ? [setTimer('t'), cancelTimer('t')] : [])",
@@ -141,8 +142,13 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
   },
   names: { bool: [...RELATIONS.map((is) => `($name ${is} $name)`), "(s.o === $name)", "($name === '')"] },
   strings: {
-    int: ["({ [`k:${$name}`]: $int, [`n-${s.n}`]: 7 }[$bool ? `k:${$name}` : `n-${m.a}`] ?? 9)"],
+    int: [
+      "({ [`k:${$name}`]: $int, [`n-${s.n}`]: 7 }[$bool ? `k:${$name}` : `n-${m.a}`] ?? 9)",
+      "(Object.fromEntries(s.xs.map((X) => [`k:${X}`, s.r[X] ?? 7]))[m.c ? `k:${$name}` : $name] ?? 9)",
+      "(Object.fromEntries(range(0, s.n).map((X) => [`n-${X}`, X + 1]))[`n-${m.a}`] ?? 9)",
+    ],
     bool: [
+      "Object.keys(Object.fromEntries([from, ...s.xs].map((X) => [`k:${X}`, 1]))).includes(`k:${$name}`)",
       ...["(`k:${$name}` === `k:${$name}`)", "(`k-${s.n}!` === `k-${m.a}!`)", "(`${$name} ${s.e}` === `${$name} x`)"],
       ...["(`k:${$name}` === $name)", "(`${s.n}.` === s.n)", "(typeof `#${s.n}` === 'string' && !!`#${s.n}`)"],
       "$list.map((X) => $bool ? `a:${X}` : `b:${X}`).includes(`a:${$name}`)",
@@ -284,7 +290,10 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
       "pipe(Match.type(), Match.whenOr(0, (X) => X > 2, () => $int), Match.orElse((X) => X))($int)",
       "Match.value(m).pipe(Match.tag('O', () => 0), Match.tags({ M: ({ a }) => a }), Match.exhaustive)",
       ...["Match.valueTags(m, { M: ({ a }) => a })", "messages.match(m, { M: ({ a }) => a })"],
+      "(Struct.omit(s, [m.c ? 'n' : 'b', 'other']).n ?? 9)",
     ],
+    list: ["Object.values(Struct.omit(s.g, [$int, '1'])).flat()"],
+    record: ["Struct.omit($record, [$name, $name])"],
     bool: ["Predicate.isTagged($bool ? m : s.o, 'M')", "Predicate.isTagged(m, s.b ? 'M' : 'N')"],
     command: ["send(from, messages.cases.M.make({ a: $int, c: $bool, w: $name, extra: 1 }))"],
   },

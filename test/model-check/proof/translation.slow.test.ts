@@ -32,9 +32,11 @@ const compare = async (
     const instance = instantiate(real.define, { p: Object.keys(random.state).length, k: 1 + index % 3 })
     const agreement = new Agreement(translation, instance)
     const { from, message, to } = random.messages[Number(index % 8 === 7)]
-    const occurrence: Occurrence = { process: to, from, event: { _tag: "Message", message } }
+    const delivery: Occurrence = { process: to, from, event: { _tag: "Message", message } }
     // A second delivery reads the forms of values that only the handler stores.
-    const before = repeats && index % 2 === 0 ? advance(instance, random, occurrence) : random
+    const before = repeats && index % 2 === 0 ? advance(instance, random, delivery) : random
+    const wake = index % 4 === 2 ? before.timers.find(({ timer }) => timer.startsWith("wake:")) : undefined
+    const occurrence: Occurrence = wake ? { process: to, event: { _tag: "Timer", timer: wake.timer } } : delivery
     const after = advance(instance, before, occurrence)
     const [, { failure }] = agreement.checkStep(before, occurrence, after)
     // These handlers never throw, so only a duplicate or an unknown order may end a path.
@@ -106,7 +108,10 @@ describe("the translation agrees with plain evaluation", () => {
     "next({ ...s, json: s.json === undefined ? [$int, $name, null, m.c][Math.abs(m.a % 4)] : s.json === s.n })",
     "next({ ...s, n: tryCallback('f', () => returnedJson('f', { a: $int }), () => m).a })",
     "next({ ...s, n: tryApply({ apply: (n, { a }) => [n + a, $int] }, s.n, m)[m.c ? 0 : 1] })",
-  ])("for stored strings, JSON and callbacks: %s", async (handler) => {
+    "next({ ...s, r: { ...s.r, ...Object.fromEntries(s.xs.map((X) => [`k:${X}`, (s.r[`k:${X}`] ?? 0) + $int])) } })",
+    "next({ ...s, b: isDue(`wake:${m.w}`) }, all.map((X) => setTimer(`wake:${X}`)), cancelTimer(`wake:${$name}`))",
+    "next({ ...s, xs: distinctNames({}, all.filter((X) => X !== $name)) })",
+  ])("for stored strings, timers, JSON and callbacks: %s", async (handler) => {
     expect((await comparing(handler, true)).steps).toBeGreaterThan(0)
   })
 
@@ -114,6 +119,33 @@ describe("the translation agrees with plain evaluation", () => {
     const handler = "next({ ...s, b: (() => s.n > 0 ? from : `k:${from}`)() === from })"
     expect((await comparing(handler, true, "focus: { fields: ['b'], messages: ['M'] }")).steps).toBeGreaterThan(0)
   })
+
+  it("for a record that only some outcomes of an untracked test build", async () => {
+    const handler = "m.c ? next({ ...s, r: { ...s.r, [from]: 7 } }) : next(s)"
+    expect((await comparing(handler, false, "focus: { fields: ['b', 'n', 'r'], messages: ['M', 'N'] }")).steps)
+      .toBeGreaterThan(0)
+  })
+
+  // An unknown name, a template string, an integer key, a constant and an untracked value.
+  it.each(["from", "`k:${m.w}`", "String(m.a)", "(s.b ? ' p1' : 'P2')", "s.e"])(
+    "for the methods of the string %s, with a focus",
+    async (text) => {
+      const tests = [
+        "toUpperCase().endsWith('1')",
+        "trim().padStart(5, '0').split('').join('-').includes('0-0-0-p')",
+        "replace(/(.)(.)?(.)?/, (_, a, b, c) => a.repeat(2) + (c ?? '').trim()).length > 2",
+        "replaceAll('1', self).charCodeAt(1) % 2 === 0",
+        "length > 2",
+        "localeCompare([self, m.a].join(':')) < 0",
+      ]
+      const focus = "focus: { fields: ['b', 'n', 'a', 'w'], messages: ['M'] }"
+      const handlers = [...tests.map((test) => `${text}.${test}`), `${text}[1] === '1'`]
+        .map((test) => `${test} ? next({ ...s, b: !s.b }) : next(s)`)
+      for (const proof of await proofsOf(handlers.map((one, at) => nodeProof(`r${at}`, one, "s.b", focus)).join(""))) {
+        expect(await compare(proof, proof, replay.seed, 12)).not.toEqual([])
+      }
+    },
+  )
 })
 
 describe("the translation of random code", () => {
@@ -182,6 +214,11 @@ describe("code outside the subset", () => {
     "from === 'p1'": "comparing an unknown name with p1",
     "from + '' === ''": "arithmetic on an unknown name",
     "from.startsWith('p')": "the property startsWith of an unknown name",
+    "s.e.trim() === 'x'": "the call of trim",
+    "Object.fromEntries(all.map(() => [`k:${from}`, 1]))": "computed keys",
+    "Object.fromEntries(all.map((x) => [x < from ? `a:${x}` : `b:${x}`, 1]))": "computed keys",
+    "Struct.omit(['n'])(s)": "this form of Struct.omit",
+    "Struct.omit(s, s.xs)": "this form of Struct.omit",
     "[...from].length > 0": "iterating over something other than an array",
     "({ p1: true })[from]": "comparing an unknown name with p1",
     "from in []": "the operator in",

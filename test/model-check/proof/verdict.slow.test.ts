@@ -612,11 +612,41 @@ it.each([
 
 it.each([
   ["a process whose name is computed", nodeProof("a", "next(s)").replace("named(name,", "named(`node:${name}`,")],
-  ["a template string as the name of a timer", nodeProof("a", "next(s, setTimer(`t:${from}`))")],
+  ["a template string around a number as the name of a timer", nodeProof("a", "next(s, setTimer(`t:${m.a}`))")],
+  ["may equal a string of another form", nodeProof("a", "next(s, setTimer(`wake:${from}`), cancelTimer('wake:p1'))")],
   ["may equal a string of another form", nodeProof("a", "next({ ...s, xs: [`k:${m.a}`, 'k:1'] })")],
   ["a Schema.Json", nodeProof("a", "next({ ...s, json: m })")],
 ])("refuses what the formulas cannot represent: %s", async (reason, text) => {
   expect(reasonOf(await resultFor(text))).toContain(reason)
+})
+
+describe("a timer whose name is a template string around a name", () => {
+  const waking = "next({ ...s, b: true }, setTimer(`wake:${from}`))"
+
+  it("is known to be set only by its handler", async () => {
+    const claim = "s.b || all.every((p) => !v.armed(self, `wake:${p}`))"
+    expect(await resultFor(nodeProof("a", waking, claim))).toMatchObject({ verdict: "proved" })
+  })
+
+  it("appears with its whole name in a counterexample", async () => {
+    const text = nodeProof("a", waking, "s.o === null || s.xs.includes(s.o)")
+    expect(await resultFor(text)).toMatchObject({
+      counterexample: {
+        handler: "p timer wake:p",
+        before: { timers: expect.arrayContaining([expect.objectContaining({ timer: "wake:p1" })]) },
+        step: { event: { timer: "wake:p1" } },
+      },
+    })
+  })
+
+  it("is reported once if it never fires", async () => {
+    const text = nodeProof(
+      "a",
+      "next(s, s.b ? setTimer(`wake:${from}`) : [])",
+      "!s.b && all.every((p) => !v.armed(self, `wake:${p}`))",
+    )
+    expect(reasonOf(await resultFor(text))).toContain("never take a step: p timer wake:p;")
+  })
 })
 
 describe("a focus", () => {
@@ -641,6 +671,11 @@ describe("a focus", () => {
     ["next({ ...s, b: s.n > 1e6 && s.opt?.map((x) => x) === undefined })", "", /unknown/],
     ["next({ ...s, b: s.n > 1e6 && !s.e.map?.((x) => x) })", "", /unknown/],
     ["next({ ...s, n: new Set(s.xs).add(from).has(self) ? 1 : 0 })", "", /proved/],
+    ["next({ ...s, o: self.toUpperCase() + from.trim() })", "", /proved/],
+    ["next({ ...s, b: self.toUpperCase() === 'P9' })", "", /unknown/],
+    ["next({ ...s, b: self.startsWith('q') })", "", /refused: the property startsWith of an unknown name/],
+    ["{ let b = false; self.replace('9', () => b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
+    ["{ let b = false; 'p'.replaceAll(from, () => b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
   ])("does not hide the effects of %s", async (handler, more, report) => {
     expect(proofText(await resultFor(focused(handler, more))).replaceAll(/\s+/g, " ")).toMatch(report)
   })
