@@ -11,7 +11,7 @@ import { reaching } from "../../support/reaching.ts"
 import { all, replay } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
-import { plainResultOf, resultOf } from "./solver.ts"
+import { outcomeOfHandler, plainResultOf, resultOf } from "./solver.ts"
 
 /** The protocols in which the solver must refute at least one seeded bug. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
@@ -144,6 +144,8 @@ describe("a seeded bug in the source", () => {
     ["service/idempotency-key", "requests in progress are not searched", "", ", ...state.working].find", "].find"],
     ["service/transactional-outbox", "the other rows are marked", "", "keyOf(row.id) === key", "keyOf(row.id) !== key"],
     ["service/saga", "an early undo is not recorded", "/participant", "return { ...log, steps }", "return log"],
+    ["service/circuit-breaker", "a second probe is admitted", "", `"half-open" && isProbed`, `"half-open" && false`],
+    ["service/retry-budget", "a retry needs no credit", "", " || state.credit < price", ""],
     ["balance/round-robin", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
     [
       "balance/uniform-random",
@@ -169,6 +171,13 @@ describe("a seeded bug in the source", () => {
     const failed = result.verdict === "unknown" ? result.open : [Reflect.get(result, "counterexample")]
     expect(new Set(failed.map(({ handler }) => handler))).toEqual(new Set(["s receives Promise"]))
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  }, 1_800_000)
+
+  long("is refuted by the solver: Multi-Paxos, if a leader retransmits chosen entries in the wrong slots", async () => {
+    const roles = [`src/${MULTI_PAXOS}/server.ts`]
+    const proof = await seeded(MULTI_PAXOS, `src/${MULTI_PAXOS}/heartbeats.ts`, "start + index", "index", roles)
+    const outcome = await outcomeOfHandler(proof, "s receives HeartbeatAck")
+    expect(outcome).toMatchObject({ counterexample: { obligation: { goal: { name: "learnedIsChosen" } } } })
   }, 1_800_000)
 
   long("in a lemma of Multi-Paxos gets a trace", async () => {

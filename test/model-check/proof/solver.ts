@@ -5,7 +5,8 @@
  */
 import { type ProveOptions, withDefaults } from "../../../model-check/proof/options.ts"
 import type { ProofResult } from "../../../model-check/proof/result.ts"
-import { proveInductive, Prover } from "../../../model-check/proof/solving/induction.ts"
+import { type Refutation, refute } from "../../../model-check/proof/solving/counterexample.ts"
+import { type Outcome, proveInductive, Prover } from "../../../model-check/proof/solving/induction.ts"
 import { type Solver, startSolver } from "../../../model-check/proof/solving/solver.ts"
 import { proofText } from "../../../model-check/proof/text.ts"
 import { decide } from "../../../model-check/proof/verdict.ts"
@@ -32,6 +33,14 @@ export const isAcceptedWithHints = async (proof: Proof): Promise<boolean> => {
   }))
   const prover = new Prover(await solver(), { ...translation, goals }, { seed: 0, effort: 0.01 })
   return proveInductive(prover, () => "open").kind === "proved"
+}
+
+/** The solver's own answer about the steps of one handler. That saves minutes in a large proof. */
+export const outcomeOfHandler = async (proof: Proof, name: string): Promise<Outcome<Refutation>> => {
+  const translation = await translationOf(proof)
+  const transitions = translation.transitions.filter(({ handler }) => handler === name)
+  const prover = new Prover(await solver(), { ...translation, transitions }, withDefaults({}))
+  return proveInductive(prover, (obligation, size) => refute(prover, proof.define, obligation, size))
 }
 
 /** The result. The solver must not accept a false claim, with or without hints, even if a later test would notice. */
