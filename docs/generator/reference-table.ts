@@ -38,13 +38,14 @@ export const REFERENCES: ReadonlyArray<Reference> = [
 
 /** The main limits of the proofs. A protocol's page has the whole scope. */
 const PROOF_LIMITS: { readonly [suite: string]: string } = {
-  "consensus/multi-paxos": "plain heartbeats; no batches",
+  "consensus/multi-paxos": "no batches",
   "replication/raft-cluster": "fixed membership",
   "balance/round-robin": "fixed membership",
   "balance/uniform-random": "fixed membership; not uniformity",
   "service/idempotency-key": "no expiry; one request per client; a counting object",
   "service/transactional-outbox": "no expiry; a counting object",
   "service/saga": "orchestrated; three steps",
+  "service/retry-budget": "one retrier; ten calls per retry",
 }
 
 /** Where the table's links lead, which differs between the repository and the site. */

@@ -31,7 +31,7 @@ describe("the README", () => {
   })
 
   it("counts the suites that have proofs", () => {
-    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["16", 16])
+    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["18", 18])
   })
 })
 
@@ -59,7 +59,8 @@ describe("the table of reference protocols", () => {
     expect(fuzzed).toBe("5 participants: `agreement`")
     expect(proved).toBe("`agreement`, `validity`, `stability`, `truthful`")
     expect(kit).toBe("[`assertAtomicCommit`](docs/conformance-clusters.md#atomic-commit)")
-    expect(cellsOf(["service/circuit-breaker", "Breaker", "closes"]).slice(2)).toEqual(["no", "no", "none"])
+    expect(cellsOf(["service/circuit-breaker", "Breaker", "closes"])[2]).toBe("no")
+    expect(cellsOf(["service/deadline", "Deadline", "notInVain"]).slice(3)).toEqual(["no", "none"])
   })
 
   it("counts only the configurations that check a property and are large enough for it to fail", () => {
