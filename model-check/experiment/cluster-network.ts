@@ -10,6 +10,7 @@
 import type { Server as Listener, Socket } from "node:net"
 import type { ClusterNode } from "./cluster-options.ts"
 import { type ProxiedPort, proxiedPort } from "./cluster-ports.ts"
+import { now } from "./history-file.ts"
 import { Link, type LinkFault } from "./link.ts"
 import { parents, treeOf } from "./process-tree.ts"
 import { type OpenSocket, socketsOf } from "./sockets.ts"
@@ -59,7 +60,8 @@ const crosses = ({ from, to }: Connection, { side }: Partition): boolean =>
 const portName = ({ listen }: ClusterNode, port: number): string | undefined =>
   Object.keys(listen).find((name) => listen[name] === port)
 
-const MIN_BATCH_DELAY = 20
+/** In milliseconds. */
+const MIN_QUERY_INTERVAL = 50
 
 /** The proxies of a cluster. */
 export class ClusterNetwork {
@@ -72,8 +74,12 @@ export class ClusterNetwork {
   readonly #arrived: Array<Connection> = []
   /** Whether a partition has ever found a connection between two nodes. */
   #carriesPeers = false
-  /** The milliseconds for which arriving connections are collected. */
-  #batchDelay = MIN_BATCH_DELAY
+  #latency: Omit<Partition, "side"> | undefined
+  /** The earliest time of the next query for arriving connections. */
+  #nextQuery = 0
+  /** This process and its descendants, and the nodes among them, as of the last `inspect`. */
+  #pids: ReadonlyArray<number> = []
+  #owners = new Map<number, ClusterNode>()
 
   /** @param nodes - filled in by the caller, before any of them starts. */
   constructor(nodes: ReadonlyArray<ClusterNode>, warn: (warning: ClusterWarning) => void) {
@@ -94,7 +100,7 @@ export class ClusterNetwork {
   partition(side: ReadonlyArray<ClusterNode>, fault: LinkFault): () => void {
     const partition: Partition = { side, fault, ends: [] }
     this.#partitions.add(partition)
-    this.inspect()
+    this.#identify([...this.#connections], this.inspect())
     this.#apply([partition], [...this.#connections])
     return () => {
       this.#partitions.delete(partition)
@@ -106,11 +112,23 @@ export class ClusterNetwork {
     }
   }
 
+  /** Adds latency to all links, in each direction. Returns the function that removes it. */
+  slowDown(milliseconds: number): () => void {
+    const fault: LinkFault = { _tag: "Late", milliseconds }
+    const ends = [...this.#connections].map(({ link }) => link.begin(fault))
+    this.#latency = { fault, ends }
+    return () => {
+      this.#latency = undefined
+      for (const end of ends) end()
+    }
+  }
+
   /** Lists the sockets of the nodes and the clients, and warns about those that the proxies do not control. */
   inspect(): ReadonlyArray<OwnedSocket> {
     const all = parents()
-    const owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
-    const sockets = socketsOf(treeOf(process.pid, all)).map((socket) => ({ ...socket, node: owners.get(socket.pid) }))
+    this.#pids = treeOf(process.pid, all)
+    this.#owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
+    const sockets = socketsOf(this.#pids).map((socket) => ({ ...socket, node: this.#owners.get(socket.pid) }))
     const listeners = sockets.filter(({ isTcp, remotePort }) => isTcp && remotePort === 0)
     for (const { isLoopback, isTcp, node, port, remotePort } of sockets) {
       if (node === undefined) continue
@@ -142,37 +160,40 @@ export class ClusterNetwork {
   }
 
   #accept(connection: Connection): void {
-    const forward = (one: Connection) => {
-      this.#connections.add(one)
-      one.link.accept(one.socket.on("close", () => this.#connections.delete(one)))
-      one.socket.resume()
-    }
-    if (this.#partitions.size === 0) return forward(connection)
+    if (this.#partitions.size === 0) return this.#forward(connection)
     // A query blocks all links, and peers may reconnect in a tight loop. So one query serves a batch of connections,
-    // and queries take at most a fifth of the time.
+    // and queries take at most half of the time.
     if (this.#arrived.push(connection) > 1) return
     setTimeout(() => {
-      const [arrived, start] = [this.#arrived.splice(0), performance.now()]
+      const [arrived, start] = [this.#arrived.splice(0), now()]
+      this.#identify(arrived, socketsOf(this.#pids, ["tcp"]))
       this.#apply([...this.#partitions], arrived)
-      this.#batchDelay = Math.max(MIN_BATCH_DELAY, 4 * (performance.now() - start))
-      arrived.forEach(forward)
-    }, this.#batchDelay)
+      this.#nextQuery = now() + Math.max(MIN_QUERY_INTERVAL, now() - start)
+      for (const one of arrived) this.#forward(one)
+    }, Math.max(0, this.#nextQuery - now()))
+  }
+
+  #forward(connection: Connection): void {
+    const { link, socket } = connection
+    this.#connections.add(connection)
+    if (this.#latency !== undefined) this.#latency.ends.push(link.begin(this.#latency.fault))
+    link.accept(socket.on("close", () => this.#connections.delete(connection)))
+    socket.resume()
+  }
+
+  /** Notes who has opened the connections whose other ends are among these sockets. */
+  #identify(connections: ReadonlyArray<Connection>, sockets: ReadonlyArray<OpenSocket>): void {
+    for (const connection of connections) {
+      const { localPort, remotePort } = connection.socket
+      const end = sockets.find((one) => one.isTcp && one.port === remotePort && one.remotePort === localPort)
+      connection.from ??= end && (this.#owners.get(end.pid) ?? "client")
+    }
   }
 
   /** Applies each partition to the connections that cross it. */
   #apply(partitions: ReadonlyArray<Partition>, connections: ReadonlyArray<Connection>): void {
-    const identify = () => {
-      if (connections.every(({ from }) => from !== undefined)) return
-      const sockets = this.inspect()
-      for (const connection of connections) {
-        const { localPort, remotePort } = connection.socket
-        const end = sockets.find((one) => one.isTcp && one.port === remotePort && one.remotePort === localPort)
-        connection.from ??= end && (end.node ?? "client")
-      }
-    }
-    identify()
-    // The kernel's table is not read atomically, so it may omit a socket while others open and close.
-    identify()
+    // The sender may be a new process or use IPv6. The kernel's table may also omit a socket while others change.
+    if (connections.some(({ from }) => from === undefined)) this.#identify(connections, this.inspect())
     this.#carriesPeers ||= connections.some(({ from, to }) => from !== "client" && from !== to)
     for (const partition of partitions) {
       for (const connection of connections) {

@@ -52,6 +52,9 @@ export interface ClusterOptions<Port extends string = "client" | "peer"> {
   readonly timeout?: number
 }
 
+/** Such as `n0, n2`. */
+export const namesOf = (nodes: ReadonlyArray<ClusterNode>): string => nodes.map(({ name }) => name).join(", ")
+
 /** The names of the {@link ClusterOptions}. */
 export const CLUSTER_OPTIONS = ["ports", "command", "files", "setup", "isLeader", "nodes", "timeout"] as const
 

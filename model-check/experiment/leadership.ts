@@ -54,7 +54,7 @@ export class Leadership {
       const start = now()
       await within(5_000, this.#ask(node).catch(() => {}))
       // An `isLeader` that starts a program must not take the CPU from the servers.
-      await sleep(Math.min(1_000, 200 + 2 * (now() - start)), undefined, { ref: false })
+      await sleep(Math.min(1_000, 300 + 2 * (now() - start)), undefined, { ref: false })
       void poll(node)
     }
     for (const node of nodes) void poll(node)

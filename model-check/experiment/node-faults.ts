@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClusterNode } from "./cluster-options.ts"
+import { type ClusterNode, namesOf } from "./cluster-options.ts"
 import type { RunningCluster } from "./cluster.ts"
 import { pauseTree } from "./process-tree.ts"
 
@@ -11,8 +11,7 @@ import { pauseTree } from "./process-tree.ts"
 export type EndFault = () => void
 
 /** Such as `n0 is` or `n0, n1 are`. */
-const subject = (nodes: ReadonlyArray<ClusterNode>): string =>
-  `${nodes.map(({ name }) => name).join(", ")} ${nodes.length === 1 ? "is" : "are"}`
+const subject = (nodes: ReadonlyArray<ClusterNode>): string => `${namesOf(nodes)} ${nodes.length === 1 ? "is" : "are"}`
 
 /** Partitions some nodes from the others, by holding back their traffic or by resetting their connections. */
 export const partitionNodes = (

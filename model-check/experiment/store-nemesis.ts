@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../engine/walk/random.ts"
-import type { ClusterNode } from "./cluster-options.ts"
+import { type ClusterNode, namesOf } from "./cluster-options.ts"
 import type { RunningCluster } from "./cluster.ts"
 import { type EndFault, killNodes, partitionNodes, pauseNode, restartNodes } from "./node-faults.ts"
 import type { StoreHistory } from "./store-history.ts"
@@ -43,7 +43,7 @@ export interface Attack {
 }
 
 /** The latency of a link while the cluster recovers from an outage, in milliseconds. */
-const RECOVERY_LATENCY = 15
+const RECOVERY_LATENCY = 30
 
 /**
  * Restarts all nodes but the leader, which may have the only copy of an acknowledged write. Slow links lengthen the
@@ -52,10 +52,10 @@ const RECOVERY_LATENCY = 15
 const outage: Attack["begin"] = async (cluster, victims) => {
   await killNodes(cluster, cluster.nodes)
   const others = cluster.nodes.filter((node) => !victims.includes(node))
-  const ends = others.map((node) => cluster.network.partition([node], { _tag: "Late", milliseconds: RECOVERY_LATENCY }))
+  const speedUp = cluster.network.slowDown(RECOVERY_LATENCY)
   restartNodes(cluster, others)
   return () => {
-    for (const end of ends) end()
+    speedUp()
     restartNodes(cluster, victims)
   }
 }
@@ -94,12 +94,19 @@ export class StoreNemesis {
   readonly #cluster: RunningCluster
   readonly #history: StoreHistory
   readonly #random: Random
+  readonly #isReady: ((node: ClusterNode) => Promise<boolean>) | undefined
   /** The number of faults that have started. Each has keys of its own, so that no later write hides a loss. */
   #count = 0
   #readOnly: ReadonlyArray<ClusterNode> = []
   #isStopped = false
 
-  constructor(cluster: RunningCluster, history: StoreHistory, seed: number) {
+  constructor(
+    cluster: RunningCluster,
+    history: StoreHistory,
+    seed: number,
+    isReady?: (node: ClusterNode) => Promise<boolean>,
+  ) {
+    this.#isReady = isReady
     this.#cluster = cluster
     this.#history = history
     this.#random = new Random(seed)
@@ -136,6 +143,9 @@ export class StoreNemesis {
     const { nodes } = cluster
     this.#count++
     const key = this.#key
+    for (const node of this.#isReady === undefined ? [] : nodes) {
+      await cluster.until(`\`isReady\` was not true for ${node.name}`, () => this.#isReady!(node))
+    }
     await this.#served(nodes, "write", key)
     const target = chosen ?? await cluster.leader()
     const others = nodes.filter((node) => node !== target)
@@ -152,7 +162,7 @@ export class StoreNemesis {
     try {
       if (!isReadOnly) void tried(0, history.write(victims[0], `${key}alone`))
       // Frequent reads catch a new leader that responds before it has applied its log.
-      await this.#served(survivors, "read", `${key}before`, 20)
+      await this.#served(survivors, "read", `${key}before`, kind === "outage" ? RECOVERY_LATENCY : undefined)
       // Until there is a new leader, a client may be directed to the old one.
       successor = chosen === undefined ? await cluster.leader(survivors) : undefined
       await this.#served(survivors, "write", key)
@@ -194,7 +204,7 @@ export class StoreNemesis {
     const isMissing = method === "read" && !this.#history.keys.has(key)
     const call = isMissing ? "`read` of a missing key" : `\`${method}\``
     await this.#cluster.until(
-      `no ${call} succeeded at ${nodes.map(({ name }) => name).join(", ")}`,
+      `no ${call} succeeded at ${namesOf(nodes)}`,
       () => Promise.any(nodes.map((node) => this.#history[method](node, key))).then(() => true),
       { interval },
     )

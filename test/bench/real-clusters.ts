@@ -23,11 +23,12 @@ for (const { name, prepare, verdict: expected } of STORES.filter(({ name }) => n
     const start = performance.now()
     const { logs, report, verdict } = await check({ seed })
     seconds.push(Math.round((performance.now() - start) / 1_000))
+    console.error(`${name}, seed ${seed}: ${verdict} after ${seconds.at(-1)} s`)
     if (verdict === expected) {
       right++
       if (logs !== undefined) rmSync(logs, { recursive: true })
     } else {
-      console.error(`${name}, seed ${seed}: ${report}`)
+      console.error(report)
       process.exitCode = 1
     }
   }

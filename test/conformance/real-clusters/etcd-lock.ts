@@ -5,12 +5,12 @@
  */
 import { setTimeout as sleep } from "node:timers/promises"
 import type { Client } from "../../../model-check/experiment/index.ts"
-import { callEtcd } from "./etcd-gateway.ts"
+import { jsonRequest } from "./json-request.ts"
 
 export default async ({ call, random, servers }: Client) => {
   const nodes = Object.values(servers)
   const once = (method: string, body: object) =>
-    callEtcd(nodes[Math.floor(random() * nodes.length)], method, body, 2_000)
+    jsonRequest(nodes[Math.floor(random() * nodes.length)].port, `/v3/${method}`, body, 2_000)
   const repeated = (method: string, body: object): Promise<any> =>
     once(method, body).catch((error) =>
       /lease not found/.test(String(error)) || sleep(50).then(() => repeated(method, body))

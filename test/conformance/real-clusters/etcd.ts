@@ -5,7 +5,7 @@
  */
 import type { RealStore } from "../../../model-check/experiment/index.ts"
 import { debianCommand } from "./debian-command.ts"
-import { callEtcd } from "./etcd-gateway.ts"
+import { jsonRequest } from "./json-request.ts"
 
 const url = (port: number): string => `http://127.0.0.1:${port}`
 
@@ -22,9 +22,10 @@ export const etcd = async ({ serializable = false } = {}): Promise<RealStore> =>
       `--initial-advertise-peer-urls=${url(advertise.peer)}`,
       `--initial-cluster=${nodes.map((node) => `${node.name}=${url(node.advertise.peer)}`)}`,
     ],
-    isLeader: (node) => callEtcd(node, "maintenance/status").then(({ header, leader }) => leader === header.member_id),
-    write: (node, key, value) => callEtcd(node, "kv/put", { key: btoa(key), value: btoa(value) }),
-    read: (node, key) =>
-      callEtcd(node, "kv/range", { key: btoa(key), serializable }).then(({ kvs }) => kvs && atob(kvs[0].value)),
+    isLeader: ({ port }) =>
+      jsonRequest(port, "/v3/maintenance/status").then(({ header, leader }) => leader === header.member_id),
+    write: ({ port }, key, value) => jsonRequest(port, "/v3/kv/put", { key: btoa(key), value: btoa(value) }),
+    read: ({ port }, key) =>
+      jsonRequest(port, "/v3/kv/range", { key: btoa(key), serializable }).then(({ kvs }) => kvs && atob(kvs[0].value)),
   }
 }

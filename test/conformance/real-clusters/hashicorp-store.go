@@ -2,8 +2,8 @@
 //
 // Usage: hashicorp-store ID CLIENT_ADDRESS PEER_ADDRESS ADVERTISED_ADDRESS...
 //
-// GET /put?key=K&value=V writes. GET /get?key=K reads through the log. GET /local?key=K is the usual shortcut: a node
-// that believes that it leads reads its own state. GET /leader tells whether it believes that.
+// /put?key=K&value=V writes. /get?key=K reads through the log. /local?key=K is the usual shortcut: a node
+// that believes that it leads reads its own state. /leader tells whether it believes that.
 package main
 
 import (

@@ -3,17 +3,12 @@
  *
  * @module
  */
-import type { ClusterNode, RealStore } from "../../../model-check/experiment/index.ts"
-
-const get = async ({ port }: ClusterNode<never>, path: string): Promise<any> => {
-  const response = await fetch(`http://127.0.0.1:${port}/${path}`)
-  if (!response.ok) throw new Error(await response.text())
-  return response.json()
-}
+import type { RealStore } from "../../../model-check/experiment/index.ts"
+import { jsonRequest } from "./json-request.ts"
 
 /** @param readPath - the path that serves reads. */
 export const httpStore = (readPath = "get"): Pick<RealStore<never>, "isLeader" | "read" | "write"> => ({
-  isLeader: (node) => get(node, "leader"),
-  read: (node, key) => get(node, `${readPath}?key=${key}`),
-  write: (node, key, value) => get(node, `put?key=${key}&value=${value}`),
+  isLeader: ({ port }) => jsonRequest(port, "/leader"),
+  read: ({ port }, key) => jsonRequest(port, `/${readPath}?key=${key}`),
+  write: ({ port }, key, value) => jsonRequest(port, `/put?key=${key}&value=${value}`),
 })

@@ -41,7 +41,7 @@ const peers = Object.fromEntries(ports.flatMap(({ caller, server }, index) => [
   [clients[index], `127.0.0.1:${caller}`],
 ]))
 
-const TICK = 75
+const TICK = 125
 const start = async (name: string, raftTimers: any): Promise<RunningNode> => {
   const milliseconds = isRaft ? raftTimers : TICK
   const node = await run(system as any, { name, peers, directory: "data", trace: false, milliseconds })
@@ -59,6 +59,10 @@ const isLeader = async (): Promise<boolean> => {
   return isRaft ? role._tag === "Leader" : Boolean(sessions) && view.members[0] === server.name
 }
 
+/** A server that has been excluded must copy the state again before it can take over. */
+const isReady = async (): Promise<boolean> =>
+  server.name !== "manager" || (await server.state()).view.complete.length === servers.length
+
 let previous: Promise<unknown> = Promise.resolve()
 
 /** A client has one request outstanding at a time. Requests that have queued up during an outage are shed. */
@@ -72,6 +76,7 @@ const request = (operation: object): Promise<any> => {
 const respond = async (url: string): Promise<unknown> => {
   const [path, query] = url.split("?")
   if (path === "/leader") return isLeader()
+  if (path === "/ready") return isReady()
   const { value = null } = await request({
     _tag: path === "/put" ? "Put" : "Get",
     ...Object.fromEntries(new URLSearchParams(query)),

@@ -14,6 +14,7 @@ import {
 import { compileGo } from "../servers/debian.ts"
 import { etcd } from "./etcd.ts"
 import { httpStore } from "./http-store.ts"
+import { jsonRequest } from "./json-request.ts"
 import { sentinel } from "./sentinel.ts"
 
 /** The argument of `own-node.ts`. */
@@ -54,6 +55,7 @@ const own = async (
   const program = await bundled(join(import.meta.dirname, "own-node.ts"), folder)
   return {
     ...httpStore(),
+    isReady: ({ port }) => jsonRequest(port, "/ready"),
     nodes: count,
     ports: ["http", "server", "caller"],
     command: ({ id, port }, nodes) => {

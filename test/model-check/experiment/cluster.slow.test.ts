@@ -88,7 +88,7 @@ describe("the start of a cluster fails", () => {
 
   it("if a node does not listen", async () => {
     await expect(startCluster({ command: () => ["sleep", "600"], timeout: 200 })).rejects.toThrow(
-      "n0 did not listen on listen.client",
+      "n0, n1, n2 did not listen on listen.client",
     )
   })
 })

@@ -46,6 +46,13 @@ it("finds that an outage loses what is not on disk", async () => {
   expect(report).toMatch(/n0, n1, n2 are killed\n[^]*→ null/)
 })
 
+it("injects a fault only when all nodes are ready", async () => {
+  const pids: Array<number> = []
+  const isReady: RealStore["isReady"] = async ({ id, pid }) => id > 0 || pids.push(pid) > 5
+  await check({ ...quorumCluster("no disk"), isReady }, only("outage"))
+  expect(pids.slice(0, 6)).toEqual(Array(6).fill(pids[0]))
+})
+
 describe("a check is incomplete", () => {
   it.each(
     [
