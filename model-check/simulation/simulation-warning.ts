@@ -21,6 +21,7 @@ export interface SimulationWarning {
    * - `realClock`: a real server used its own clock instead of virtual time;
    * - `uncopiedValue`: a recorded operation or result holds a function or a class instance, which may change unnoticed;
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock;
+   * - `concurrentReset`: another simulation was resetting the database, which may have undone what the test seeded;
    * - `leakedConnection`: in a conformance kit, a connection never returned to its pool;
    * - `deadlock`, `duplicateEvent`: in a kit, PostgreSQL had a deadlock or an event was repeated, without any fault.
    */
@@ -35,6 +36,7 @@ export interface SimulationWarning {
     | "realClock"
     | "uncopiedValue"
     | "leakedSession"
+    | "concurrentReset"
     | "leakedConnection"
     | "deadlock"
     | "duplicateEvent"

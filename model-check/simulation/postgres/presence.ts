@@ -54,6 +54,9 @@ export const sessionName = (timeline: Timeline, state: State): string => `touchs
 
 const excludes = ({ state }: Rival): boolean => state === "claims" || state === "resets"
 
+/** The simulations that have found another one resetting their database. */
+export const metReset: WeakSet<Timeline> = new WeakSet()
+
 /** The presences of each simulation's current search. */
 const joined = new WeakMap<Timeline, Set<Presence>>()
 
@@ -141,7 +144,9 @@ export class Presence {
     return (await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)).flatMap(({ name, query }) => {
       const [, id, state] = name.split(" ")
       const overlaps = own === undefined || (TABLES.exec(query)?.[1].split(" ").some((hash) => own.has(hash)) ?? true)
-      return overlaps && id !== idOf(this.#timeline) ? [{ id, state: state as State }] : []
+      if (!overlaps || id === idOf(this.#timeline)) return []
+      if (state === "resets") metReset.add(this.#timeline)
+      return [{ id, state: state as State }]
     })
   }
 }

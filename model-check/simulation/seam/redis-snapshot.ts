@@ -10,11 +10,12 @@ import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
-import { PATIENCE } from "../postgres/presence.ts"
+import { metReset, PATIENCE } from "../postgres/presence.ts"
 import type { Snapshot } from "../postgres/snapshot.ts"
 import type { Command } from "../redis/driver.ts"
 import { isError } from "../remote/reflection.ts"
 import { invalid } from "../simulation-error.ts"
+import type { Timeline } from "../timeline.ts"
 import { RedisWire } from "./redis-wire.ts"
 import { encode } from "./resp.ts"
 
@@ -59,10 +60,11 @@ const withDeadline = ([key, value, , deadline]: Entry): Command["args"] => [
 ]
 
 /** Names its connection before it looks, so of two that start together at least one sees the other, and backs off. */
-const waitUntilAlone = async (send: Send, name: string): Promise<void> => {
+const waitUntilAlone = async (send: Send, name: string, timeline: Timeline): Promise<void> => {
   for (const deadline = Date.now() + PATIENCE; Date.now() < deadline; await sleep(randomInt(20, 100))) {
     const [, clients] = await send([["CLIENT", "SETNAME", name], ["CLIENT", "LIST"]])
     if (String(clients).split(` name=${name} `).length === 2) return
+    metReset.add(timeline)
     await send([["CLIENT", "SETNAME", ""]])
   }
   throw invalid(
@@ -88,7 +90,7 @@ const keepReplaced = (current: ReadonlyArray<Entry>, original: ReadonlyArray<Ent
 }
 
 /** Waits until no other simulation resets the database, and copies it. */
-export const snapshotOfRedis = async (url: URL, database: string): Promise<Snapshot> => {
+export const snapshotOfRedis = async (url: URL, database: string, timeline: Timeline): Promise<Snapshot> => {
   const [wire, name] = [new RedisWire(url, database, "2"), `touchstone_reset_${database}`]
   const send: Send = async (commands) => {
     const replies = await wire.send(commands.map((args) => ({ args })))
@@ -104,7 +106,7 @@ export const snapshotOfRedis = async (url: URL, database: string): Promise<Snaps
   const library = (entries: ReadonlyArray<Entry>): string =>
     `#!lua name=${name}\nredis.register_function("${name}", function() end)\n-- ${JSON.stringify(entries)}`
   try {
-    await waitUntilAlone(send, name)
+    await waitUntilAlone(send, name, timeline)
     const [[stored]] = await send([["FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"]])
     if (stored !== undefined) {
       const original: ReadonlyArray<Entry> = JSON.parse(String(stored.at(-1)).split("\n-- ")[1])

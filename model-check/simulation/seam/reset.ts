@@ -60,5 +60,9 @@ export const resetPostgres = (timeline: Timeline, url: URL): void => {
 /** Resets the database of a `redis://` URL. */
 export const resetRedis = (timeline: Timeline, url: URL): void => {
   const database = databaseOf(url) || url.searchParams.get("db") || "0"
-  resetEachTime(timeline, `${addressOf(url.hostname, url.port)}/${database}`, () => snapshotOfRedis(url, database))
+  resetEachTime(
+    timeline,
+    `${addressOf(url.hostname, url.port)}/${database}`,
+    () => snapshotOfRedis(url, database, timeline),
+  )
 }

@@ -170,6 +170,7 @@ it("lets concurrent simulations take turns", async () => {
   const url = await newDatabase()
   const results = await Promise.all([1, 2, 3].map(() => simulate(withdrawals(url, "for update"), OPTIONS)))
   expect(results.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
+  expect(results.filter(({ warnings }) => warnings?.[0].kind === "concurrentReset").length).toBeGreaterThanOrEqual(2)
   expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
 })
 

@@ -4,8 +4,10 @@
  * @module
  */
 import { createClient } from "@redis/client"
+import assert from "node:assert"
 import { readFileSync, rmSync } from "node:fs"
 import { dirname } from "node:path"
+import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
@@ -61,6 +63,22 @@ it("starts every execution with the same keys, and leaves them with their deadli
   expect(await admin.strLen(Buffer.of(0, 255))).toBe(2)
 })
 
+it("lets a key that was there before expire in virtual time, in every execution", async () => {
+  const { executions, verdict } = await simulate((world) => {
+    world.server(url, { reset: true })
+    for (const name of ["a", "b"]) {
+      world.process(name, async () => {
+        const client = await connect()
+        assert.equal(await client.get("session"), "s")
+        await sleep(3_601_000)
+        assert.equal(await client.get("session"), null)
+      })
+    }
+  }, OPTIONS)
+  expect([verdict, executions > 1]).toEqual(["holds", true])
+  expect(await state()).toEqual(before)
+})
+
 it("leaves other databases alone", async () => {
   const other = used.adopt(await connect(url.replace(/2$/, "3")), (client) => client.destroy())
   const { executions } = await simulate(increments(true, () => other.incr("setups")), OPTIONS)
@@ -70,6 +88,7 @@ it("leaves other databases alone", async () => {
 it("lets concurrent simulations take turns", async () => {
   const results = await Promise.all([1, 2, 3].map(() => simulate(increments(true), OPTIONS)))
   expect(results.map(({ verdict }) => verdict)).toEqual(["holds", "holds", "holds"])
+  expect(results.filter(({ warnings }) => warnings?.[0].kind === "concurrentReset").length).toBeGreaterThanOrEqual(2)
   expect(await state()).toEqual(before)
 })
 
