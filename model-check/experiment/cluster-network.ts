@@ -13,7 +13,7 @@ import { type ProxiedPort, proxiedPort } from "./cluster-ports.ts"
 import { now } from "./history-file.ts"
 import { Link, type LinkFault } from "./link.ts"
 import { parents, treeOf } from "./process-tree.ts"
-import { type OpenSocket, socketsOf } from "./sockets.ts"
+import { type OpenSocket, ownersOf, socketsOf } from "./sockets.ts"
 
 /**
  * A reason to trust a result less.
@@ -40,7 +40,7 @@ interface Connection {
   readonly link: Link
   readonly to: ClusterNode
   /** Who opened it, once that is known. A client may have learned the address of a proxy from a node. */
-  from?: ClusterNode | "client" | undefined
+  from?: ClusterNode | "client" | "closed" | undefined
 }
 
 interface Partition {
@@ -55,7 +55,7 @@ type OwnedSocket = OpenSocket & { readonly node: ClusterNode | undefined }
 
 /** A sender that closed its socket before we could identify it may be on either side. */
 const crosses = ({ from, to }: Connection, { side }: Partition): boolean =>
-  from !== "client" && (from === undefined || side.includes(from) !== side.includes(to))
+  from !== "client" && (from === undefined || from === "closed" || side.includes(from) !== side.includes(to))
 
 const portName = ({ listen }: ClusterNode, port: number): string | undefined =>
   Object.keys(listen).find((name) => listen[name] === port)
@@ -77,7 +77,7 @@ export class ClusterNetwork {
   #latency: Omit<Partition, "side"> | undefined
   /** The earliest time of the next query for arriving connections. */
   #nextQuery = 0
-  /** This process and its descendants, and the nodes among them, as of the last `inspect`. */
+  /** This process and its descendants, and the nodes among them, as last listed. */
   #pids: ReadonlyArray<number> = []
   #owners = new Map<number, ClusterNode>()
 
@@ -100,11 +100,13 @@ export class ClusterNetwork {
   partition(side: ReadonlyArray<ClusterNode>, fault: LinkFault): () => void {
     const partition: Partition = { side, fault, ends: [] }
     this.#partitions.add(partition)
-    this.#identify([...this.#connections], this.inspect())
+    this.inspect()
     this.#apply([partition], [...this.#connections])
     return () => {
       this.#partitions.delete(partition)
       for (const end of partition.ends) end()
+      // A node may have looked for another route during the partition.
+      this.inspect()
       // Unix sockets, shared files and short connections escape `inspect`.
       const node = side[0].name
       const message = `${node} has no connection to a peer through the proxies; peers should use the advertise ports`
@@ -125,9 +127,7 @@ export class ClusterNetwork {
 
   /** Lists the sockets of the nodes and the clients, and warns about those that the proxies do not control. */
   inspect(): ReadonlyArray<OwnedSocket> {
-    const all = parents()
-    this.#pids = treeOf(process.pid, all)
-    this.#owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
+    this.#listProcesses()
     const sockets = socketsOf(this.#pids).map((socket) => ({ ...socket, node: this.#owners.get(socket.pid) }))
     const listeners = sockets.filter(({ isTcp, remotePort }) => isTcp && remotePort === 0)
     for (const { isLoopback, isTcp, node, port, remotePort } of sockets) {
@@ -166,7 +166,6 @@ export class ClusterNetwork {
     if (this.#arrived.push(connection) > 1) return
     setTimeout(() => {
       const [arrived, start] = [this.#arrived.splice(0), now()]
-      this.#identify(arrived, socketsOf(this.#pids, ["tcp"]))
       this.#apply([...this.#partitions], arrived)
       this.#nextQuery = now() + Math.max(MIN_QUERY_INTERVAL, now() - start)
       for (const one of arrived) this.#forward(one)
@@ -181,19 +180,31 @@ export class ClusterNetwork {
     socket.resume()
   }
 
-  /** Notes who has opened the connections whose other ends are among these sockets. */
-  #identify(connections: ReadonlyArray<Connection>, sockets: ReadonlyArray<OpenSocket>): void {
-    for (const connection of connections) {
-      const { localPort, remotePort } = connection.socket
-      const end = sockets.find((one) => one.isTcp && one.port === remotePort && one.remotePort === localPort)
-      connection.from ??= end && (this.#owners.get(end.pid) ?? "client")
+  /** Finds out who has opened each connection, where that is not yet known. */
+  #identify(connections: ReadonlyArray<Connection>): void {
+    const unknown = connections.filter(({ from }) => from === undefined)
+    if (unknown.length === 0) return
+    const ends = unknown.map(({ socket }) => ({ port: socket.remotePort ?? 0, remotePort: socket.localPort ?? 0 }))
+    for (const [index, owner] of ownersOf(this.#pids, ends).entries()) {
+      unknown[index].from = typeof owner === "number" ? this.#owners.get(owner) ?? "client" : owner
     }
+  }
+
+  /** Notes the processes of the nodes and the clients. */
+  #listProcesses(): void {
+    const all = parents()
+    this.#pids = treeOf(process.pid, all)
+    this.#owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
   }
 
   /** Applies each partition to the connections that cross it. */
   #apply(partitions: ReadonlyArray<Partition>, connections: ReadonlyArray<Connection>): void {
-    // The sender may be a new process or use IPv6. The kernel's table may also omit a socket while others change.
-    if (connections.some(({ from }) => from === undefined)) this.#identify(connections, this.inspect())
+    this.#identify(connections)
+    // The sender may be a new process. The kernel's table may also omit a socket while others open and close.
+    if (connections.some(({ from }) => from === undefined)) {
+      this.#listProcesses()
+      this.#identify(connections)
+    }
     this.#carriesPeers ||= connections.some(({ from, to }) => from !== "client" && from !== to)
     for (const partition of partitions) {
       for (const connection of connections) {

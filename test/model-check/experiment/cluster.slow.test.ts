@@ -13,7 +13,7 @@ import {
   pause,
   startCluster,
 } from "../../../model-check/experiment/index.ts"
-import { socketsOf } from "../../../model-check/experiment/sockets.ts"
+import { ownersOf, socketsOf } from "../../../model-check/experiment/sockets.ts"
 import { assertConsistent } from "../../../model-check/oracle/index.ts"
 import { register } from "../../../src/index.ts"
 import { quorumClient, quorumCluster } from "./quorum-store.ts"
@@ -106,6 +106,8 @@ it("the operating system lists the sockets of a node", async () => {
     { ...onLoopback, isTcp: false, port: expect.any(Number) },
   ])
   expect(new Set(socketsOf([pid]))).toEqual(expected)
+  const ends = [{ port: client.localPort!, remotePort: port }, { port, remotePort: client.localPort! }]
+  expect(ownersOf([pid, process.pid], ends)).toEqual([process.pid, pid])
   client.destroy()
 })
 
