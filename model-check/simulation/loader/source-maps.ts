@@ -24,8 +24,9 @@ const mapped = (stack: string): string =>
 /** Stacks are formatted when they are read, which may be after the simulation. So this is never undone. */
 const install = (): void => {
   isInstalled = true
-  // Under Jest, these differ.
-  for (const holder of new Set<ErrorConstructor>([Error, runInThisContext("Error")])) {
+  // Under Jest, these differ. The outer formatter, with Jest's source maps, serves a test that has none of its own.
+  const outer: ErrorConstructor = runInThisContext("Error")
+  for (const holder of new Set([Error.prepareStackTrace === undefined ? outer : Error, outer])) {
     const format = holder.prepareStackTrace ?? ((error, frames) => [error, ...frames].join("\n    at "))
     holder.prepareStackTrace = (error, frames) => {
       const stack: unknown = format(error, frames)
