@@ -34,13 +34,16 @@ const isEnabled = (event: PendingEvent): boolean =>
 export const byDueTime = (one: PendingEvent, other: PendingEvent): number =>
   (one.timer?.due ?? 0) - (other.timer?.due ?? 0)
 
+/** @param isGuarded - whether real I/O of the scenario is refused. The timer of the test's own pool closes real sockets. */
+const makeCurrent = (execution: Execution, event: PendingEvent, isGuarded: boolean): void => {
+  const { actor } = event
+  execution.current = actor.kind !== "scenario" || isGuarded ? { action: "run", actor, event } : undefined
+}
+
 const take = async (execution: Execution, event: PendingEvent): Promise<void> => {
   const { agenda, arrivals, openCalls, realTime, watchdog } = execution
-  const { actor } = event
   agenda.now = Math.max(agenda.now, event.timer?.due ?? 0)
   agenda.remove(event)
-  // A timer of the scenario may belong to the test's own pool, whose sockets are real.
-  execution.current = actor.kind === "scenario" ? undefined : { action: "run", actor, event }
   realTime.stepped()
   watchdog.stepped()
   receiverOf(event).dispatch(event.run)
@@ -50,7 +53,10 @@ const take = async (execution: Execution, event: PendingEvent): Promise<void> =>
 
 /** Fires a timer at a time, or when it is due if that is later. The clock may move back for it. */
 export const fire = async (execution: Execution, timer: PackageTimer, earliest: number): Promise<Round> => {
-  const { agenda } = execution
+  const { agenda, session } = execution
+  // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
+  const isAhead = earliest > timer.timer.due
+  let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
@@ -60,12 +66,19 @@ export const fire = async (execution: Execution, timer: PackageTimer, earliest: 
   // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
   const stop = promiseHooks.onInit(() => {
     const place = currentActor() && callingProject()
-    if (place !== undefined) places.add(place)
+    if (place === undefined) return
+    places.add(place)
+    if (isAhead && next !== undefined) makeCurrent(execution, next, true)
   })
   try {
-    for (let next: PendingEvent | undefined = timer; next && !execution.hasFailed; next = caused().find(isEnabled)) {
+    for (; next && !execution.hasFailed; next = caused().find(isEnabled)) {
       if (++taken.steps > MAX_STEPS || (next.kind === "timer" && ++taken.timers > MAX_TIMERS)) break
+      makeCurrent(execution, next, isAhead && places.size > 0)
       await take(execution, next)
+      if (isAhead && session.error?.reason === "escaped") {
+        effects.add("real I/O")
+        delete session.error
+      }
       if (next.kind === "request") effects.add(`request ${++taken.requests}`)
       if (next.hasData) findings.add(`data ${findings.size + 1}`)
       if (execution.violation !== undefined) effects.add("error")

@@ -43,6 +43,18 @@ export const keysOf = (command: Command): Command["args"] => {
   return NO_KEYS.has(name) ? [] : command.args.slice(1, MANY_KEYS.has(name) ? undefined : 2)
 }
 
+const DEPENDS_ON_KEY = /^(?:NX|XX|GET|KEEPTTL|IF.*)$/i
+
+/** The keys whose earlier expiry would change the outcome of a command. A script reports its own. */
+export const expirableKeysOf = (command: Command): Command["args"] => {
+  const { args } = command
+  const name = nameOf(command)
+  if (name === "DEL" || name === "UNLINK") return args.slice(1)
+  const overwrites = /^P?SETEX$/.test(name) ||
+    (name === "SET" && !args.slice(3).some((option) => DEPENDS_ON_KEY.test(String(option))))
+  return overwrites || name.startsWith("EVAL") ? [] : keysOf(command)
+}
+
 const SUBSCRIPTIONS = setOf("SUBSCRIBE PSUBSCRIBE SSUBSCRIBE MONITOR")
 const TOPOLOGY = setOf("MIGRATE SWAPDB REPLICAOF SLAVEOF FAILOVER SHUTDOWN RESET HIMPORT")
 

@@ -193,7 +193,7 @@ describe("a replay token", () => {
     expect((await simulate(unchecked, { replay: replay! })).verdict).toBe("incomplete")
   })
 
-  it.each(["", "4:pd.1m1vr19:", "5:", "5:4:c:", "6:1.2.tqm9a1.k3:"])(
+  it.each(["", "4:pd.1m1vr19:", "5:", "5:4:c:", "6:1.2.tqm9a1.k3:", "7:t1jk-1i0g.9x--4-:5:"])(
     "is parsed or rejected, however it is damaged: %s",
     (prefix) => {
       const token = `${prefix}1:1.0.2.0.500:2.1-17.3:sy6tob`
@@ -203,8 +203,8 @@ describe("a replay token", () => {
           const parsed = Result.try(() => parseToken(token.slice(0, at) + inserted + token.slice(at + removed)))
           const isSound = Result.match(parsed, {
             onFailure: (error) => Object(error).reason === "invalid",
-            onSuccess: ({ model: { faults }, schedule }) =>
-              [...Object.values(faults), ...schedule.flat()].every(Number.isInteger),
+            onSuccess: ({ model: { faults }, schedule, timers }) =>
+              [...Object.values(faults), ...schedule.flat(), ...timers?.leaps.flat() ?? []].every(Number.isInteger),
           })
           expect(isSound).toBe(true)
         }),
