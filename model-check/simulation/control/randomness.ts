@@ -22,11 +22,12 @@ const buffers = new Set<string>()
 const streaks = new WeakMap<Actor, { readonly place: string; readonly length: number }>()
 
 /**
- * Whether a package fills a buffer at the start of a program. It outlives the execution, and so may its ids, as those
+ * Whether a package fills a buffer during `world.load`. It outlives the execution, and so may its ids, as those
  * that a container gives to the classes of other packages. With the same numbers in each setup, they would collide.
  */
 const fillsBuffer = (actor: Actor): boolean => {
-  const place = programOf(actor) && !actor.environment.isScheduling ? callingPackage()?.place : undefined
+  const isLoading = programOf(actor)?.isStarted === false && !actor.environment.isScheduling
+  const place = isLoading ? callingPackage()?.place : undefined
   if (place === undefined) return false
   const streak = streaks.get(actor)
   const length = streak?.place === place ? streak.length + 1 : 1

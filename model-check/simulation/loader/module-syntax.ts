@@ -89,6 +89,17 @@ const walk = (node: AnyNode, visit: (node: AnyNode, isTopLevel: boolean) => void
   }
 }
 
+/** The syntax of CommonJS that is known to have no `import()`. */
+export const scriptSyntax = (source: string): ModuleSyntax => ({
+  body: source.replace(/^#!/, "//"),
+  requests: [],
+  exports: [],
+  isModule: false,
+  hasExports: false,
+  hasTopLevelAwait: false,
+  hasClassFields: false,
+})
+
 /**
  * @param elidesImports - drops an import whose names are all unused, as TypeScript does: they may be types.
  * @throws a `SyntaxError` unless the source is JavaScript.

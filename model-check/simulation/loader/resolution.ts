@@ -28,9 +28,12 @@ const OWN_FOLDERS = ["model-check", "src", "spec"].map((name) =>
   fileURLToPath(new URL(`../../../${name}/`, import.meta.url))
 )
 
-/** Whether a module is evaluated only once: one of Node's, an addon, or a file of a package. */
-export const isExternal = (path: string): boolean =>
-  /^node:|[\\/]node_modules[\\/]|\.node$/.test(path) || OWN_FOLDERS.some((folder) => path.startsWith(folder))
+/** Whether a module can be evaluated only once: one of Node's, an addon, or one of Touchstone's. */
+export const isSingleton = (path: string): boolean =>
+  /^node:|\.node$/.test(path) || OWN_FOLDERS.some((folder) => path.startsWith(folder))
+
+/** Whether a module is no file of the project. */
+export const isExternal = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path) || isSingleton(path)
 
 const search = (specifier: string, from: string, condition: Condition): string => {
   let failure: unknown

@@ -70,28 +70,55 @@ describe("an entry point", () => {
   })
 
   it.each([
-    ["require", `export default (path) => process.getBuiltinModule("module").createRequire(import.meta.url)(path)`],
-    ["import()", `export default (path) => import(process.getBuiltinModule("url").pathToFileURL(path).href)`],
-  ])("shares the files that a package loads with %s", async (_, loader) => {
+    ["require", "index.cjs", "module.exports = (path) => require(path)"],
+    [
+      "import()",
+      "index.mjs",
+      `import { pathToFileURL } from "url"; export default (path) => import(pathToFileURL(path))`,
+    ],
+    [
+      "an import() that it hides",
+      "index.cjs",
+      `module.exports = (path) => new Function("url", "return import(url)")(require("url").pathToFileURL(path))`,
+    ],
+  ])("shares the files that a package loads with %s", async (_, main, loader) => {
     const start = `import load from "loader"
 import { state } from "./state.js"
 if ((await load(import.meta.dirname + "/state.js")).state !== state) throw new Error("there are two copies")
 ${LISTEN}`
-    const manifest = { type: "module", main: "index.js" }
-    const files = { "state.js": "export const state = {}", "node_modules/loader/package.json": manifest }
-    expect(await verdictOf(counter(start, "", { ...files, "node_modules/loader/index.js": loader }))).toBe("holds")
+    const files = {
+      "state.js": "export const state = {}",
+      "node_modules/loader/package.json": { main },
+      [`node_modules/loader/${main}`]: loader,
+    }
+    expect(await verdictOf(counter(start, "", files))).toBe("holds")
   })
 
-  it("gets other ids from the buffer of a package in each execution", async () => {
-    const ids = `const seen = new Set()
+  it("may be in a package, whose singletons are fresh in each execution", async () => {
+    const url = project({
+      "node_modules/server/bin": `#!/usr/bin/env node\nrequire("./server.mjs").default.listen(1)`,
+      "node_modules/server/server.mjs": `import { createServer } from "node:http"
+import next from "./counter.js"
+if (typeof module !== "undefined") throw new Error("an ES module has no variable module")
+export default createServer((_, response) => response.end(String(next())))`,
+      "node_modules/server/counter.js": "globalThis.count ??= 0\nmodule.exports = () => ++globalThis.count",
+    })
+    expect(await verdictOf(url)).toBe("holds")
+  })
+})
+
+it("world.load gets other ids from the buffer of a package in each execution", async () => {
+  const url = project({
+    "main.cjs": `require("ids").register()`,
+    "node_modules/ids/index.js": `const seen = new Set()
 exports.register = () => {
   const id = Array.from({ length: 256 }, () => Math.floor(Math.random() * 16)).join()
   if (seen.has(id)) throw new Error("the id is taken")
   seen.add(id)
-}`
-    const url = counter(`require("ids").register(); ${LISTEN}`, "", { "node_modules/ids/index.js": ids })
-    for (const _ of [1, 2]) expect(await verdictOf(url)).toBe("holds")
+}`,
   })
+  const scenario: Scenario = (world) => world.load(url).then(() => world.process("a", () => {}))
+  for (const _ of [1, 2, 3]) expect((await simulate(scenario)).verdict).toBe("holds")
 })
 
 describe("a request", () => {
@@ -158,8 +185,7 @@ export const run = () => (fs.appendFileSync(path, "x"), fs.readFileSync(path, "u
       .toThrow(/^a does real I\/O \(readFileSync\)/)
   })
 
-  it("the entry point is in a package, or is started by a process", async () => {
-    await expect(verdictOf(project({ "node_modules/server/index.js": "" }))).rejects.toThrow("is in a package")
+  it("a process starts the program", async () => {
     const url = counter(LISTEN)
     await expect(simulate((world) => world.process("a", () => world.start(url)))).rejects
       .toThrow("world.start belongs in the setup")
