@@ -7,6 +7,7 @@ import { spawnSync } from "node:child_process"
 import { join } from "node:path"
 
 const BENCHMARKS = [
+  "application",
   "checker",
   "commit",
   "conformance",
