@@ -4,7 +4,7 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import { takeTurns } from "../simulation/cluster/cluster.ts"
+import { type KitTurns, takeTurns } from "../simulation/cluster/cluster.ts"
 import { currentExecution } from "../simulation/execution.ts"
 import type { FaultProfile, SimulatedNode, World } from "../simulation/index.ts"
 import { shown } from "../simulation/remote/payload.ts"
@@ -89,7 +89,7 @@ export const tolerated = (profile: FaultProfile, { duplicates, without }: NodeSe
 })
 
 /**
- * Schedules some executions by turns, and returns the number of broadcasts of each node if it does so for this one.
+ * Schedules some executions by turns, and returns the turns if it does so for this one.
  *
  * @param odds - the draws: `true` for turns.
  * @param isOneShot - whether the first round can decide the whole execution.
@@ -100,7 +100,7 @@ export const turnsIn = (
   settings: NodeSettings,
   odds: ReadonlyArray<boolean>,
   isOneShot = false,
-): ((id: number) => number) | undefined => {
+): KitTurns | undefined => {
   // Turns lose and delay messages, and partition the nodes, so they need all three faults.
   const isExcluded = settings.without.some((fault) => fault === "lost" || fault === "late" || fault === "partition")
   if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined

@@ -48,6 +48,8 @@ export class Clients {
   lastFailure: Outcome<unknown> | undefined
   /** Whether two successful calls have overlapped. */
   hadContention = false
+  /** Is called when a write succeeds that has been pending for longer than an election. */
+  onSlowWrite: ((node: SimulatedNode<Replica>, key: Key) => void) | undefined
   readonly #world: World
   readonly #histories = new Map<Key, RegisterHistory>([["x", new RegisterHistory()], ["y", new RegisterHistory()]])
   #calls = 0
@@ -65,6 +67,7 @@ export class Clients {
     this.#histories.set(key, history)
     const serial = ++this.#calls
     const successes = this.#successes
+    const start = this.#world.now
     const written = method === "write" ? `v${serial}` : null
     const succeed = history.invoke(`${name}#${serial}`, written)
     const outcome = await attempt(() => written === null ? local.read(key) : local.write(key, written))
@@ -84,6 +87,7 @@ export class Clients {
     if (written !== null) this.leader = node
     // The final check would find the same violation, but with a longer schedule.
     else if (isSurprising) this.#check(key)
+    if (written !== null && this.#world.now - start > this.election) this.onSlowWrite?.(node, key)
     return true
   }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { KitTurns } from "../simulation/cluster/cluster.ts"
 import type { FaultProfile, SimulatedNode } from "../simulation/index.ts"
 import { type NodeSettings, sleep, split, tolerated, turnsIn, waitUntil, within } from "./nodes.ts"
 import {
@@ -72,23 +73,30 @@ const runPhase = async (store: RunningStore, { fault, length, node, sessions }: 
   await sleep(duration)
 }
 
+/** The state of the turns. `check` is a last read, for which their faults must stay in place. */
+interface TurnPhase {
+  isOver: boolean
+  check?: Promise<unknown>
+}
+
 /** One call at a time, often at the same node. Few writes leave time for reads to expose what a torn one has done. */
-const callSequentially = async ({ clients, nodes, world }: RunningStore, isOver: () => boolean): Promise<void> => {
+const callSequentially = async ({ clients, nodes, world }: RunningStore, phase: TurnPhase): Promise<unknown> => {
   const { election } = clients
-  for (let node = clients.leader; !isOver();) {
+  for (let node = clients.leader; !phase.isOver;) {
     const isDone = await within(election, clients.call(node, world.choose("method", ["read", "write"]), "x"))
     if (isDone) { for (const reader of nodes) await within(MIN_ELECTION, clients.call(reader, "read", "x")) }
     else await sleep(election / 8)
     node = world.choose("node", [...nodes.map(() => node), ...nodes])
   }
+  return phase.check
 }
 
 /** Calls a node that has just broadcast, as a leader does, or else any. After a write, reads at all other nodes. */
 const callBroadcasters = async (
   { clients, nodes, world }: RunningStore,
   broadcasts: (id: number) => number,
-  isOver: () => boolean,
-): Promise<void> => {
+  phase: TurnPhase,
+): Promise<unknown> => {
   const { election, ownKeys } = clients
   const gaps = world.choose<ReadonlyArray<number>>("gaps", [[1, 2, 3, 6], [1, 3, 7, 12]])
   const due = nodes.map(({ name }) => world.choose(name, gaps))
@@ -97,7 +105,7 @@ const callBroadcasters = async (
   const methods: ReadonlyArray<Method> = hasOwnKeys ? ["read", "write", "write", "write"] : ["read", "write"]
   let writes = 0
   const nextDue = (): number => due.findIndex((count, id) => broadcasts(id) >= count)
-  while (!isOver()) {
+  while (!phase.isOver) {
     await waitUntil(world, 2 * election, () => nextDue() >= 0)
     const id = nextDue() >= 0 ? nextDue() : world.choose("node", [...nodes.keys()])
     const method = world.choose("method", methods)
@@ -109,6 +117,23 @@ const callBroadcasters = async (
       for (const other of nodes.toSpliced(id, 1)) void clients.call(other, "read", key)
     })
   }
+  return phase.check
+}
+
+/**
+ * A write that has outlasted an election may be an entry of an earlier term, which a rival can still overwrite although a
+ * majority has it (figure 8 of the Raft paper), if a truncation has separated it from the leader's own entries. The next
+ * heartbeat would hide that, so the node that has completed it is isolated immediately, and the others must read it.
+ */
+const isolateSlowWriter = ({ clients, nodes, world }: RunningStore, turns: KitTurns, phase: TurnPhase): void => {
+  clients.onSlowWrite = (writer, key) => {
+    if (phase.isOver || !turns.wasTruncated(nodes.indexOf(writer))) return
+    phase.isOver = true
+    turns.end()
+    world.setFaults({})
+    world.partition([writer])
+    phase.check = clients.retry(nodes.filter((node) => node !== writer), "read", key, MAX_FAILOVER)
+  }
 }
 
 /** Starts the faults and calls the nodes, but leaves the recovery to the caller. `turnOdds` are as for `turnsIn`. */
@@ -117,16 +142,18 @@ export const runFaults = async (
   phases: ReadonlyArray<Phase>,
   settings: NodeSettings,
   turnOdds: ReadonlyArray<boolean>,
-): Promise<void> => {
+): Promise<unknown> => {
   const { clients: { election }, nodes, world } = store
-  const broadcasts = turnsIn(world, nodes, settings, turnOdds)
-  if (broadcasts !== undefined) {
-    let isOver = false
-    void afterSteps(world, TURN_STEPS * nodes.length).then(() => isOver = true)
+  const turns = turnsIn(world, nodes, settings, turnOdds)
+  if (turns !== undefined) {
+    const phase: TurnPhase = { isOver: false }
+    void afterSteps(world, TURN_STEPS * nodes.length).then(() => phase.isOver = true)
+    isolateSlowWriter(store, turns, phase)
     const isSequential = world.choose("sequential", [false, false, false, true])
-    return isSequential ? callSequentially(store, () => isOver) : callBroadcasters(store, broadcasts, () => isOver)
+    return isSequential ? callSequentially(store, phase) : callBroadcasters(store, turns.broadcasts, phase)
   }
   const maxDelay = [MIN_ELECTION, election, 3 * election]
   world.setFaults(tolerated({ ...world.choose("profile", PROFILES), maxDelay, stallingPartition: 0.5 }, settings))
   for (const phase of phases) await runPhase(store, phase)
+  return undefined
 }

@@ -60,6 +60,10 @@ const HORIZONS = [
   "The faults last for a few changes of the leader, so a bug in a node's second term as leader can need a higher effort.",
 ]
 
+const BATCHES =
+  "Values and logs are short, so a limit on the size of a message or log is rarely reached; if your design has one, " +
+  "also check it with a limit of about two entries."
+
 const PRE_VOTE =
   "A pre-vote makes two candidates of one term so rare that a vote which is not stored can pass; if your design has " +
   "one, also check it with the pre-vote off."
@@ -196,6 +200,7 @@ export const checkReplicatedStore = async <Node = any>(
     limits: [
       ...isUnsafe ? [] : [...HORIZONS, ...excludedFaults(settings)],
       ...tolerance ? limitsOf(tolerance) : [PRE_VOTE],
+      BATCHES,
     ],
     reference: tolerance ? "replication/primary-backup" : "replication/raft-cluster",
     steps: STEPS,

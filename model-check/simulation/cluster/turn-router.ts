@@ -132,7 +132,10 @@ export class TurnRouter {
     else this.#lastLine = isBare ? trace.note(undefined, `FAULT ${text}`, "partition") : trace.note(undefined, text)
   }
 
-  #described({ message: { from, isMuted, packet }, reached }: Tear<Routed>): string {
+  #described({ message: { from, isMuted, packet }, prefix, reached }: Tear<Routed>): string {
+    if (prefix !== undefined) {
+      return `only the first ${prefix} of ${this.#names[from]}'s messages reach ${this.#listed(reached)}`
+    }
     const receivers = reached.length === 0 ? "no node" : `only ${this.#listed(reached)}`
     return `${this.#names[from]}'s broadcast of ${shortened(packet.payload ?? "replies", WIDTH)} reaches ${receivers}` +
       (isMuted ? ", and the responses are withheld" : "")

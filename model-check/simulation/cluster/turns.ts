@@ -2,7 +2,8 @@
  * Scheduling by turns, a form of round-based testing. In each turn only one bare quorum communicates. The turn ends with
  * a torn broadcast, which reaches a minority, and the nodes that missed it form the next quorum. So consecutive quorums
  * overlap in as few nodes as possible, and what those nodes remember decides whether the protocol is safe. A withheld
- * message arrives when it is most easily mistaken for a current one.
+ * message arrives when it is most easily mistaken for a current one. A broadcast with several messages for one node, such
+ * as the batches of a backlog, may instead be truncated, so that the quorum acknowledges only its first part.
  *
  * The schedule knows no protocol. It sees senders, receivers, the types of messages, and the number of disk writes.
  *
@@ -31,6 +32,8 @@ export interface Message {
 export interface Tear<M> {
   readonly message: M
   readonly reached: ReadonlyArray<number>
+  /** If it is truncated, the number of its messages that reach each of these nodes. */
+  readonly prefix?: number
 }
 
 /** The effects of a schedule. */
@@ -89,6 +92,9 @@ const MIXES: ReadonlyArray<Odds<ReadonlyArray<number>>> = [
 /** The probability that a broadcast is torn if it is not fresh. */
 const REPETITION = 0.5
 
+/** The probability that a broadcast is truncated, if it can be. Each execution draws one. */
+const TRUNCATION = [0, 0.5, 1]
+
 interface Node<M> {
   /** The messages to it that are withheld. */
   withheld: Array<M>
@@ -96,6 +102,7 @@ interface Node<M> {
   /** The type of its last broadcast, and the number of its disk writes by then. */
   type: string
   writes: number
+  wasTruncated?: boolean
   /** Its latest requests of one type to different nodes, each in a step of its own, and the nodes that they reach. */
   series?: { readonly messages: Array<M>; readonly reached: ReadonlyArray<number> | undefined }
 }
@@ -115,6 +122,9 @@ export class Turns<M extends Message> {
   readonly #maxAge: number
   /** Each turn has its own stream, so that shrinking a fault away leaves the draws of later turns as they were. */
   #random: RandomStream
+  /** Truncations have their own stream too, so that a replay token without them keeps its schedule. */
+  readonly #truncations: RandomStream
+  readonly #truncationRate: number
   #quorum: ReadonlyArray<number> = []
   #turn = 0
   /** The broadcasts of other nodes since the quorum's last. Beyond `#patience`, the quorum loses its turn. */
@@ -133,12 +143,19 @@ export class Turns<M extends Message> {
     this.#nodes = Array.from({ length: size }, () => ({ withheld: [], broadcasts: 0, type: "", writes: 0 }))
     this.#maxAge = random.pick([0, 2])
     this.#patience = 4 * size
+    this.#truncations = sample.stream("truncations")
+    this.#truncationRate = this.#truncations.pick(TRUNCATION)
     this.#startTurn([])
   }
 
   /** The number of broadcasts of a node so far. */
   broadcasts(node: number): number {
     return this.#nodes[node].broadcasts
+  }
+
+  /** Whether a broadcast of a node has been truncated. */
+  wasTruncated(node: number): boolean {
+    return this.#nodes[node].wasTruncated === true
   }
 
   /** Is called after the step in which a message was handled. */
@@ -155,6 +172,7 @@ export class Turns<M extends Message> {
     const isResponse = !isBroadcast && cause?.from === to && cause.respondsTo === undefined
     const isReaction = cause !== undefined
     if (isBroadcast && this.#quorum.includes(from)) this.#series = 0
+    if (this.#truncates(messages)) return
     const reached = isBroadcast
       ? this.#broadcast(messages, isReaction, messages.some((message) => message.to === from))
       : (isResponse ? undefined : this.#staggered(messages[0], isReaction)) ?? this.#sideOf(from)
@@ -163,6 +181,28 @@ export class Turns<M extends Message> {
       if (isResponse ? !cause.isMuted : reached.includes(message.to)) this.#wires.deliver(message)
       else this.#withhold(message)
     }
+  }
+
+  /** Routes the messages of a step if it truncates them. That ends the turn, and the next quorum lacks their sender. */
+  #truncates(messages: ReadonlyArray<M>): boolean {
+    const [{ from }] = messages
+    if (messages.length < 2 || !this.#quorum.includes(from)) return false
+    const links = Map.groupBy(messages, ({ to }) => to)
+    const reached = this.#quorum.filter((node) => links.has(node))
+    const longest = reached.map((node) => links.get(node)!).reduce((a, b) => b.length > a.length ? b : a, [])
+    const isBacklog = longest.length > 1 && longest[0].type === longest[1].type
+    if (!isBacklog) return false
+    const prefix = 1 + this.#truncations.below(longest.length - 1)
+    if (!this.#sample.strikes(this.#truncations, this.#truncationRate)) return false
+    for (const message of messages) {
+      const arrives = reached.includes(message.to) && links.get(message.to)!.indexOf(message) < prefix
+      if (arrives) this.#wires.deliver(message)
+      else this.#withhold(message)
+    }
+    this.#nodes[from].wasTruncated = true
+    this.#silence = 0
+    this.#startTurn([], [from], { message: longest[0], reached, prefix })
+    return true
   }
 
   /**

@@ -4,6 +4,7 @@ import { all } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
 import { commits } from "./subjects/commits.ts"
 import { consensus } from "./subjects/consensus.ts"
+import { pipelinedRaft } from "./subjects/pipelined-raft.ts"
 import { missedRafts, rafts } from "./subjects/raft.ts"
 import { stores } from "./subjects/stores.ts"
 
@@ -11,7 +12,7 @@ import { stores } from "./subjects/stores.ts"
 const RARE =
   /reuses a ballot|forgets its promise|older state|own state|in the background|its term|twice|longer log|last terms|earlier term|deposed leader|previous term|every append|index alone|beyond the|reads locally|whom|its vote before|without raising|late table/
 
-describe.each([...commits, ...consensus, ...stores, ...rafts])("$name", ({ bugs, check }) => {
+describe.each([...commits, ...consensus, ...stores, ...rafts, pipelinedRaft])("$name", ({ bugs, check }) => {
   it("passes", async () => {
     expect((await check(undefined, { effort: all ? 3 : 0.05 })).report).toMatch(/^\w+ passed/)
   })
