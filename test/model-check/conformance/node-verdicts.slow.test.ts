@@ -34,6 +34,13 @@ it("shows both votes of a Raft server that forgets its vote", async () => {
   expect([...candidates.values()].some((group) => new Set(group.map(([, , to]) => to)).size > 1)).toBe(true)
 })
 
+it("truncates the backlog of a Raft leader, and isolates it when it has committed an old entry", async () => {
+  const { report } = await pipelinedRaft.check("commits an entry of an earlier term", { seed: 4 })
+  expect(report).toMatch(
+    /FAULT only the first \d of (n\d)'s messages reach[^]*\1.write.*: .*\n[^]*FAULT partition: \1 /,
+  )
+})
+
 long("shows the late vote that a Raft candidate counts", async () => {
   const { report } = await rafts[0].check("counts a vote of an earlier term")
   expect(report).toMatch(/FAULT late: .*'Vote', isGranted: true[^]*lines in between/)
