@@ -73,12 +73,12 @@ local function call(name, value)
 end`
 
 const SCRIPTS = {
-  /** Applies a command and a time, unless the deadline has changed. Then returns the content, if that is asked for. */
+  /** Applies a command and a time, unless the deadline has changed. Returns the new one, or the content. */
   move: `${SELECTED}
 if call("pexpiretime") ~= tonumber(ARGV[3]) then return false end
 local content = ARGV[6] and hex(field and redis.call("hget", key, field) or redis.call("dump", key))
 call(ARGV[4], ARGV[5])
-return content or ""`,
+return content or string.format("%.0f", call("pexpiretime"))`,
   /** Returns 1 if the key or field exists. That makes the server expire it, if it is due. */
   exists: `${SELECTED}
 return field and redis.call("hexists", key, field) or redis.call("exists", key)`,

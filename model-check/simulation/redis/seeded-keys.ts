@@ -7,13 +7,23 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { ClockMode, Timeline } from "../timeline.ts"
+import { type ClockMode, EPOCH, type Timeline } from "../timeline.ts"
 import { type Deadline, idOf } from "./deadlines.ts"
 
 /** The names of keys may differ between executions, and then are never all known. */
 const MAX_RESTARTS = 8
 
 const all = new WeakMap<Timeline, SeededKeys>()
+
+/** The real deadline that an execution has last left on each key or field. */
+const leftovers = new Map<string, number>()
+
+/** Notes a real deadline that an execution has left. If a later one meets it, the setup has not reset the key. */
+export const noteLeftover = (deadline: Deadline): void => void leftovers.set(idOf(deadline), deadline.at)
+
+/** Whether a client outside the simulation has set a deadline. A killed simulation leaves those after `EPOCH`. */
+export const isSeed = (deadline: Deadline): boolean =>
+  deadline.at < EPOCH && leftovers.get(idOf(deadline)) !== deadline.at
 
 /** Real time has passed since the test chose the TTL, which was probably a round number. */
 const roundedUp = (remaining: number): number => {

@@ -171,6 +171,20 @@ describe.each(libraries)("world.redis with $name", { timeout: 120_000 }, (librar
     expect([await send("GET", "foreign"), await send("PEXPIRETIME", "foreign")]).toEqual(["1", deadline])
   })
 
+  it("warns of a key that an earlier execution has left, unless the code resets it", async () => {
+    const warningsOf = async (...command: Array<string>): Promise<Array<string>> => {
+      await resultOf(() => send("SET", "left", "1", "EX", "1000"))
+      return clockWarnings(await run((world) => world.process("a", () => send(...command))))
+    }
+    const warning = [expect.stringContaining("the key left of redis expires on the real clock")]
+    expect(await warningsOf("GET", "left")).toEqual(warning)
+    expect(await warningsOf("MGET", "key", "left")).toEqual(warning)
+    expect(await warningsOf("SET", "left", "2", "NX", "PX", "5")).toEqual(warning)
+    expect(await warningsOf("EVAL", "return redis.call('get', 'left')", "0")).toEqual(warning)
+    expect(await warningsOf("DEL", "left")).toEqual([])
+    expect(await warningsOf("SET", "left", "2")).toEqual([])
+  })
+
   it("warns of a key whose real TTL ends after the start of virtual time, as after a killed test", async () => {
     for (const command of [["GET", "foreign"], ["SET", "foreign", "2", "NX", "PX", "5"], ["PTTL", "foreign"]]) {
       await send("SET", "foreign", "1", "PXAT", String(Date.UTC(2035, 0, 2)))

@@ -185,7 +185,7 @@ it("gives hash fields virtual TTLs, or the error of a server that has none", asy
   }
   const replies = await resultOf(seed, async (redis) => {
     const set = await redis.call("HEXPIRE", "cart", 60, ...fields("a", "absent")).catch(String)
-    if (!hasTtls) return set
+    if (!hasTtls) return /unknown.* command/i.test(String(set))
     await redis.call("HSETEX", "cart", "PX", 90_500, ...fields("d"), 5)
     await redis.call("HGETEX", "cart", "PXAT", Date.now() + 120_000, ...fields("b"))
     await redis.rename("cart", "order")
@@ -205,6 +205,6 @@ it("gives hash fields virtual TTLs, or the error of a server that has none", asy
   expect(replies).toEqual(
     hasTtls
       ? [[1, -2], "a,b,c,d,seeded", "b,c,d,seeded", [-2, -1, 30_500], [31], 60_000, [2], "seeded", ""]
-      : expect.stringMatching(/unknown.* command/i),
+      : true,
   )
 })
