@@ -62,7 +62,7 @@ it("cites the test's line, and not the source of a package, before and after wor
   })
   const jest = ["--experimental-vm-modules", createRequire(import.meta.url).resolve("jest/bin/jest"), "--no-watchman"]
   const { status, stderr } = spawnSync(process.execPath, jest, { cwd: folder, encoding: "utf8", timeout: 500_000 })
-  expect(status, stderr).toBe(0)
+  expect({ status, stderr }).toMatchObject({ status: 0 })
   const cited = expect.stringMatching(/a: timer.* {2}a\.test\.ts:9\n/)
   expect(JSON.parse(readFileSync(join(folder, "reports.json"), "utf8"))).toEqual([cited, cited])
 })

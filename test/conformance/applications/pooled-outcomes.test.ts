@@ -1,0 +1,107 @@
+/**
+ * The reduction for requests that share connections must lose no outcome.
+ *
+ * The reference is the search without `isolated`. For longer programs that takes too many round trips. If the pool is
+ * large enough, their reference therefore gives each request its own clients, for which the reduction orders all
+ * statements; `partial-order.slow.test.ts` compares that with the unreduced search.
+ *
+ * @module
+ */
+import { expect, it, onTestFinished } from "vitest"
+import { useServers } from "../packages/seam/servers.ts"
+import {
+  type Block,
+  checkRandomPrograms,
+  CONTENTS,
+  DRIVERS,
+  lengthOf,
+  LEVELS,
+  type PooledProgram,
+  RESET,
+  SCHEMA,
+  THEMES,
+} from "../postgres/pooled-program.ts"
+import { startRequests, usesRedis } from "./pooled-requests.ts"
+
+const { explore, real } = useServers(SCHEMA)
+
+/** Even a reference that is cut short has outcomes that the reduction must find. */
+const MAX_EXECUTIONS = 150
+
+const search = async (program: PooledProgram, isShared: boolean, isolated: boolean) => {
+  const outcomes = new Set<string>()
+  const result = await explore(async (world) => {
+    await real.sql.query(RESET)
+    const logs = await startRequests(world, program, real, isShared)
+    return async () => {
+      outcomes.add(JSON.stringify([logs, (await real.sql.query(CONTENTS)).rows, await real.keys.get("n")]))
+    }
+  }, { isolated, maxExecutions: MAX_EXECUTIONS })
+  expect(result.report).not.toMatch(/^violated/)
+  return { ...result, outcomes }
+}
+
+/** Returns nothing if the reduction does not apply or does not end, so that it claims nothing. */
+const compare = async (program: PooledProgram) => {
+  const reduced = await search(program, true, true)
+  if (reduced.verdict !== "holds" || !reduced.assumed?.some(({ kind }) => kind === "pooled")) return undefined
+  const { driver, max, requests } = program
+  // The order on a shared Redis connection, and the timers with which postgres.js connects, exclude some outcomes.
+  const isSeparable = max >= requests.length && !usesRedis(program) && driver !== "postgres.js"
+  const isUnreduced = !isSeparable || lengthOf(requests.flat()) <= 3
+  const reference = await search({ ...program, hasHandler: false }, isUnreduced, !isUnreduced)
+  expect(reference.outcomes.difference(reduced.outcomes)).toEqual(new Set())
+  if (reference.verdict === "holds") expect(reduced.outcomes).toEqual(reference.outcomes)
+  return { isUnreduced, outcomes: reduced.outcomes.size, saves: reduced.executions < reference.executions }
+}
+
+/** Two requests whose last blocks conflict. Before these, one reads what the other writes, which doubles the outcomes. */
+const outcomesOf = async (one: Block, other: string, driver: PooledProgram["driver"] = "extended") => {
+  const requests = [
+    [{ statements: ["insert into names values (1)"] }, one],
+    [{ statements: ["select count(*)::int from names", other] }],
+  ]
+  return (await compare({ driver, max: 10, requests }))?.outcomes
+}
+
+it.each([
+  ["a trigger and a view", "update other set n = ?", "table total"],
+  ["a cascade", "delete from parent", "insert into child values (1)"],
+  ["a deferred foreign key", "insert into late values (1)", "delete from parent"],
+  ["a sequence", "select nextval('tickets')::int", "select nextval('tickets')::int"],
+])("orders statements that conflict through %s", async (_, one, other) => {
+  expect(await outcomesOf({ statements: [one] }, other)).toBe(4)
+})
+
+it("orders a read in a block that a function rolls back", async () => {
+  await real.sql.query(`create function is_set() returns bool language plpgsql as $$
+    begin perform 1 / n from one where id = 1; return true;
+    exception -- It is still zero.
+      when division_by_zero then return false; end $$`)
+  onTestFinished(async () => void await real.sql.query("drop function is_set"))
+  expect(await outcomesOf({ statements: ["select is_set()"] }, "update one set n = ? where id = 1")).toBe(4)
+})
+
+it("orders the preparation of a statement, which takes the snapshot of its transaction", async () => {
+  const reading: Block = { statements: ["select sum(n)::int from one where id < ?"], level: "repeatable read" }
+  expect(await outcomesOf(reading, "update one set n = 1 where id = 1", "postgres.js")).toBe(4)
+})
+
+it("finds every outcome of random requests", async () => {
+  const traits = ["pool of one", "three requests", "unreduced", "saves"]
+  const cases = [...Object.keys(THEMES), ...LEVELS, ...DRIVERS, ...traits]
+  const checked = checkRandomPrograms(cases, async (program) => {
+    const { isUnreduced, outcomes = 0, saves } = await compare(program) ?? {}
+    // Only a program with several outcomes can lose one.
+    if (outcomes <= 1) return []
+    const { driver, max, requests, theme } = program
+    const has = [max === 1, requests.length === 3, isUnreduced, saves]
+    return [
+      theme!,
+      driver,
+      ...requests.flat().flatMap(({ level }) => level ?? []),
+      ...traits.filter((_, at) => has[at]),
+    ]
+  })
+  await expect(checked).resolves.toBeUndefined()
+}, 3_600_000)

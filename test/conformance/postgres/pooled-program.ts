@@ -1,0 +1,138 @@
+/**
+ * Random requests that share a pool of PostgreSQL and a connection to Redis.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { reaching, sameCount } from "../../support/reaching.ts"
+
+export const SCHEMA = `
+  create table one (id int primary key, n int); create table other (n int); create table audit (n int);
+  create table parent (id int primary key); create table child (parent int references parent on delete cascade);
+  create table late (parent int references parent deferrable initially deferred);
+  create table names (name int unique); create sequence tickets; create view total as select sum(n)::int from audit;
+  create function audit() returns trigger language plpgsql as
+    'begin insert into audit select new.n + count(*) from one where n > 0; return new; end';
+  create trigger audit after update on other for each row execute function audit()`
+
+/** The physical order of the rows of `one` decides which of them gets which ticket. */
+export const RESET = `
+  truncate one; delete from other; delete from audit; delete from late; delete from parent; delete from names;
+  insert into one values (1, 0), (2, 0); insert into other values (0); insert into parent values (1);
+  select setval('tickets', 1)`
+
+export const CONTENTS = `select ${
+  ["one", "other", "audit", "parent", "child", "late", "names"]
+    .map((table) => `array(select t::text from ${table} t order by 1) as ${table}`).join()
+}`
+
+/** The statements of a theme conflict, often in a way that their text does not show. `?` is a number. */
+export const THEMES = {
+  rows: [
+    "select n from one where id = 1",
+    "select n from one where id = 2",
+    "update one set n = ? where id = 1",
+    "update one set n = ? where id = 2",
+    "select count(*)::int from names",
+    "insert into names values (?)",
+  ],
+  trigger: [
+    "update other set n = ?",
+    "table total",
+    "update one set n = ? where id = 1",
+    "delete from audit returning n",
+  ],
+  foreignKey: [
+    "insert into child values (1)",
+    "insert into late values (1)",
+    "delete from parent",
+    "insert into parent values (1) on conflict do nothing",
+    "select count(*)::int from child",
+  ],
+  rowLock: [
+    "select n from one where id = 1 for update",
+    "select n from one where id = 2 for share",
+    "select id from one order by id limit 1 for update skip locked",
+    "select n from one where id = 1 for update nowait",
+    "update one set n = ? where id = 1",
+    "update one set n = n + nextval('tickets')",
+  ],
+  unique: [
+    "insert into names values (1)",
+    "insert into names values (1) on conflict do nothing",
+    "delete from names",
+    "select nextval('tickets')::int",
+  ],
+  advisoryLock: [
+    "select pg_try_advisory_xact_lock(1)",
+    "select 1 from pg_advisory_xact_lock(1)",
+    "select n from one where id = 1",
+    "update one set n = ? where id = 1",
+  ],
+  redis: ["GET n", "SET n ?", "INCR n", "select n from one where id = 1", "update one set n = ? where id = 1"],
+} as const
+
+export const LEVELS = ["read committed", "repeatable read", "serializable"] as const
+
+export const DRIVERS = ["simple", "extended", "postgres.js"] as const
+
+/** Some statements, which are a transaction if they have a level. */
+export interface Block {
+  readonly statements: ReadonlyArray<string>
+  readonly level?: typeof LEVELS[number] | undefined
+  readonly rollsBack?: boolean
+}
+
+export interface PooledProgram {
+  readonly theme?: keyof typeof THEMES
+  readonly driver: typeof DRIVERS[number]
+  readonly redis?: "ioredis" | "node-redis"
+  /** The size of the pool. */
+  readonly max: number
+  /** Whether the requests go through a stateless handler. Otherwise each is a process. */
+  readonly hasHandler?: boolean
+  readonly requests: ReadonlyArray<ReadonlyArray<Block>>
+}
+
+/** The number of round trips of a request. */
+export const lengthOf = (blocks: ReadonlyArray<Block>): number =>
+  blocks.reduce((sum, { level, statements }) => sum + statements.length + (level ? 2 : 0), 0)
+
+const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
+  fc.constantFrom(...Object.keys(THEMES) as Array<keyof typeof THEMES>),
+  fc.constantFrom(2, 2, 3),
+).chain(([theme, count]) => {
+  const block = fc.record({
+    statements: fc.array(fc.constantFrom(...THEMES[theme]), { minLength: 1, maxLength: 2 }),
+    level: fc.option(fc.constantFrom(LEVELS[0], ...LEVELS), { nil: undefined, freq: 2 }),
+    rollsBack: fc.constantFrom(false, false, false, true),
+  })
+  return fc.record({
+    theme: fc.constant(theme),
+    driver: fc.constantFrom(...DRIVERS),
+    redis: fc.constantFrom("ioredis", "node-redis"),
+    max: fc.constantFrom(1, 2, 10, 10),
+    hasHandler: fc.boolean(),
+    requests: fc.array(fc.array(block, { minLength: 1, maxLength: 2 }), { minLength: count, maxLength: count })
+      // The number of schedules is exponential in this.
+      .filter((requests) => lengthOf(requests.flat()) <= (count === 2 ? 8 : 6)),
+  })
+    // If requests wait for the pool, the reduction saves little, and the steps of a handler only multiply the schedules.
+    .map((program) => ({ ...program, hasHandler: program.hasHandler && program.max >= count }))
+})
+
+/**
+ * Checks random programs until all cases are reached.
+ *
+ * @param check - returns the cases that a program has reached.
+ */
+export const checkRandomPrograms = (
+  cases: ReadonlyArray<string>,
+  check: (program: PooledProgram) => Promise<ReadonlyArray<string>>,
+): Promise<void> => {
+  const seen: { [name: string]: number } = {}
+  const property = fc.asyncProperty(pooledProgram, async (program) => {
+    for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
+  })
+  return fc.assert(property, reaching(30, sameCount(cases, 1), () => seen))
+}
