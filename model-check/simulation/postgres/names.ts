@@ -9,7 +9,7 @@ import type { SearchPath } from "./search-path.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"
 
 /** The definitions whose owner the token at a position may name. */
-export type Resolve = (tokens: Tokens, index: number, path: SearchPath) => ReadonlyArray<Definition>
+type Resolve = (tokens: Tokens, index: number, path: SearchPath) => ReadonlyArray<Definition>
 
 /** Returns the resolver for a catalog. */
 export const resolverOf = (definitions: ReadonlyArray<Definition>): Resolve => {

@@ -120,7 +120,7 @@ const readsOf = (statements: ReadonlyArray<Tokens>): Reach["reads"] => {
 }
 
 /** Follows the statements of a query, which a session runs with a search path. */
-export type Follow = (statements: ReadonlyArray<Tokens>, path: SearchPath) => Reach
+type Follow = (statements: ReadonlyArray<Tokens>, path: SearchPath) => Reach
 
 /** Whether the names in some statements may be in a schema that is not on the caller's path. */
 const leavesPath = (statements: ReadonlyArray<Tokens>): boolean =>
