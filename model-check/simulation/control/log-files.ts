@@ -20,10 +20,13 @@ const written = new WeakMap<object, Set<string>>()
 export const isLogFile = (file: unknown): boolean =>
   typeof file === "number" ? descriptors.has(file) : typeof file === "string" && LOG_PATH.test(file)
 
-/** Whether a file is opened as a log: only to append, and under such a name or at the start of a program. */
-export const opensLog = (actor: Actor, path: unknown, flags: number): boolean =>
-  (flags & constants.O_APPEND) !== 0 && (flags & constants.O_RDWR) === 0 &&
-  (isLogFile(path) || (programOf(actor) !== undefined && !actor.environment.isScheduling))
+/** Whether a file is opened as a log. At the start of a program, it suffices that it is appended to, or so named. */
+export const opensLog = (actor: Actor, path: unknown, flags: number): boolean => {
+  if ((flags & constants.O_WRONLY) === 0) return false
+  const appends = (flags & constants.O_APPEND) !== 0
+  const isAtStart = programOf(actor) !== undefined && !actor.environment.isScheduling
+  return isAtStart ? appends || isLogFile(path) : appends && isLogFile(path)
+}
 
 /** Notes what a new descriptor refers to. The number may have been that of a log before. */
 export const noteDescriptor = (descriptor: number, log: string | undefined): void => {

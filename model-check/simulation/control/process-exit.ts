@@ -5,6 +5,7 @@
  */
 import { type Actor, owningActor } from "../actor.ts"
 import { currentProgram } from "../program.ts"
+import { isApplication } from "../remote/origins.ts"
 import { SimulationError } from "../simulation-error.ts"
 import { atPlace, captureStack } from "../source-place.ts"
 import { type Interception, realProcess } from "./interception.ts"
@@ -12,6 +13,10 @@ import { type Interception, realProcess } from "./interception.ts"
 /** A test of a shutdown replaces the function itself. */
 const isMock = (original: Function): boolean =>
   Reflect.get(original, "mock") !== undefined || Reflect.get(original, "isSinonProxy") === true
+
+/** A connection that the test has opened in a setup calls back as that actor, even after the simulation. */
+const isOfTest = (actor: Actor): boolean =>
+  actor.environment.isOver && !isApplication(actor) && currentProgram() === undefined
 
 /** An exit with a failure is a violation, like an uncaught error. After any other exit, there is no verdict. */
 const exit = (actor: Actor, call: string, isFailure: boolean): void => {
@@ -38,7 +43,9 @@ export const interceptExit = (interception: Interception): void => {
         // A package is evaluated outside the simulation, but within its program.
         const actor = owningActor() ? interception.owner : currentProgram()?.scenario
         const isHarmless = key === "kill" && (args[0] !== process.pid || args[1] === 0)
-        if (actor === undefined || isHarmless || isMock(original)) return Reflect.apply(original, self, args)
+        if (actor === undefined || isHarmless || isMock(original) || isOfTest(actor)) {
+          return Reflect.apply(original, self, args)
+        }
         const call = `process.${key}(${key === "exit" ? args[0] ?? "" : ""})`
         return exit(actor, call, key !== "exit" || Number(args[0] ?? process.exitCode ?? 0) !== 0)
       })

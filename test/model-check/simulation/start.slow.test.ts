@@ -139,6 +139,7 @@ describe("a request", () => {
 
   it.each([
     ["a stream", `const log = fs.createWriteStream(path, { flags: "a" })`, `log.write("x")`, "requests.txt"],
+    ["a stream that truncates", "const log = fs.createWriteStream(path)", `log.write("x")`, "app.log"],
     ["appendFile", "", `fs.appendFile(path, "x", () => {})`, "access.log"],
     ["appendFileSync", "", `fs.appendFileSync(path, "x")`, "access.log"],
     ["the appendFile of promises", "", `void fs.promises.appendFile(path, "x")`, "access.log"],
@@ -147,7 +148,7 @@ describe("a request", () => {
     const { executions, verdict, warnings } = await simulate(visits(url, areDistinct))
     expect([verdict, warnings]).toEqual(["holds", undefined])
     expect(executions).toBe((await simulate(visits(counter(LISTEN), areDistinct))).executions)
-    expect(readFileSync(new URL(name, url), "utf8")).toBe("xx".repeat(executions))
+    expect(readFileSync(new URL(name, url), "utf8")).toMatch(/^(?:xx)+$/)
   })
 
   it("that exits with a failure is a violation, even if the application catches the error", async () => {
