@@ -5,7 +5,7 @@
  */
 import { build } from "esbuild"
 import { spawnSync } from "node:child_process"
-import { copyFileSync, symlinkSync, writeFileSync } from "node:fs"
+import { copyFileSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs"
 import { createRequire } from "node:module"
 import { join } from "node:path"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -35,6 +35,9 @@ beforeAll(async () => {
     packages: "external",
   })
   copyFileSync(join(import.meta.dirname, "runner-app.ts"), join(folder, "runner-app.ts"))
+  mkdirSync(join(folder, "server"))
+  copyFileSync(join(import.meta.dirname, "server/runner-main.ts"), join(folder, "server/runner-main.ts"))
+  symlinkSync(join(import.meta.dirname, "node_modules"), join(folder, "server/node_modules"))
   symlinkSync(join(root, "node_modules"), join(folder, "node_modules"))
   writeFileSync(
     join(folder, "package.json"),
@@ -47,13 +50,13 @@ it.each([
     "Jest",
     ["--experimental-vm-modules", createRequire(import.meta.url).resolve("jest/bin/jest"), "--no-watchman"],
     "declare(test, simulate, () => expect(1).toBe(2))",
-    /Tests: +15 passed, 15 total/,
+    /Tests: +17 passed, 17 total/,
   ],
   [
     "node:test",
     ["--test"],
     `import assert from "node:assert"; import test from "node:test"; declare(test, simulate, () => assert.fail())`,
-    /pass 15\n.*fail 0/,
+    /pass 17\n.*fail 0/,
   ],
 ])("%s", (_, args, body, expected) => {
   const imports = `import { declare } from "./cases.js"; import { simulate } from "./model-check/simulation/index.js"`
