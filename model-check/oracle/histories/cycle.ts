@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { maximum } from "../../../src/model/values/extremes.ts"
 
 /** A directed graph in compressed sparse row form. */
 export interface Digraph {
@@ -92,16 +93,16 @@ export const components = (
   return { count, of }
 }
 
-/** After scanning this many arcs, only one cycle is sought in each remaining component. */
-const MAX_SCANNED_ARCS = 20_000_000
-
 /**
  * Short node-disjoint cycles as arc labels, chosen greedily, shortest first. Arcs from a junction have length 0. In a
  * very large component, shorter cycles may be missed.
+ *
+ * @param maxArcs - after scanning this many arcs, only two cycles are sought in each remaining component.
  */
 export const shortCycles = (
   graph: Digraph,
   isJunction: (node: number) => boolean,
+  maxArcs: number,
 ): ReadonlyArray<ReadonlyArray<number>> => {
   const { count, of } = components(graph)
   const nodes = of.length
@@ -120,7 +121,7 @@ export const shortCycles = (
   const distance = new Int32Array(nodes)
   const arcTo = new Int32Array(nodes)
   const tailOf = new Int32Array(nodes)
-  let left = MAX_SCANNED_ARCS
+  let left = maxArcs
 
   /** The arcs of a shortest cycle through `start`, and their source nodes. */
   const through = (start: number) => {
@@ -155,9 +156,20 @@ export const shortCycles = (
     throw new Error("a node of a component leads back to itself")
   }
 
+  /** The cycles of one component. */
+  const within = (members: ReadonlyArray<number>) => {
+    const cycles = members.flatMap((start, at) => at === 0 || left > 0 ? [through(start)] : [])
+    if (cycles.length === members.length) return cycles
+    // Nodes are numbered roughly by time, so the arc that leads furthest back is the likely cause of all these cycles.
+    const path = cycles[0].tails.filter((node) => !isJunction(node))
+    const jumps = path.map((node, at) => node - path.at(at - 1)!)
+    const cause = path[jumps.indexOf(maximum(jumps))]
+    return cause > members[cycles.length - 1] ? [...cycles, through(cause)] : cycles
+  }
+
   const taken = new Uint8Array(nodes)
   return [...starts.values()]
-    .flatMap((members) => members.flatMap((start, at) => at === 0 || left > 0 ? [through(start)] : []))
+    .flatMap(within)
     .toSorted((one, other) => one.length - other.length)
     .filter(({ tails }) => {
       if (tails.some((node) => taken[node] === 1 && !isJunction(node))) return false

@@ -46,12 +46,16 @@ const excludedGraph = (level: IsolationLevel, { dependencies, nodes }: Dependenc
   return digraph(copies(level) * nodes, arcs)
 }
 
+/** The arcs that may be scanned for short cycles: by a search, whose progress depends on them, and for a report. */
+const MAX_ARCS = { search: 20_000_000, report: 500_000 }
+
 /** Short prohibited cycles, shortest first. No two share a transaction. */
 export const excludedCycles = (
   level: IsolationLevel,
   graph: DependencyGraph,
+  purpose: keyof typeof MAX_ARCS,
 ): ReadonlyArray<ReadonlyArray<Dependency>> =>
-  shortCycles(excludedGraph(level, graph), (node) => node >= copies(level) * graph.transactions)
+  shortCycles(excludedGraph(level, graph), (node) => node >= copies(level) * graph.transactions, MAX_ARCS[purpose])
     .map((labels) => labels.map((label) => graph.dependencies[label]))
 
 /**

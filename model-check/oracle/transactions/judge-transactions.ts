@@ -104,7 +104,7 @@ const verdictOn = (
   if (cycle === undefined) return { verdict: "unknown", reached: "time" }
   if (cycle.length === 0) return { verdict: "consistent" }
   // The cycles that a weaker level forbids are the graver anomalies.
-  const worstFirst = levelsUpTo(level).flatMap((level) => excludedCycles(level, graph))
+  const worstFirst = levelsUpTo(level).flatMap((level) => excludedCycles(level, graph, "report"))
   return { verdict: "inconsistent", anomalies: distinctAnomalies(transactions, [...worstFirst, cycle]) }
 }
 

@@ -94,7 +94,8 @@ export const cycleInAnyOrder = (
   while (!isTimedOut()) {
     const ranks = topologicalRanks(level, withAll(known.keys()), latestFirst)
     if (ranks === undefined) {
-      for (const cycle of excludedCycles(level, withAll(known.keys()))) {
+      // Without assumptions, the first cycle ends the search.
+      for (const cycle of excludedCycles(level, withAll(known.keys()), known.size === 0 ? "report" : "search")) {
         // An earlier retraction may already have broken this cycle.
         const isKnown = cycle.every(({ succession }) => succession === undefined || known.has(succession))
         if (isKnown && !retract(cycle)) return cycle
@@ -108,7 +109,7 @@ export const cycleInAnyOrder = (
       const chains = others.toSorted((one, other) => rankOf(one) - rankOf(other))
       return chains.slice(1).map((first, at) => ({ last: lastOf(chains[at]), first, otherwise: undefined }))
     }).filter(({ first, last }) => knownAfter.get(last)?.some((other) => other.first === first) !== true)
-    const attempts = excludedCycles(level, withAll([...known.keys(), ...hypotheses]))
+    const attempts = excludedCycles(level, withAll([...known.keys(), ...hypotheses]), "search")
     if (attempts.length === 0) return []
     const refutations = attempts.flatMap((cycle) => refutation(level, cycle))
     for (const succession of refutations) known.set(succession, restingOn(succession.otherwise ?? []))

@@ -13,6 +13,7 @@ import {
 import { seededRandom } from "../../../src/balance/seeded-random.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { bruteForce } from "./brute-force.ts"
 import { record } from "./database.ts"
 
@@ -371,6 +372,18 @@ describe("names each anomaly, and rejects it at exactly the levels that prohibit
     const anomalies = verdict.verdict === "inconsistent" ? verdict.anomalies : []
     expect(anomalies.map(({ explanation, name, phenomenon }) => ({ explanation, name, phenomenon })))
       .toContainEqual({ explanation, name, phenomenon })
+  })
+})
+
+slow("reports the shortest cycle of a component that is too large to search from each transaction", () => {
+  const increments = Array.from(
+    { length: 1_000 },
+    (_, at) => [read("x", at === 0 ? null : at), write("x", at + 1), write(`k${at}`, 1)],
+  )
+  // Missing the first transaction puts all of them on a cycle, and missing the last makes a short one.
+  const history = sequential(concurrent(...increments, [read("x", 1_000), read("k0", null), read("k999", null)]))
+  expect(judgeTransactions("serializable", history)).toMatchObject({
+    anomalies: [{ name: "read skew", transactions: { length: 2 } }],
   })
 })
 
