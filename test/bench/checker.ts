@@ -65,7 +65,9 @@ const measured = async (entry: Entry, folder: string): Promise<Row> => {
   const rivals = Object.entries(await rivalsOf(entry, folder))
   const own: Array<Measurement> = []
   const seconds = new Map<string, Array<number>>()
+  const warm: Array<number> = []
   for (let round = 0; round < Number(rounds); round++) {
+    if (entry.design !== undefined) warm.push(Number(node("warm.ts", entry.name).output))
     own.push(confirmed("Touchstone", touchstone()))
     for (const [name, run] of rivals) {
       if (!run || (round > 0 && ONCE.has(name))) continue
@@ -73,7 +75,8 @@ const measured = async (entry: Entry, folder: string): Promise<Row> => {
     }
   }
   const ours = median(own.map((run) => run.seconds))
-  return { entry, own, ratios: new Map(Array.from(seconds, ([name, all]) => [name, median(all) / ours])) }
+  const ratios = new Map(Array.from(seconds, ([name, all]) => [name, median(all) / ours]))
+  return { entry, own, ratios: warm.length === 0 ? ratios : ratios.set("plain, warm", median(warm)) }
 }
 
 const number = (value: number | undefined): string => value?.toLocaleString("en", { maximumSignificantDigits: 3 }) ?? ""
@@ -127,6 +130,7 @@ try {
 ${table(rows)}
 
 CPU s: the whole command. bytes/state: the peak memory that it reports. plain and twin are timed without startup.
+plain, warm: the second run of each in one process, so that neither has startup or cold code.
 Under another checker: its CPU time divided by Touchstone's, so that Touchstone is faster above 1.
 SPIN needs spin and cc on the PATH. TLC needs TLC_CLASSPATH and TLA_SOURCES (see test/bench/tlc.ts).`)
 } finally {

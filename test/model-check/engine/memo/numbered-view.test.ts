@@ -7,7 +7,7 @@ import { numberedView } from "../../../../model-check/engine/memo/numbered-view.
 import { NOTHING_WRITTEN, Recorder } from "../../../../model-check/engine/memo/recorder.ts"
 import { recordView, Undeclared } from "../../../../model-check/engine/memo/views.ts"
 import { Layout } from "../../../../model-check/engine/state/layout.ts"
-import { record, type State } from "../../../../src/index.ts"
+import { record, type State, variables } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
 import { GameOfLife } from "../../../bench/hard-models.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
@@ -77,9 +77,9 @@ it("reads nothing once it has a copy", () => {
 })
 
 describe("a recorder with copy-backed views", () => {
-  const variables = { grid: record([1, 2], record([1, 2], Schema.Int)) }
+  const declared = { grid: record([1, 2], record([1, 2], Schema.Int)) }
   const recording = () => {
-    const layout = new Layout(slots(variables), 0)
+    const layout = new Layout(slots(declared), 0)
     const recorder = new Recorder(layout)
     const field = layout.valueField[0]
     const [five, six] = [5, 6].map((value) => layout.number(field, value)) as [number, number]
@@ -89,7 +89,7 @@ describe("a recorder with copy-backed views", () => {
       layout.set(words, 0, field, number)
       recorder.load(0, words, 0)
     }
-    const corner = () => (recorder.view(0) as State<typeof variables>).grid[1]?.[1]
+    const corner = () => (recorder.view(0) as State<typeof declared>).grid[1]?.[1]
     recorder.begin(false)
     for (const number of [five, six, five]) {
       load(number)
@@ -120,6 +120,21 @@ describe("a recorder with copy-backed views", () => {
     recorder.shown = { read: () => six, query: () => {} }
     expect(corner()).toBe(6)
   })
+})
+
+slow("finds a violation that depends on the prototype of a record, long after the property has lost its tree", () => {
+  const { action, always, model } = variables({ cell: record([1, 2], Schema.Int) })
+  // A deep comparison as people write it. No trap of a prototype could notice that it is compared by identity.
+  const isEqual = (one: object, other: object): boolean =>
+    Object.values(one).join() === Object.values(other).join() &&
+    Object.getPrototypeOf(one) === Object.getPrototypeOf(other)
+  const counter = model({
+    name: "counter",
+    initial: { cell: { 1: 0, 2: 0 } },
+    actions: { count: action(({ cell }) => cell[1] + cell[2] < 5_000 && { cell: { 1: cell[1] + 1 } }) },
+    properties: { avoidsGoal: always(({ cell }) => !isEqual(cell, { 1: 4_000, 2: 0 })) },
+  })
+  expect(Effect.runSync(check(counter)).verdict).toBe("violated")
 })
 
 slow("agrees with the naive twin on the Game of Life, even after the tree is abandoned", () => {
