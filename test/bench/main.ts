@@ -27,6 +27,7 @@ const BENCHMARKS = [
   "symbolic",
   "symmetry",
   "threads",
+  "trace",
   "transactions",
   "workers",
   "workloads",
@@ -35,7 +36,7 @@ const BENCHMARKS = [
 const [name = "", ...args] = process.argv.slice(2)
 if (BENCHMARKS.includes(name)) {
   const file = join(import.meta.dirname, `${name}.ts`)
-  const flags = name === "commit" ? ["--expose-gc"] : []
+  const flags = ["commit", "trace"].includes(name) ? ["--expose-gc"] : []
   process.exitCode = spawnSync(process.execPath, [...flags, file, ...args], { stdio: "inherit" }).status ?? 1
 } else {
   console.error(`name a benchmark: npm run bench -- ${BENCHMARKS.join(" | ")}`)

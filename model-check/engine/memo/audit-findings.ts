@@ -4,7 +4,7 @@
  * @module
  */
 import type { SampledAudit, Unaudited } from "../report.ts"
-import { AUDITS, type SkippedCalls, type Suspicion, type VaryingLocations } from "../state/varying-locations.ts"
+import { AUDITS, type SkippedCalls, type Suspicion, VaryingLocations } from "../state/varying-locations.ts"
 
 /** The findings of the audits of several searches. */
 export type Findings = ReadonlyArray<VaryingLocations>
@@ -28,6 +28,23 @@ export const unauditedOf = (suspicions: ReadonlyArray<Suspicion>, states: number
 /** The counts of skipped calls, for each function of each search. */
 export const skippedIn = (findings: Findings): ReadonlyArray<readonly [name: string, SkippedCalls]> =>
   findings.flatMap(({ skipped }) => skipped.flatMap((byFunction) => [...byFunction]))
+
+/** Combines the findings of compilations that are no longer used, so that their size does not grow with their number. */
+export const mergedFindings = (findings: Findings): VaryingLocations => {
+  const paths = new Map(findings.flatMap(({ paths }) => paths.map((path) => [JSON.stringify(path), path] as const)))
+  const merged = new VaryingLocations([...paths.values()], findings[0].auditsAll)
+  for (const [key, suspicion] of findings.flatMap(({ suspicions }) => [...suspicions])) {
+    merged.suspicions.set(key, suspicion)
+  }
+  const skipped = new Map<string, SkippedCalls>()
+  for (const [name, counts] of skippedIn(findings)) {
+    const sums = { ...counts }
+    for (const audit of AUDITS) sums[audit] += skipped.get(name)?.[audit] ?? 0
+    skipped.set(name, sums)
+  }
+  merged.skipped.push(skipped)
+  return merged
+}
 
 /** Adds up the skipped calls per kind of audit. An audit that skipped no call is omitted. */
 export const mergedAudits = (samples: ReadonlyArray<SampledAudit>): ReadonlyArray<SampledAudit> =>

@@ -85,13 +85,19 @@ export class CompiledModel {
   /**
    * @param memory - accounts for the memory of memoised results.
    * @param prover - verifies the result of each call. Trace validation uses it to check that a model is symmetric.
-   * @param auditAll - as in the options of `check`.
+   * @param auditAll - as in the options of `check`; or the audits' findings in a compilation that this one replaces.
    * @throws a ModelError.
    */
-  constructor(model: AnyModel, memory = new Memory(), prover?: ProverFactory, auditAll = false) {
+  constructor(
+    model: AnyModel,
+    memory = new Memory(),
+    prover?: ProverFactory,
+    auditAll: boolean | VaryingLocations = false,
+  ) {
     if (model.initial.length === 0) throw new NoInitialState({ model: model.name })
     this.model = model
-    this.transitions = compile(underView(model), { memory, prover, varying: new VaryingLocations([], auditAll) })
+    const varying = auditAll instanceof VaryingLocations ? auditAll : new VaryingLocations([], auditAll)
+    this.transitions = compile(underView(model), { memory, prover, varying })
     this.layout = this.transitions.layout
     this.#gates = new Gates(this.layout)
   }

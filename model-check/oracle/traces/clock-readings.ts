@@ -3,9 +3,7 @@
  * delay.
  *
  * Each event has an unknown real time. Log order, messages and clock readings bound the differences between these
- * times. Such difference constraints are unsatisfiable exactly if they make some event later than itself. They are
- * added incrementally, maintaining the least solution (Cotton and Maler, *Fast and Flexible Difference Constraint
- * Propagation for DPLL(T)*, SAT 2006).
+ * times: see `difference-constraints.ts`.
  *
  * A process reacts only to messages and to its own clock. So the model may validate the events in any causal order,
  * whatever their real times.
@@ -13,50 +11,15 @@
  * @module
  */
 import type { LoggedClocks } from "../../../src/model/logged-clocks.ts"
+import { DifferenceConstraints, type Point } from "./difference-constraints.ts"
 import type { Expected } from "./expected-event.ts"
 import { InvalidOrder } from "./log-order.ts"
 
 /** The epsilon for strict inequalities: an event precedes its clock's next tick. Multiples are exact below 2³³. */
 const EPSILON = 2 ** -20
 
-/** A system of difference constraints over numbered points in time. */
-class DifferenceConstraints {
-  /** The least solution: the earliest time of each point. */
-  readonly #earliest: Array<number> = []
-  readonly #later: Array<Array<readonly [point: number, by: number]>> = []
-
-  add(): number {
-    this.#later.push([])
-    return this.#earliest.push(0) - 1
-  }
-
-  earliest(point: number): number {
-    return this.#earliest[point]
-  }
-
-  /**
-   * Adds the constraint `point ≥ than + by`, where `by` may be negative. Returns whether the system is still
-   * satisfiable.
-   */
-  constrain(than: number, point: number, by: number): boolean {
-    this.#later[than]?.push([point, by])
-    // The other constraints of `than` already hold, and the origin has one for every event.
-    if (this.#earliest[than] + by <= this.#earliest[point]) return true
-    this.#earliest[point] = this.#earliest[than] + by
-    const raised = [point]
-    for (const from of raised) {
-      for (const [to, by] of this.#later[from]) {
-        const earliest = this.#earliest[from] + by
-        if (earliest <= this.#earliest[to]) continue
-        // The new constraint has raised its own source, so it closes a positive cycle.
-        if (to === than) return false
-        this.#earliest[to] = earliest
-        raised.push(to)
-      }
-    }
-    return true
-  }
-}
+/** The old events are forgotten in this many batches per window. */
+const BATCHES = 16
 
 /** The incarnation of each process: the number of times that it has started. */
 type Starts = { readonly [process: string]: number }
@@ -67,15 +30,15 @@ interface EventContext {
   readonly event: number
   /** Its process, if the event identifies one. */
   readonly process: string | undefined
-  readonly time: number
+  readonly time: Point
   starts: Starts
 }
 
 /** A clock reading, and the points in time between which the clock has that value. */
 interface ReadingInterval {
   readonly ticks: number
-  readonly since: number
-  readonly until: number
+  readonly since: Point
+  readonly until: Point
 }
 
 const BEGIN = (process: string) => `{"action":"begin","parameters":{"process":${JSON.stringify(process)}},"ticks":…}`
@@ -102,6 +65,12 @@ export class ClockReadings {
   /** The latest clock reading of each process. */
   readonly #lastReading = new Map<string, ReadingInterval>()
   #isRefuted = false
+  /** The time of each event that has not been forgotten. */
+  readonly #recent: Array<Point> = []
+  /** Whether the sends of some messages have left the window. */
+  hasSlid = false
+  /** Whether the delay of a message could not be checked, because its send may be one of those. */
+  isUndecided = false
 
   constructor(clocks: LoggedClocks) {
     this.#clocks = clocks
@@ -121,10 +90,39 @@ export class ClockReadings {
     this.#isRefuted = true
   }
 
+  /** Forgets the events of a growing log before the last `window`, but not what they imply about later times. */
+  slide(window: number): void {
+    // Without a bound on delays, a message says nothing that the order of a single log does not.
+    const needsSends = this.#clocks.delay !== undefined || this.#last.size > 1
+    const kept = needsSends ? Math.max(1, window) : 1
+    // Forget in batches, because each takes time linear in the size of the window.
+    if (this.#isRefuted || this.#recent.length <= kept + window / BATCHES) return
+    this.#recent.splice(0, this.#recent.length - kept)
+    const [{ number: oldest }] = this.#recent
+    for (const [message, { time }] of this.#sent) {
+      if (time.number >= oldest) continue
+      this.#sent.delete(message)
+      this.hasSlid ||= needsSends
+    }
+    const needed = new Set([
+      this.#origin,
+      ...[...this.#last.values(), ...this.#started.values()].map(({ time }) => time),
+      ...this.#lastReading.values().flatMap(({ since, until }) => [since, until]),
+    ])
+    this.#times.eliminate((point) => point.number < oldest && !needed.has(point))
+  }
+
+  /** Whether the delay of a message from an unknown sender may be bounded. */
+  #mayBeBounded(waited: boolean): boolean {
+    const { delay, isTimely, mayHoldUp } = this.#clocks
+    return delay !== undefined && (delay.min > 0 || (!waited && (!mayHoldUp || isTimely !== undefined)))
+  }
+
   #contradiction(log: number, { event, reading }: Expected): string | undefined {
     const { action, parameters = {}, receives = [], sends = [], waited = false } = event
     const process = typeof action === "string" ? this.#clocks.processOf(action, parameters) : undefined
     const senders = receives.flatMap((message) => this.#sent.get(message) ?? [])
+    this.isUndecided ||= this.hasSlid && senders.length < receives.length && this.#mayBeBounded(waited)
     const context = this.#follows(this.#last.get(log), senders, process)
     if (process !== undefined && this.#clocks.isStart(action as string)) {
       context.starts = { ...context.starts, [process]: (this.#started.get(process)?.starts[process] ?? 0) + 1 }
@@ -151,6 +149,7 @@ export class ClockReadings {
     process: string | undefined,
   ): EventContext {
     const time = this.#times.add()
+    this.#recent.push(time)
     if (before !== undefined) this.#times.constrain(before.time, time, 0)
     for (const sender of senders) {
       this.#times.constrain(sender.time, time, this.#ticks(this.#clocks.delay?.min ?? 0, -1))
@@ -181,12 +180,12 @@ export class ClockReadings {
     if (mayHoldUp && (sender.process === undefined || isTimely?.(sender.process, process) !== true)) return true
     const start = this.#started.get(process) as EventContext
     const wasRunning = sender.starts[process] === start.starts[process] ||
-      (this.#isDriftFree && skew === 0 && this.#times.earliest(start.time) <= this.#times.earliest(sender.time))
+      (this.#isDriftFree && skew === 0 && start.time.earliest <= sender.time.earliest)
     return !wasRunning || this.#times.constrain(receiver.time, sender.time, -this.#ticks(delay.max, 1))
   }
 
   /** Whether a process's clock can read `ticks` at a point in time. */
-  #canRead(process: string, ticks: number, time: number): boolean {
+  #canRead(process: string, ticks: number, time: Point): boolean {
     const { skew } = this.#clocks
     if (!this.#isDriftFree) {
       const interval = this.#advance(process, ticks)
@@ -202,7 +201,7 @@ export class ClockReadings {
     const { rate } = this.#clocks
     const last = this.#lastReading.get(process)
     if (last?.ticks === ticks) return last
-    const passes = (from: number, to: number, ticks: number): boolean =>
+    const passes = (from: Point, to: Point, ticks: number): boolean =>
       this.#times.constrain(from, to, ticks * rate.min) && this.#times.constrain(to, from, -ticks * rate.max)
     const interval = { ticks, since: this.#times.add(), until: this.#times.add() }
     this.#lastReading.set(process, interval)

@@ -10,6 +10,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { json } from "./agreement.ts"
 import type { Expected } from "./expected-event.ts"
+import type { Explanation } from "./explanation.ts"
 import type { TraceEvent } from "./trace-event.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
 
@@ -19,12 +20,21 @@ const isDelivery = ({ action }: TraceEvent): boolean => /^deliver(AndCrash|AndSt
 export const rejectsDelivery = (verdict: TraceVerdict): boolean =>
   verdict.verdict === "inconsistent" && verdict.nearest.some(({ next }) => next.some(({ event }) => isDelivery(event)))
 
-/**
- * Whether an event is a delivery that names only its ordered channel. The channel's next delivery will repeat it, so a
- * growing log that waited for that would restart its search at each duplicate.
- */
-export const willBeRepeated = (event: TraceEvent): boolean =>
+/** Whether an event is a delivery that names only its ordered channel. The channel's next delivery will repeat it. */
+const willBeRepeated = (event: TraceEvent): boolean =>
   isDelivery(event) && event.parameters?.["channel"] !== undefined && event.receives === undefined
+
+/** A delivery, as one that leaves a copy of its message in flight. */
+export const leavingCopy = (event: TraceEvent): TraceEvent =>
+  isDelivery(event) ? { ...event, action: `re${event.action}` } : event
+
+/** The indices of the events of a single log that an explanation takes for a `redeliver`, after `from`. */
+export function* copiesIn(to: Explanation | undefined, from: Explanation | undefined): Generator<number> {
+  for (let at = to; at !== undefined && at !== from; at = at.before) {
+    const isEvent = at.before !== undefined && at.done[0] > at.before.done[0]
+    if (isEvent && typeof at.by === "object" && at.by.action.startsWith("redeliver")) yield at.done[0] - 1
+  }
+}
 
 /** Whether a model is a system in which duplication is an action of its own. */
 export const redelivers = ({ actions, processes }: AnyModel): boolean =>

@@ -7,6 +7,7 @@ import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import { describeCorrections, describeRules } from "../../../src/model/shipped-rules.ts"
 import { unauditedRemark } from "../../engine/remarks.ts"
+import { counted } from "../../report/text/count.ts"
 import { showAction, showValue } from "../../report/text/value.ts"
 import { stepLines } from "../../report/trace/trace.ts"
 import { modelOf } from "./expected-event.ts"
@@ -83,7 +84,7 @@ const upgradeLines = (verdict: TraceVerdict): ReadonlyArray<string> =>
     ]
     : []
 
-/** The rules of a verdict that differ from a deployment's, the corrections that may be its reason, and its suspects. */
+/** The rules of a verdict that differ from a deployment's, the corrections that may be its reason, and its caveats. */
 export const ruleLines = (verdict: TraceVerdict): ReadonlyArray<string> => {
   const section = (heading: string, lines: ReadonlyArray<string>) =>
     lines.length === 0 ? [] : [heading, ...lines.map((line) => `  ${line}`)]
@@ -94,6 +95,12 @@ export const ruleLines = (verdict: TraceVerdict): ReadonlyArray<string> => {
     ...section(heading, describeRules(verdict)),
     ...section("If an earlier release recorded the trace, it may contain a wrong step:", describeCorrections(verdict)),
     ...section("The verdict may be wrong:", (verdict.unaudited ?? []).map((one) => unauditedRemark(one).text)),
+    ...verdict.window === undefined ? [] : [
+      `Messages are matched with their copies and their sends within a window of ${
+        counted(verdict.window, "event")
+      }, ` +
+      "which grows with the memory limit.",
+    ],
   ]
 }
 

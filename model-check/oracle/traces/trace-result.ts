@@ -30,6 +30,9 @@ const TraceResult = Schema.Struct({
   reached: Schema.optionalKey(Schema.Literals(["time", "memory"])).annotate({
     description: "the limit that made the verdict unknown",
   }),
+  window: Schema.optionalKey(Count).annotate({
+    description: "the size of the sliding window, if the trace is longer: duplicates and delays are checked within it",
+  }),
   explained: Schema.optionalKey(Count).annotate({ description: "how many events can be explained" }),
   nearest: Schema.optionalKey(
     Schema.Array(Schema.Struct({

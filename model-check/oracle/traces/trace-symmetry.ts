@@ -21,8 +21,8 @@ type Lists = ReadonlyArray<ReadonlyArray<string>>
 /** Tracks the declared, inferred and refuted symmetries across traces. */
 export class TraceSymmetry {
   /** The findings of the audits, for the model and each of its compilations for symmetry. */
-  readonly findings: Array<VaryingLocations>
-  readonly #compiled: CompiledModel
+  findings: Array<VaryingLocations>
+  #compiled: CompiledModel
   readonly #declared: Lists
   #inferred: Lists = []
   /** Names that proved to be asymmetric. */
@@ -32,12 +32,18 @@ export class TraceSymmetry {
   /** The names that had to be treated as distinct although they are declared or appear symmetric, and why. */
   asymmetry: string | undefined
 
-  /** @param earlier - the findings for the compilations that this one replaces. */
-  constructor(compiled: CompiledModel, earlier: ReadonlyArray<VaryingLocations> = []) {
+  constructor(compiled: CompiledModel) {
     const { alike = [], symmetric = [] } = compiled.model
     this.#compiled = compiled
-    this.findings = [...earlier, compiled.layout.orders.findings]
+    this.findings = [compiled.layout.orders.findings]
     this.#declared = [...symmetric, ...alike]
+  }
+
+  /** Continues with another compilation of the model, which has taken over the findings. */
+  moveTo(compiled: CompiledModel): void {
+    this.#compiled = compiled
+    this.findings = [compiled.layout.orders.findings]
+    this.#proving = this.#guessing = undefined
   }
 
   get #lists(): Lists {

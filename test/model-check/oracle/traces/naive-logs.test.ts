@@ -2,77 +2,22 @@
 import { Schema, Struct } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { CompiledModel } from "../../../../model-check/engine/step/compiled-model.ts"
 import { Random } from "../../../../model-check/engine/walk/random.ts"
 import { appendLog } from "../../../../model-check/oracle/index.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
-import { TraceSearch } from "../../../../model-check/oracle/traces/trace-search.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../../src/consensus/index.ts"
-import { fifo, loggedAction, machine, named, names, system, unordered } from "../../../../src/index.ts"
+import { fifo, machine, named, names, system, unordered } from "../../../../src/index.ts"
 import { optimisticLock, pessimisticLock } from "../../../../src/lock/index.ts"
 import { failover, redundantWorkers } from "../../../../src/replication/index.ts"
 import * as service from "../../../../src/service/index.ts"
-import type { Processes, SystemDefinition } from "../../../../src/system/blueprint.ts"
-import { naiveProcess } from "../../../support/naive-process.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { all } from "../../../support/replay.ts"
 import { slowRows } from "../../../support/slow.ts"
-
-/** A random run, as pairs of a process and its event. Time stands still, and no process is suspected. */
-const drive = (
-  { clock, detector, network, processes }: SystemDefinition<Processes, any, any, any, any>,
-  random: Random,
-  seen: { ignored: number; duplicate: number },
-) => {
-  const log: Array<readonly [string, TraceEvent]> = []
-  const inFlight: Array<{ from: string; to: string; message: any; id: string }> = []
-  const delivered = new Set<string>()
-  let copies = network.duplication === "unbounded" ? 4 : network.duplication
-  const nodes = processes.map(({ name, process }) => {
-    const respond = naiveProcess(name, process, false)
-    const node = {
-      name,
-      inputs: Object.entries(process.inputs),
-      timers: [] as Array<string>,
-      step: (event: any, receives: Array<string> = []) => {
-        const { reaction, sends, timers } = respond({ event, now: 0 })
-        if (reaction === "Deferred" || (reaction === "Ignored" && event._tag === "Input")) return reaction
-        if (clock === undefined && detector === undefined) node.timers = Object.keys(timers)
-        const sent = sends.map((send, at) => ({ ...send, from: name, id: `${log.length}.${at}` }))
-        inFlight.push(...sent)
-        const action = event._tag !== "Start"
-          ? loggedAction(network, name, event, event.from)
-          : clock && loggedAction(network, name, { _tag: "Begin" })
-        log.push([name, { ...action, sends: sent.map(({ id }) => id), receives, ...clock && { ticks: 0 } }])
-        return reaction
-      },
-    }
-    node.step({ _tag: "Start" })
-    return node
-  })
-  for (let turn = 0; turn < 60; turn++) {
-    const { inputs, name, step, timers } = random.oneOf(nodes)
-    const inbox = inFlight.filter(({ to }) => to === name)
-    if (inbox.length > 0 && random.chance(0.8)) {
-      const drawn = random.oneOf(inbox)
-      const next = network.order === "unordered" ? drawn : inbox.find(({ from }) => from === drawn.from)!
-      const reaction = step({ _tag: "Message", from: next.from, message: next.message }, [next.id])
-      if (reaction === "Deferred") continue
-      seen.ignored += Number(reaction === "Ignored")
-      seen.duplicate += Number(delivered.has(next.id))
-      delivered.add(next.id)
-      if (!random.chance(0.3) || copies-- <= 0) inFlight.splice(inFlight.indexOf(next), 1)
-    } else if (timers.length > 0 && random.chance(0.2)) step({ _tag: "Timer", timer: random.oneOf(timers) })
-    else if (inputs.length > 0) {
-      const [input, { parameters }] = random.oneOf(inputs)
-      const args = Object.entries(parameters).map(([name, values]) => [name, random.oneOf(values as Array<unknown>)])
-      step({ _tag: "Input", input, args: Object.fromEntries(args) })
-    }
-  }
-  return log
-}
+import { drive } from "./naive-run.ts"
 
 const request = { _tag: "Append", value: 1 }
 const object = appendLog()
@@ -150,19 +95,20 @@ describe("a long log", () => {
   const deliver = { action: "deliver", parameters: { channel: { from: "p", to: "p" } } }
   const times = (length: number, ...events: Array<TraceEvent>) => Array.from({ length }, () => events).flat()
 
-  it("without duplicates needs little memory, and is not blamed for a copy of a discarded delivery", () => {
+  it("needs little memory, and has its duplicates recognised in a sliding window", () => {
     const [oracle, log] = [new Oracle(model, { bytes: 2 ** 21 }), times(2_000, beat, deliver)]
     expect(oracle.judge(log).verdict).toBe("consistent")
     oracle.begin()
     expect(oracle.recordAll(log).verdict).toBe("consistent")
-    expect(oracle.record(deliver)).toMatchObject({ verdict: "unknown", reached: "memory" })
+    expect(oracle.record(deliver)).toMatchObject({ verdict: "consistent", window: 512 })
   })
 
-  it("restarts its search only at the first duplicate", () => {
-    const [oracle, searches] = [new Oracle(model), vi.spyOn(TraceSearch.prototype, "judge")]
-    onTestFinished(() => searches.mockRestore())
-    for (const event of times(30, beat, deliver, deliver)) expect(oracle.record(event).verdict).toBe("consistent")
-    expect(searches).toHaveBeenCalledOnce()
+  it("repeats only a few steps for each duplicate", () => {
+    const [oracle, steps] = [new Oracle(model), vi.spyOn(CompiledModel.prototype, "enabled")]
+    onTestFinished(() => steps.mockRestore())
+    const log = times(100, beat, deliver, deliver)
+    for (const event of log) expect(oracle.record(event).verdict).toBe("consistent")
+    expect(steps.mock.calls.length).toBeLessThan(5 * log.length)
   })
 })
 
