@@ -20,9 +20,9 @@ export interface Definition {
 export const OWN_PATH = "/* with its own path */"
 
 /**
- * A write also reaches other tables: through a view, a partition or a cascading foreign key. Each such path is listed as
- * a definition whose source writes to that table. Printing a definition locks its table, which a session of another pool
- * may still hold. Without a search path, every printed name has its schema.
+ * A write also reaches other tables: through a view, a partition or a cascading foreign key. Each such path is listed
+ * as a definition whose source writes to that table. Printing a definition locks its table, which a session of another
+ * pool may still hold. Without a search path, every printed name has its schema.
  */
 const DEFINITIONS = `
   set local lock_timeout = '2s'; set local search_path = pg_catalog;

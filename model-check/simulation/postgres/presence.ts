@@ -2,8 +2,9 @@
  * Keeps simulations apart that use the same tables, as the test files do that a runner starts in parallel. They run
  * concurrently until one of them fails, since they may use different rows. That one then searches again, alone.
  *
- * An idle session stands for a simulation in `pg_stat_activity`: its `application_name` has the state, and its last query
- * lists the tables. A lock would show in a scenario's own check for leaked locks. All of this runs outside the simulation.
+ * An idle session stands for a simulation in `pg_stat_activity`: its `application_name` has the state, and its last
+ * query lists the tables. A lock would show in a scenario's own check for leaked locks. All of this runs outside the
+ * simulation.
  *
  * @module
  */

@@ -62,8 +62,8 @@ const MISSING_OBJECTS = `table ${COPY}.objects except select type, identity from
 
 /**
  * Drops what has been created since the copy, such as the tables that an application installs when it starts. Without
- * `cascade`, nothing older can go with them. A dropped column counts towards its table's limit for good, so columns stay
- * until the end.
+ * `cascade`, nothing older can go with them. A dropped column counts towards its table's limit for good, so columns
+ * stay until the end.
  */
 const dropNewObjects = (isLast: boolean): string => `
   declare item record; dropped bool := true; missing text;
@@ -160,8 +160,8 @@ const restore = (isLast: boolean): string => `
   begin ${SETTINGS} ${withFullNames(dropNewObjects(isLast))} ${RESTORE_ROWS} end;`
 
 /**
- * Makes the copy. Values of the user's types are kept as text, so that dropping a type cannot take them along. A trigger
- * protects them from a setup that empties the tables of every schema.
+ * Makes the copy. Values of the user's types are kept as text, so that dropping a type cannot take them along. A
+ * trigger protects them from a setup that empties the tables of every schema.
  */
 export const SAVE = `
   declare item record; current text; copy text; names text; saved text; typed text;
