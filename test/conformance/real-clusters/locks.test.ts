@@ -38,7 +38,7 @@ it("etcd's lock stays exclusive when the leader is isolated, and a follower is p
 })
 
 it("a Sentinel failover gives one lock to two clients", async ({ signal }) => {
-  await using cluster = await start(await sentinel())
+  await using cluster = await start(await sentinel(600_000))
   const run = await experiment({
     object: mutex(),
     clients: { file: "./sentinel-lock.ts", count: 2, turns: 1 },

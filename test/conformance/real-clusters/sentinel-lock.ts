@@ -16,4 +16,9 @@ export default async ({ call, client, servers }: Client) => {
   await call({ _tag: "Lock" }, async () => {
     while (await redisCommand(await primary(), "SET", "job", `${client}`, "NX") === null) await sleep(100)
   })
+  if (client === 1) return
+  // With a short timeout from the start, a slow machine could cause a failover before the partition.
+  for (const { port } of Object.values(servers)) {
+    await redisCommand(port, "SENTINEL", "SET", "store", "down-after-milliseconds", "2000")
+  }
 }

@@ -8,8 +8,12 @@ import type { RealStore } from "../../../model-check/experiment/index.ts"
 import { debianCommand } from "./debian-command.ts"
 import { primaryPort, redisCommand } from "./redis-command.ts"
 
-/** Clients ask the Sentinel of their node for the primary. */
-export const sentinel = async (): Promise<RealStore<"sentinel" | "redis">> => {
+/**
+ * Clients ask the Sentinel of their node for the primary.
+ *
+ * @param downAfter - the milliseconds of silence after which a Sentinel suspects a server.
+ */
+export const sentinel = async (downAfter = 2_000): Promise<RealStore<"sentinel" | "redis">> => {
   const program = await debianCommand("usr/bin/redis-server")
   return {
     ports: ["sentinel", "redis"],
@@ -26,7 +30,7 @@ ${id === 0 ? "" : `replicaof 127.0.0.1 ${primary.advertise.redis}`}`,
 port ${listen.sentinel}
 sentinel announce-port ${advertise.sentinel}
 sentinel monitor store 127.0.0.1 ${primary.advertise.redis} 2
-sentinel down-after-milliseconds store 2000
+sentinel down-after-milliseconds store ${downAfter}
 sentinel failover-timeout store 5000
 ${replicas.map((replica) => `sentinel known-replica store 127.0.0.1 ${replica.advertise.redis}`).join("\n")}`,
     }),

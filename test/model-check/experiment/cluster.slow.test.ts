@@ -3,7 +3,7 @@ import { once } from "node:events"
 import { existsSync, readFileSync, rmSync } from "node:fs"
 import { connect } from "node:net"
 import { dirname, join } from "node:path"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import {
   type Cluster,
   experiment,
@@ -84,6 +84,13 @@ describe("the start of a cluster fails", () => {
     await expect(startCluster({ command: () => ["sleep", "600"], setup, timeout: 200 })).rejects.toThrow(
       /`setup` did not succeed within 200 ms; the last error was Error: no table\nThe output of n0 ends:/,
     )
+  })
+
+  it("on Windows, with the advice to use WSL", async () => {
+    const { platform } = process
+    Object.defineProperty(process, "platform", { value: "win32" })
+    onTestFinished(() => void Object.defineProperty(process, "platform", { value: platform }))
+    await expect(startCluster(quorumCluster())).rejects.toThrow("run it on Linux, macOS or WSL")
   })
 
   it("if a node does not listen", async () => {
