@@ -84,7 +84,7 @@ const storeCase = (
 export const STORES: ReadonlyArray<StoreCase> = [
   storeCase("etcd", "passed", () => etcd()),
   storeCase("etcd, serializable reads", "violated", () => etcd({ serializable: true })),
-  storeCase("Redis with Sentinel", "violated", sentinel),
+  storeCase("Redis with Sentinel", "violated", () => sentinel()),
   storeCase("hashicorp/raft, 5 nodes", "passed", (folder) => hashicorp(folder, "get"), { nodes: 5 }),
   storeCase("hashicorp/raft, local reads", "violated", (folder) => hashicorp(folder, "local")),
   storeCase("Touchstone's Raft", "passed", (folder) => own(folder, "raft", 3)),
