@@ -82,7 +82,7 @@ it("orders a read in a block that a function rolls back", async () => {
   expect(await outcomesOf({ statements: ["select is_set()"] }, "update one set n = ? where id = 1")).toBe(4)
 })
 
-it("orders the preparation of a statement, which takes the snapshot of its transaction", async () => {
+it("keeps the outcomes of a snapshot that postgres.js takes by preparing a statement", async () => {
   const reading: Block = { statements: ["select sum(n)::int from one where id < ?"], level: "repeatable read" }
   expect(await outcomesOf(reading, "update one set n = 1 where id = 1", "postgres.js")).toBe(4)
 })
