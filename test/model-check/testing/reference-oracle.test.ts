@@ -85,7 +85,7 @@ describe("stepsOf", () => {
     const duel = singleDecreePaxos({
       proposals: [{ value: "x", rounds: 2 }, { value: "y", rounds: 2 }],
       quorums: majority(names("a", 3)),
-      network: unordered(),
+      network: unordered({ duplication: "unbounded" }),
     })
     const seen = { overruled: 0 }
     const property = fc.property(stepsOf(duel, "p1"), (steps) => {
