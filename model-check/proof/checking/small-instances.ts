@@ -7,6 +7,7 @@ import { Effect } from "effect"
 import { InvalidGhost, InvalidReaction } from "../../../src/model/errors.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { type InstanceValues, instantiate } from "../../../src/system/proof/instance.ts"
+import { instanceModel } from "../../../src/system/proof/model.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { check } from "../../check/check.ts"
 import { CheckFailed } from "../../report/outcome/check-failed.ts"
@@ -35,10 +36,11 @@ export const exploreInstance = async (
   limits: { readonly maxStates: number; readonly maxDepth?: number },
   only?: string,
 ): Promise<Exploration> => {
-  const whole = proof.model(given)
+  const instance = instantiate(proof.define, given)
+  const whole = instanceModel(proof.name, instance, { isDeployed: true })
   const model = only === undefined ? whole : whole.withProperties!({ [only]: whole.properties[only] })
   const report = await Effect.runPromise(check(model, limits))
-  const found = { verdict: report.verdict, values: instantiate(proof.define, given).values, states: report.distinct }
+  const found = { verdict: report.verdict, values: instance.values, states: report.distinct }
   const violated = report.properties.find(({ verdict }) => verdict === "violated")
   if (violated === undefined) return { reachability: found }
   const trace = violated.trace!.steps.slice(1).map(({ action, parameters }) => ({ action: action!, parameters }))

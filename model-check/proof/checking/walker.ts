@@ -8,7 +8,8 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import type { Timer } from "../../../src/system/environment/clock.ts"
 import { type Envelope, unordered } from "../../../src/system/environment/network.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
-import { modelsOf } from "../../../src/system/proof/model.ts"
+import { definitionOf } from "../../../src/system/proof/model.ts"
+import { SystemModels } from "../../../src/system/system-models.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
 import { Mismatch } from "./interpretation.ts"
@@ -71,7 +72,9 @@ export class Walker {
     const faults = instance.system.recovery === false ? {} : { crashRecovery: "unbounded" } as const
     this.#instance = instance
     this.#omitsMessages = omitsMessages
-    this.#model = new CompiledModel(modelsOf("instance", instance.system, { ...lossy, faults }).model({}))
+    // The formulas describe the processes as they are deployed, so the model must omit none of their rules.
+    const deployed = new SystemModels({ ...definitionOf("instance", instance.system), ...lossy, faults }, true)
+    this.#model = new CompiledModel(deployed.model({}))
   }
 
   #snapshot(state: CompiledState): Snapshot {

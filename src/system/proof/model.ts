@@ -73,19 +73,17 @@ const seeingRestarts = (ghosts: Ghosts): Ghosts =>
     },
   }))
 
-/**
- * The models of an instance, by default without crashes. No loss is declared: a lost message is one that is never
- * delivered. The prover translates the processes as they are deployed, so these models keep the rules and inputs that
- * those of a system may omit.
- */
-export const modelsOf = (
+/** The system of an instance, without crashes. No loss is declared: a lost message is one that is never delivered. */
+export const definitionOf = (
   name: string,
   { clock = false, duplication = true, ghosts = {}, processes }: ProofSystem,
-  changes: Partial<SystemDefinition<any, any, any, any, any>>,
-): SystemModels => {
-  const network = unordered({ duplication: duplication ? "unbounded" : 0 })
-  return new SystemModels({ name, processes, network, ghosts, ...(clock && { clock: CLOCK }), ...changes }, true)
-}
+): SystemDefinition<ProofSystem["processes"]> => ({
+  name,
+  processes,
+  network: unordered({ duplication: duplication ? "unbounded" : 0 }),
+  ghosts,
+  ...(clock && { clock: CLOCK }),
+})
 
 const concreteOf = (s: AnyState): ConcreteState => ({
   state: (process) => s.state[process],
@@ -95,13 +93,24 @@ const concreteOf = (s: AnyState): ConcreteState => ({
   now: () => s.clock,
 })
 
-/** The model of an instance. */
-export const instanceModel = (name: string, { statements, system: given }: ProofInstance): AnyModel => {
-  const crashing = given.recovery === false ? {} : {
-    processes: given.processes.map(({ name, process }) => named(name, withCrashInput(process))),
-    ghosts: seeingRestarts(given.ghosts ?? {}),
-  }
-  const models = modelsOf(name, given, crashing)
+/**
+ * The model of an instance.
+ *
+ * @param isDeployed - whether it keeps the rules and inputs that the model of a system may omit. The prover needs them,
+ *   since it translates the processes as they are deployed.
+ */
+export const instanceModel = (
+  name: string,
+  { statements, system: given }: ProofInstance,
+  { isDeployed = false } = {},
+): AnyModel => {
+  const models = new SystemModels({
+    ...definitionOf(name, given),
+    ...(given.recovery !== false && {
+      processes: given.processes.map(({ name, process }) => named(name, withCrashInput(process))),
+      ghosts: seeingRestarts(given.ghosts ?? {}),
+    }),
+  }, isDeployed)
   const { always, step } = models.language
   const view = viewsOf(given)
   const made = models.model(Record.map(statements, (statement, name) => {
