@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { isRegExp } from "node:util/types"
 import { type Callback, flatten, isList, list, partsOf, sampleOf, vague } from "./list.ts"
 import { type Body, type Exit, iterationOf } from "./loop.ts"
 import { activeTracking, alternatives, currentTracking, memoized, oneOf, untrackedRefusal } from "./nondeterminism.ts"
@@ -163,6 +164,8 @@ export const isPureMethod = (self: unknown, callee: Function): boolean =>
 /** A method of a list or of an arbitrary value. `refusal` says why it has no exact translation. */
 export const approximateMethod = (self: unknown, method: string, args: Values, refusal: () => Refusal): unknown => {
   if (!PURE_METHODS.has(method) || (method === "reduce" && args.length !== 2)) throw refusal()
+  // Matching changes the `lastIndex` of a sticky pattern, which tracked code could read.
+  if (args.some((arg) => isRegExp(arg) && arg.sticky)) refuse("a sticky regular expression", "remove its flag y")
   const [samples, unknown] = [joined(samplesOf(partsOf(self))), arbitrary(refusal)]
   const [callback, initial] = REPLACING_METHODS.has(method) ? args.slice(1) : args
   if (method === "reduce") {

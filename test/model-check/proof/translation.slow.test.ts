@@ -110,6 +110,7 @@ describe("the translation agrees with plain evaluation", () => {
     "next({ ...s, n: tryApply({ apply: (n, { a }) => [n + a, $int] }, s.n, m)[m.c ? 0 : 1] })",
     "next({ ...s, r: { ...s.r, ...Object.fromEntries(s.xs.map((X) => [`k:${X}`, (s.r[`k:${X}`] ?? 0) + $int])) } })",
     "next({ ...s, b: isDue(`wake:${m.w}`) }, all.map((X) => setTimer(`wake:${X}`)), cancelTimer(`wake:${$name}`))",
+    "next({ ...s, b: 'null' in Struct.omit({ null: 1 }, [m.c ? null : 'null']) })",
     "next({ ...s, xs: distinctNames({}, all.filter((X) => X !== $name)) })",
   ])("for stored strings, timers, JSON and callbacks: %s", async (handler) => {
     expect((await comparing(handler, true)).steps).toBeGreaterThan(0)
