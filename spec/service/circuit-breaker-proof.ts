@@ -1,8 +1,8 @@
 /**
  * # Proof of the circuit breaker
  *
- * An open breaker forwards no call, and a half-open one at most one, for any number of callers and any threshold. A ghost
- * counts the calls that the breaker sends, so the claims do not depend on its own record of them.
+ * An open breaker forwards no call, and a half-open one at most one, for any number of callers and any threshold. A
+ * ghost counts the calls that the breaker sends, so the claims do not depend on its own record of them.
  *
  * @module
  */

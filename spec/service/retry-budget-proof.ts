@@ -2,8 +2,8 @@
  * # Proof of the retry budget
  *
  * Between two restarts of a retrier, *n* calls cause at most `reserve` + (*n* − 1) / `callsPerRetry` retries, for any
- * number of callers and attempts and any reserve. The proof is about one retrier, not a chain. It fixes `callsPerRetry`,
- * since the prover cannot multiply two unknowns.
+ * number of callers and attempts and any reserve. The proof is about one retrier, not a chain. It fixes
+ * `callsPerRetry`, since the prover cannot multiply two unknowns.
  *
  * @module
  */
@@ -15,8 +15,8 @@ import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
- * The calls that the retrier has received since its last restart, and its retries. A retry counts when its timer is set.
- * A timer fires at most once, so each call that the retrier sends is covered by a received call or by a retry.
+ * The calls that the retrier has received since its last restart, and its retries. A retry counts when its timer is
+ * set. A timer fires at most once, so each call that the retrier sends is covered by a received call or by a retry.
  */
 const load = ghost({
   of: ["retrier"],

@@ -56,7 +56,7 @@ export class SystemModels {
   readonly #shared: ReturnType<typeof sharedParts>
   #clocked: AnyModel | undefined
 
-  /** @param isDeployed - whether the models have all input aliases and all rules, as trace validation and proofs need. */
+  /** @param isDeployed - whether the models have all input aliases and rules, as trace validation and proofs need. */
   constructor(definition: SystemDefinition<Processes>, isDeployed = false) {
     const validated = blueprint(definition)
     this.#isDeployed = isDeployed

@@ -1,6 +1,6 @@
 /**
- * Outages that are long enough for the runtime to drop superseded messages, but shorter than the protocol's timeouts. On
- * a network without loss, they may delay a request, but must not make it fail.
+ * Outages that are long enough for the runtime to drop superseded messages, but shorter than the protocol's timeouts.
+ * On a network without loss, they may delay a request, but must not make it fail.
  *
  * @module
  */
