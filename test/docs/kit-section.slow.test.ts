@@ -10,7 +10,7 @@ it.each(Object.keys(PLANS))("shows the reference as an oracle on the page of %s"
 it.each(Object.values(KIT_PAGES).flat())("shows a complete test on the page of %s", (name) => {
   expect(suites.map((suite) => suite.name)).toContain(name)
   expect(kitSection({ name })?.markup.replaceAll(/<.*?>/g, "")).toMatch(
-    /(assert\w+) tests your[^]*touchstone\/conformance[^]*await\s+\1/,
+    /(assert\w+) tests any implementation[^]*touchstone\/conformance[^]*await\s+\1/,
   )
 })
 
