@@ -12,3 +12,12 @@ it.each(stored)("a token of 0.7.0 for nodes replays: $check %#", async ({ check,
   const result = await checksOf({ ...kits, simulate })[check]({ replay })
   expect([result.verdict, result.property ?? result.violation.property]).toEqual(["violated", property])
 })
+
+const { node } = await import(new URL("0.11.0/backlogs.mjs", import.meta.url).href)
+const backlogs = readFileSync(new URL("0.11.0/backlog-tokens.jsonl", import.meta.url), "utf8").trim().split("\n")
+  .map((line): { replay: string; property: string } => JSON.parse(line))
+
+// With these seeds, the turns of a new search could truncate a backlog.
+it.each(backlogs)("a token of 0.11.0 replays without truncations: %#", async ({ property, replay }) => {
+  expect(await kits.checkReplicatedStore({ node }, { replay })).toMatchObject({ property, replay })
+})
