@@ -5,11 +5,14 @@
  */
 import { Schema } from "effect"
 
+const SaveOne = Schema.Struct({ type: Schema.Literal("save"), key: Schema.String, value: Schema.Unknown })
+const SaveMany = Schema.Struct({ type: Schema.Literal("save"), values: Schema.Record(Schema.String, Schema.Unknown) })
+
 /** The commands take effect in order, so a node can crash between a send and a later save. */
 const Command = Schema.Union([
   Schema.Struct({ type: Schema.Literal("send"), to: Schema.Int, message: Schema.Unknown }),
-  Schema.Struct({ type: Schema.Literal("save"), key: Schema.String, value: Schema.Unknown }),
-  Schema.Struct({ type: Schema.Literal("save"), values: Schema.Record(Schema.String, Schema.Unknown) }),
+  SaveOne,
+  SaveMany,
   Schema.Struct({ type: Schema.Literal("timer"), name: Schema.String, after: Schema.NullOr(Schema.Finite) }),
   Schema.Struct({ type: Schema.Literal("return"), id: Schema.Int, value: Schema.optionalKey(Schema.Unknown) }),
   Schema.Struct({ type: Schema.Literal("fail"), id: Schema.Int, error: Schema.String }),
@@ -19,6 +22,8 @@ const Command = Schema.Union([
 export type Command = typeof Command.Type
 
 const isCommand = Schema.is(Command)
+const savesOne = Schema.is(SaveOne)
+const savesMany = Schema.is(SaveMany)
 
 const parsed = (text: string): unknown => {
   try {
@@ -44,6 +49,8 @@ export const commandsIn = (response: string, line: string, reject: (what: string
   return commands
 }
 
-/** The keys and values of a save. */
-export const entriesOf = (save: Extract<Command, { readonly type: "save" }>): Array<[key: string, value: unknown]> =>
-  "key" in save && "value" in save ? [[save.key, save.value]] : Object.entries(save.values)
+/** The keys and values of a save. It may have both forms: a typed language prints a struct's unused fields too. */
+export const entriesOf = (save: Command): Array<readonly [key: string, value: unknown]> => [
+  ...savesOne(save) ? [[save.key, save.value] as const] : [],
+  ...savesMany(save) ? Object.entries(save.values) : [],
+]

@@ -136,6 +136,16 @@ for event in map(json.loads, sys.stdin):
     expect((await check(twice, { atomicWrites: false })).report).toMatch(/had written 'a', but not yet written 'b'/)
   })
 
+  it.each([
+    [{ key: null, value: null, values: { a: 1 } }, { a: 1 }],
+    [{ key: "", value: null, values: { a: 1 } }, { "": null, a: 1 }],
+    [{ key: "a", value: 1, values: null }, { a: 1 }],
+    [{ key: "a", value: 1, values: {} }, { a: 1 }],
+  ])("loses nothing if it also has the unused fields of the other form: %j", (fields, saved) => {
+    const [save] = commandsIn(JSON.stringify([{ type: "save", ...fields }]), "", expect.unreachable)
+    expect(Object.fromEntries(entriesOf(save))).toEqual(saved)
+  })
+
   it("persists several keys atomically", async () => {
     const { report } = await check(`[{"type": "save", "values": {"a": 1, "b": 1}}]`, { atomicWrites: false })
     expect(report).toMatch(/no violation[^]* \d+ crash/)
