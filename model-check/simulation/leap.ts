@@ -9,7 +9,7 @@
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import { fireAll, YEAR } from "./look-ahead.ts"
-import { keyOf, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
+import { HORIZON, keyOf, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
 import { fire, lookingAhead } from "./round.ts"
 
 /** Fires timers after the last step of an execution. */
@@ -42,7 +42,8 @@ const narrowed = async (execution: Execution, first: PackageTimer, known: Interv
     const { delay, due } = timer.timer
     // Whole rounds are skipped, so that the loop keeps its phase.
     const skipped = Math.max(0, Math.floor((start + target - due) / delay))
-    const { effects, time, timers } = await fire(execution, timer, Math.max(start, due + skipped * delay))
+    const earliest = Math.max(start, due + skipped * delay)
+    const { effects, time, timers } = await fire(execution, timer, earliest, start + HORIZON)
     const work = packageTimers.workIn(first, effects)
     if (work.size > 0) {
       if (timer !== first || known.idle === 0) return { idle, busy: time - start, isExact: skipped === 0 }
@@ -76,6 +77,14 @@ const leapFor = async (execution: Execution, timer: PackageTimer, repeat: Repeat
   }
 }
 
+/**
+ * Whether an execution that has passed would fail without its leaps, although the check does not need the delayed work.
+ * That work may have removed the evidence, as a job does that releases a seat which was booked twice.
+ */
+const hidesViolation = async ({ agenda, session: { packageTimers } }: Execution, repeat: Repeat): Promise<boolean> =>
+  agenda.hasLeapt && packageTimers.checksEarly &&
+  (await packageTimers.withoutLeaps(() => repeat(async () => {}))).type === "violated"
+
 /** Restarts the search if an execution has left work for which it needs a leap. Otherwise returns its ending. */
 export const reviewed = async (execution: Execution, ending: Ending, repeat: Repeat): Promise<Ending> => {
   const { distant, session: { packageTimers }, unfired } = execution
@@ -85,9 +94,18 @@ export const reviewed = async (execution: Execution, ending: Ending, repeat: Rep
   for (const timer of packageTimers.mayLeap ? distant : []) leaps.push(await leapFor(execution, timer, repeat))
   const [first] = leaps.filter((leap) => leap !== undefined).toSorted(([one], [other]) => one - other)
   if (first !== undefined) {
+    // After a fault, the work may be a retry, which the check needs in some schedules only.
+    if (packageTimers.plan.leaps.length === 0) {
+      packageTimers.checksEarly = ending.type === "passed" && execution.faults.length === 0
+    }
     if (packageTimers.plan.leaps.length < MAX_LEAPS) packageTimers.restartAfter(first)
     const reason = `the timers of ${namesOf(distant)} still find work after ${MAX_LEAPS} leaps of the clock; call ` +
       "world.stop() to check earlier"
+    return { type: "cut", reason }
+  }
+  if (ending.type === "passed" && await hidesViolation(execution, repeat)) {
+    const reason = "in some schedules, the final check fails before the clock leaps to delayed work, and passes " +
+      "afterwards; call world.stop() to check before that work, or let the check always require that it is done"
     return { type: "cut", reason }
   }
   if (ending.type !== "violated") return ending

@@ -21,6 +21,8 @@ import { performed } from "./world.ts"
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
 
+const AFTER_LEAP = "\nThe check ran after a leap of the clock to delayed work; world.stop() checks before that work."
+
 const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {
   const outcome = await execution.realTime.unscheduled(
     "the final check",
@@ -28,11 +30,16 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
     async () => performed(execution, "the final check", await check()),
   )
   if (outcome === undefined) return
+  const advice = execution.agenda.hasLeapt ? AFTER_LEAP : ""
   if ("error" in outcome) {
     const { error } = outcome
-    execution.violation ??= { kind: "check", message: `the final check fails${thrown(execution, error)}`, error }
+    execution.violation ??= {
+      kind: "check",
+      message: `the final check fails${thrown(execution, error)}${advice}`,
+      error,
+    }
   } else if (outcome.value === false) {
-    execution.violation ??= { kind: "check", message: "the final check returns false" }
+    execution.violation ??= { kind: "check", message: `the final check returns false${advice}` }
   } else if (outcome.value === null) execution.session.assumptions.checkReturnedNull()
 }
 

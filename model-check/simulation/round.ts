@@ -51,13 +51,23 @@ const take = async (execution: Execution, event: PendingEvent): Promise<void> =>
   for (const reply of arrivals.splice(0)) execution.schedule(reply)
 }
 
-/** Fires a timer at a time, or when it is due if that is later. The clock may move back for it. */
-export const fire = async (execution: Execution, timer: PackageTimer, earliest: number): Promise<Round> => {
+/**
+ * Fires a timer at a time, or when it is due if that is later. The clock may move back for it.
+ *
+ * @param horizon - the time after which a round must not sweep the user's tables.
+ */
+export const fire = async (
+  execution: Execution,
+  timer: PackageTimer,
+  earliest: number,
+  horizon: number,
+): Promise<Round> => {
   const { agenda, session } = execution
   // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
   const isAhead = earliest > timer.timer.due
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
+  execution.tablesReadAhead = time > horizon ? new Set() : undefined
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
   const effects = new Set<string>()
@@ -86,6 +96,7 @@ export const fire = async (execution: Execution, timer: PackageTimer, earliest: 
     }
   } finally {
     stop()
+    execution.tablesReadAhead = undefined
   }
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }

@@ -16,7 +16,7 @@ export interface Reply {
   readonly isError: boolean
   /** The values by which two executions are compared. */
   readonly content: ReadonlyArray<unknown>
-  /** Whether a server has found or changed anything. */
+  /** Whether a server has returned rows or values. A count is none: it gives a sweeper nothing to work on. */
   readonly hasData?: boolean
   /** Only called in a traced execution. */
   readonly describe: () => string
