@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { homePage, quotedGuides, SHOWN, shownDiagram } from "../../docs/generator/home-page.ts"
 import { traceSvg } from "../../model-check/report/diagram/space-time-drawing.ts"
+import { slow } from "../support/slow.ts"
 import { subjectOf } from "./subjects.ts"
 
 const readme = readFileSync("README.md", "utf8")
@@ -9,7 +10,7 @@ const readme = readFileSync("README.md", "utf8")
 describe("the home page", async () => {
   const subject = await subjectOf(SHOWN.suite, [SHOWN.configuration])
 
-  it("offers the three paths, with the table, a counterexample and the guides' examples", () => {
+  slow("offers the three paths, with the table, a counterexample and the guides' examples", () => {
     const [, read, test, check] = homePage([subject], quotedGuides()).body.split("<h2 ")
     expect(read).toMatch(/^id="read"[^]*<td><a href="specifications\/commit-two-phase-commit.html">/)
     expect(read).toMatch(/class="says">c1 [^]*class="says">c2 /)

@@ -16,6 +16,7 @@ import {
   unordered,
   variables,
 } from "../../src/index.ts"
+import { slow } from "../support/slow.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
@@ -267,7 +268,7 @@ it("trace diffs show instances through their variable's Schema", () => {
 })
 
 describe("an instance of a class with a custom Schema", () => {
-  it("works as process state, observed field, message and reply", () => {
+  slow("works as process state, observed field, message and reply", () => {
     const { input, next, process, reply, send } = machine({
       durable: { account: AccountSchema },
       volatile: { last: Schema.NullOr(AccountSchema) },

@@ -14,6 +14,7 @@ import { builtInAmong } from "../../model-check/engine/transfer/built-in.ts"
 import { identityOf } from "../../model-check/engine/transfer/identity.ts"
 import { Consensus } from "../../spec/tla/index.ts"
 import { implies, type Property, variables } from "../../src/index.ts"
+import { slow } from "../support/slow.ts"
 import { releaseReservedMemory } from "./engine/checkpoint/reserved-memory.ts"
 
 afterAll(releaseReservedMemory)
@@ -34,7 +35,7 @@ it("ignores the heap limit that Bun reports, which its heap may exceed", () => {
   }
 })
 
-it("counts all functions as the user's if the inspector does not respond synchronously", () => {
+slow("counts all functions as the user's if the inspector does not respond synchronously", () => {
   const post = vi.spyOn(Session.prototype, "post").mockImplementation(() => {})
   try {
     expect(builtInAmong([isHeapFull])).toEqual(new Set())

@@ -1,11 +1,12 @@
 import { existsSync } from "node:fs"
 import { stripTypeScriptTypes } from "node:module"
 import { expect, it } from "vitest"
+import { slow } from "../support/slow.ts"
 import { engineMutants } from "./engine-mutants.ts"
 import { changeOf, testsOf } from "./engine.ts"
 import { ROOT } from "./root.ts"
 
-it("applies every engine mutant, and the result parses", () => {
+slow("applies every engine mutant, and the result parses", () => {
   for (const mutant of engineMutants) {
     const { file, text } = changeOf(mutant)
     expect(() => stripTypeScriptTypes(text), `${mutant.name}: ${file}`).not.toThrow()

@@ -5,6 +5,7 @@ import {
   type LockSubject,
   type LockUnderTest,
 } from "../../../model-check/conformance/index.ts"
+import { slow } from "../../support/slow.ts"
 import { Documents } from "./subjects/documents.ts"
 
 const QUICK = { effort: 0.02, without: ["pause"] } as const
@@ -43,14 +44,14 @@ class Lock implements LockUnderTest<string> {
 const lock: LockSubject<Documents<string>, string> = { lease: 1_000, store, client: (db) => new Lock(db) }
 
 describe("the members isHeld, shared and withLock of a client with release", () => {
-  it("are not called by default", async () => {
+  slow("are not called by default", async () => {
     const { report, verdict } = await checkLock(lock, QUICK)
     expect(verdict).toBe("passed")
     expect(report).toContain("methods: tryAcquire, release\n")
     expect(report.match(/(?<=The client's )\w+(?= is not checked)/g)).toEqual(["withLock", "isHeld", "shared"])
   })
 
-  it("may have any type", async () => {
+  slow("may have any type", async () => {
     const { verdict } = await checkLock({
       ...lock,
       client: (db) => Object.assign(new Lock(db) as LockUnderTest<string>, { isHeld: 1, shared: true, withLock: "" }),

@@ -59,7 +59,7 @@ describe("the kits for nodes", () => {
     expect((await check(1)).property).toBe("progress")
   })
 
-  it("inject only the tolerated failures into a store that is unsafe beyond them", async () => {
+  slow("inject only the tolerated failures into a store that is unsafe beyond them", async () => {
     // Node 0 serves from memory, so any restart of it loses the data.
     const check = (tolerates: Tolerance) =>
       checkReplicatedStore<any>({

@@ -11,6 +11,7 @@ import {
   simulate,
   type World,
 } from "../../../model-check/simulation/index.ts"
+import { slow } from "../../support/slow.ts"
 import { logsOf } from "./outcomes.ts"
 
 class Row {
@@ -238,7 +239,7 @@ describe("a recorded history", () => {
     expect(report).toContain("FAULT a pauses")
   })
 
-  it("lets the lock of a crashed process expire", async () => {
+  slow("lets the lock of a crashed process expire", async () => {
     const result = await simulate(locking(1_000), { faults: { crash: 1 }, isolated: true })
     expect(result.report).toMatch(/^holds/)
   })

@@ -8,6 +8,7 @@ import { parseToken } from "../../../model-check/simulation/search/replay-token.
 import { withSlashes } from "../../support/slashes.ts"
 import "../../../model-check/testing/vitest.ts"
 import { replay } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 
 const counter = (processes: number, how: "racy" | "atomic"): Scenario => (world) => {
   let count = 0
@@ -105,7 +106,7 @@ describe("the exhaustive search", () => {
 })
 
 describe("partial-order reduction", () => {
-  it("exhausts compare-and-set with three processes in 600 executions", async () => {
+  slow("exhausts compare-and-set with three processes in 600 executions", async () => {
     const scenario: Scenario = (world) => {
       let count = 0
       const db = world.remote("db", {

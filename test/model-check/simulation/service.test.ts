@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { describe, expect, it } from "vitest"
 import { type FetchOptions, type Scenario, simulate, type World } from "../../../model-check/simulation/index.ts"
+import { slow } from "../../support/slow.ts"
 import { logsOf } from "./outcomes.ts"
 
 const SHOP = "http://shop.test"
@@ -58,7 +59,7 @@ describe.each([{}, { stateless: true }])("a handler with the options %j", (optio
   })
 })
 
-it("receives no request while it is paused, unless it is stateless", async () => {
+slow("receives no request while it is paused, unless it is stateless", async () => {
   const overtakes = async (stateless: boolean): Promise<boolean> => {
     const { verdict } = await simulate((world) => {
       const order: Array<string> = []

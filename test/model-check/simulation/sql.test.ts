@@ -10,6 +10,7 @@ import { outlineOf, statementsOf } from "../../../model-check/simulation/postgre
 import { redirected, restored } from "../../../model-check/simulation/postgres/stored-sql.ts"
 import { reaching } from "../../support/reaching.ts"
 import { models } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 
 /** Everything that opens or closes something, or would read the clock if it were code. */
 const noise = fc.array(
@@ -123,7 +124,7 @@ it("redirects each reading of a function, and restores its body exactly", () => 
   )
 })
 
-it("accepts any text, and gives tokens that do not overlap", () => {
+slow("accepts any text, and gives tokens that do not overlap", () => {
   fc.assert(
     fc.property(fc.oneof(noise, fc.string({ unit: "binary" })), noise, (first, second) => {
       const statements = statementsOf(first + second)

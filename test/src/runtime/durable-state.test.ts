@@ -6,6 +6,7 @@ import { expect, it } from "vitest"
 import { machine, named, system, unordered } from "../../../src/index.ts"
 import { messagesOf } from "../../../src/runtime/codec.ts"
 import { reaching, sameCount } from "../../support/reaching.ts"
+import { slow } from "../../support/slow.ts"
 import { running, simulated } from "./simulated.ts"
 
 type Fields = { readonly [field: string]: Schema.Codec<any> }
@@ -105,7 +106,7 @@ it("rejects a circular or huge structured clone from a peer", () => {
   }
 })
 
-it("reads back the state and the messages that were written, for random Schemas", async () => {
+slow("reads back the state and the messages that were written, for random Schemas", async () => {
   const reached = { clones: 0, marks: 0, absentLists: 0, droppedFields: 0 }
   const runs = structs(domains(2)).chain(([fields, values]) =>
     fc.tuple(fc.constant(fields), fc.array(values, { minLength: 3, maxLength: 3 }))

@@ -4,6 +4,7 @@ import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { forgetfulPresumedAbort } from "../../../src/commit/index.ts"
 import { unordered } from "../../../src/index.ts"
 import { models } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 import { seededRandom } from "../balance/seeded-random.ts"
 import { collectedLog } from "./logged.ts"
 import { pass, running, simulated, type StoreContents, until } from "./simulated.ts"
@@ -23,7 +24,7 @@ const leftOver = (kept: ReadonlyMap<string, StoreContents>) =>
   [...kept.values()].flatMap((store) => [...store.keys()].filter((key) => /^(state|ended|trace)\//.test(key)))
 
 describe("forgetful processes", () => {
-  it("agree, conform to their model and leave no state, despite loss, duplication and crashes", async () => {
+  slow("agree, conform to their model and leave no state, despite loss, duplication and crashes", async () => {
     const outcomes = new Set<boolean>()
     for (let seed = 1; seed <= models(4) || (outcomes.size < 2 && seed <= 20); seed++) {
       const random = seededRandom(seed)

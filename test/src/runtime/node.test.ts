@@ -18,6 +18,7 @@ import { pessimisticLock } from "../../../src/lock/index.ts"
 import { raftCluster } from "../../../src/replication/index.ts"
 import { inMemoryStore, Store, StoreFailed } from "../../../src/runtime/index.ts"
 import { models } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 import { seededRandom } from "../balance/seeded-random.ts"
 import { capturedLog, collectedLog } from "./logged.ts"
 import { pass, running, simulated, type StoreContents, until } from "./simulated.ts"
@@ -35,7 +36,7 @@ const changed = (change: (store: Store["Service"]) => Partial<Store["Service"]>)
   )
 
 describe("a running process", () => {
-  it("conforms to its model despite loss, duplication and crashes", async () => {
+  slow("conforms to its model despite loss, duplication and crashes", async () => {
     const outcomes = new Set<unknown>()
     for (let seed = 1; seed <= Math.max(5, models(5)); seed++) {
       const random = seededRandom(seed)

@@ -5,6 +5,7 @@ import { join } from "node:path"
 import { describe, expect, it } from "vitest"
 import { traceLineJsonSchema } from "../../../../model-check/oracle/traces/trace-reader.ts"
 import { traceResultJsonSchema } from "../../../../model-check/oracle/traces/trace-result.ts"
+import { slow } from "../../../support/slow.ts"
 import { root } from "../../touchstone.ts"
 import { run as touchstone } from "../in-process.ts"
 
@@ -59,7 +60,7 @@ describe("touchstone judge on traces", () => {
     expect([status, stderr]).toEqual([2, `touchstone: ${never}:1:1: yes is received before it can have been sent\n`])
   })
 
-  it("reads and prints JSON that matches the published schemas", async ({ expect }) => {
+  slow("reads and prints JSON that matches the published schemas", async ({ expect }) => {
     for (
       const [name, schema] of Object.entries({
         "trace-result": traceResultJsonSchema(),

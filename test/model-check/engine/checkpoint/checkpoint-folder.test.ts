@@ -9,6 +9,7 @@ import { check } from "../../../../model-check/check/check.ts"
 import { RECORD } from "../../../../model-check/engine/checkpoint/checkpoint.ts"
 import { TwoPhase } from "../../../../spec/tla/index.ts"
 import { withSlashes } from "../../../support/slashes.ts"
+import { slow } from "../../../support/slow.ts"
 import { releaseReservedMemory } from "./reserved-memory.ts"
 
 /** Windows has no permission bits, and cannot sync a folder. */
@@ -24,7 +25,7 @@ const checked = (folder: string, maxDepth = 4) =>
 
 const below = (folder: string) => fs.readdirSync(folder, { recursive: true, encoding: "utf8" }).toSorted()
 
-it("creates parent folders, and lets only the owner read", async () => {
+slow("creates parent folders, and lets only the owner read", async () => {
   const folder = join(root, "a/b/c")
   await checked(folder)
   const names = ["", ...below(folder)]

@@ -22,6 +22,7 @@ import { naiveReplay } from "../../../support/naive-twin.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** The actions of the trace of a model's only property. */
 const actionsOf = async (model: AnyModel, options: CheckOptions = {}): Promise<ReadonlyArray<string | null>> => {
@@ -135,7 +136,7 @@ describe("in random models", () => {
     to: fc.array(fc.constantFrom(...places, null), { minLength: places.length, maxLength: places.length }),
   })
 
-  it("no trace of the same length has fewer faults", async () => {
+  slow("no trace of the same length has fewer faults", async () => {
     const { action, always, model } = variables({ at: places })
     const [start, end] = [places[0], places.at(-1) as number]
     const least = (

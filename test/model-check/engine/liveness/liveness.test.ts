@@ -8,6 +8,7 @@ import { replay as replayed } from "../../../../model-check/testing/replay.ts"
 import { type AnyModel, fair, fault, faultsEnd, range, variables, variant } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { shortestLasso, type SmallAction, type SmallGraph } from "./by-definition.ts"
 
 const MAX_STATES = 5
@@ -122,7 +123,7 @@ describe("liveness checking", () => {
     )
   })
 
-  it("gives the same verdict in other search orders, and when paused", () => {
+  slow("gives the same verdict in other search orders, and when paused", () => {
     fc.assert(
       fc.property(graphs, fc.constantFrom("dfs", "dfid"), (graph, search) => {
         const model = modelOf(graph)

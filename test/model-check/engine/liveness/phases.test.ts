@@ -94,7 +94,7 @@ describe("a symmetric model with a liveness property", () => {
       .toMatchObject({ verdict: "incomplete", stopped: "max-states", verdicts: ["holds", "incomplete"], remarks })
   })
 
-  it("keeps the verdict of its invariant if interrupted after the safety phase", () => {
+  slow("keeps the verdict of its invariant if interrupted after the safety phase", () => {
     const controller = new AbortController()
     const onProgress: CheckOptions["onProgress"] = ({ distinct }) => distinct > 8_000 && controller.abort()
     expect(checked(model, { slice: 0, signal: controller.signal, onProgress }))

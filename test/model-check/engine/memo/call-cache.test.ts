@@ -120,7 +120,7 @@ const setUp = () => {
 }
 
 describe("a memoised call", () => {
-  it("agrees with its function while values and elements are discovered", () => {
+  slow("agrees with its function while values and elements are discovered", () => {
     fc.assert(
       fc.property(program, fc.array(state, { minLength: 1, maxLength: 60 }), (program, states) => {
         const { memoize, pack, calls } = setUp()
@@ -137,7 +137,7 @@ describe("a memoised call", () => {
     )
   })
 
-  it("on a step is keyed by the reads of both states", () => {
+  slow("on a step is keyed by the reads of both states", () => {
     fc.assert(
       fc.property(program, program, fc.array(fc.tuple(state, state), { maxLength: 30 }), (one, other, steps) => {
         const { memoize, pack, calls } = setUp()

@@ -15,7 +15,7 @@ import { slow } from "../../../support/slow.ts"
 
 const order = fc.constantFrom("bfs" as const, "bfs" as const, "dfs" as const)
 
-it("agrees with brute force on symmetric models, with one state per orbit", () => {
+slow("agrees with brute force on symmetric models, with one state per orbit", () => {
   fc.assert(
     fc.property(symmetricDescription, order, (description, order) => {
       const rejected = isRejected(symmetricModel(description), processesOf(description), order)

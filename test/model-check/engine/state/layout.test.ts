@@ -5,6 +5,7 @@ import { LimitReached } from "../../../../model-check/engine/memory.ts"
 import { Layout, OutsideDomain } from "../../../../model-check/engine/state/layout.ts"
 import { range, record, set, struct } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
+import { slow } from "../../../support/slow.ts"
 
 const variables = {
   phase: Schema.Literals(["a", "b", "c"]),
@@ -52,7 +53,7 @@ const valueOf = (slot: string, of: unknown): unknown => {
 }
 
 describe("the layout", () => {
-  it("keeps every field's value when fields are added, widen and move", () => {
+  slow("keeps every field's value when fields are added, widen and move", () => {
     fc.assert(
       fc.property(fc.array(operation, { maxLength: 40 }), fc.nat(), (operations, seed) => {
         const layout = new Layout(slots(variables), seed)

@@ -15,6 +15,7 @@ import {
 } from "../../../../src/index.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions = { walks: 50, depth: 40 }) =>
   Effect.runSync(check(model, { search: "walk", keepGoing: true, ...options })).properties
@@ -78,7 +79,7 @@ describe("bounded liveness", () => {
     expect(resultOf(viewed)).toMatchObject({ verdict: "violated", trace: { loop: 0, steps: [{}, { action: "up" }] } })
   })
 
-  it("agrees with the exhaustive search on random systems", () => {
+  slow("agrees with the exhaustive search on random systems", () => {
     const seen = { holds: 0, incomplete: 0, violated: 0, found: 0 }
     fc.assert(
       fc.property(liveSystem, (described) => {

@@ -9,11 +9,12 @@ import { type AnyModel, machine, named, system, unordered, variant } from "../..
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 const fuzz = (model: AnyModel, options: CheckOptions = {}) =>
   check(model, { search: "walk", scheduler: "profiles", walks: 20, depth: 60, ...options })
 
-it("a direct walk of a random system has the states and verdicts of the compiled model", () => {
+slow("a direct walk of a random system has the states and verdicts of the compiled model", () => {
   const seen = { steps: 0, violations: 0, passes: 0 }
   const names = fc.subarray(["agree", "keeps", "lossless", "ends"], { minLength: 1 })
   fc.assert(

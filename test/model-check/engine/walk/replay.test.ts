@@ -8,6 +8,7 @@ import { wholeLogRaft } from "../../../bench/user-models.ts"
 import { definitionOf, liveSystem, modelOf, propertiesOf } from "../../../support/random-live-system.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions) =>
   Effect.runSync(check(model, { search: "walk", ...options })).properties
@@ -58,7 +59,7 @@ describe("the replay numbers of a report", () => {
     expect(expectReplays(faulty({ property }), {})).toEqual(["property", "live"])
   })
 
-  it("reproduce every verdict on random systems, with each scheduler", () => {
+  slow("reproduce every verdict on random systems, with each scheduler", () => {
     let replayed = 0
     fc.assert(
       fc.property(liveSystem, (described) => {

@@ -11,6 +11,7 @@ import { naiveReplay, naiveTrace, naiveTwin, type TakenStep } from "../../../sup
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 const walked = (model: AnyModel, options: WalkOptions = {}): Report => {
   const search = new WalkSearch(model, options)
@@ -62,7 +63,7 @@ const expectSound = (model: AnyModel): number => {
 }
 
 describe("a search by walks", () => {
-  it("reports only correct verdicts and traces for random models", () => {
+  slow("reports only correct verdicts and traces for random models", () => {
     let decided = 0
     fc.assert(
       fc.property(soundDescription, (description) => {

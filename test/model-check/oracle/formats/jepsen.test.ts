@@ -11,6 +11,7 @@ import {
   recordableObjects,
 } from "../../../../model-check/oracle/index.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 import { parseErrorOf } from "../histories/parse-error.ts"
 
 const readerOf = (text: string, as: RecordableName, options: ReadingOptions) => {
@@ -245,7 +246,7 @@ describe("a drained queue", () => {
     expect(judged(...put(1, 2, 1, 3), ...drained([1, 3, 1], [2]))).toBe("inconsistent")
   })
 
-  it("gets the same verdict from the fast path and the general search", () => {
+  slow("gets the same verdict from the fast path and the general search", () => {
     const { queued: _, ...searched } = queue()
     let [yes, no] = [0, 0]
     const values = [1, 2, 3, 4, 5]

@@ -10,6 +10,7 @@ import pLimit from "p-limit"
 import { describe, expect, it } from "vitest"
 import { countingSemaphore, judge, mutex, recorded } from "../../../../model-check/oracle/index.ts"
 import { replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** For each client and acquisition: the delay before taking the lock, and the time for which it is held. */
 const clients = fc.array(fc.array(fc.tuple(fc.nat(3), fc.nat(3)), { maxLength: 3 }), { minLength: 2, maxLength: 4 })
@@ -73,7 +74,7 @@ describe("async-mutex", () => {
     expect(judge(system.object, system.operations).verdict).toBe("inconsistent")
   })
 
-  it("has a linearizable semaphore", () =>
+  slow("has a linearizable semaphore", () =>
     always(fc.asyncProperty(clients, async (all) => {
       const two = new Semaphore(2)
       const system = recorded(countingSemaphore(2), {

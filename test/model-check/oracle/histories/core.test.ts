@@ -13,6 +13,7 @@ import {
   queue,
 } from "../../../../model-check/oracle/index.ts"
 import type { SequentialObject } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 type Call = readonly [process: string, operation: object, result: object]
 
@@ -54,7 +55,7 @@ describe("the core of conflicting results", () => {
     expect(violationOf(revisions, history)).toMatchObject({ core: history.slice(-1), isCoreMinimal: true })
   })
 
-  it("is reported as non-minimal if shrinking hits its limit", () => {
+  slow("is reported as non-minimal if shrinking hits its limit", () => {
     const members: SequentialObject<ReadonlyArray<number>, number, number> = {
       initial: [],
       apply: (members, member) => [[...members, member].toSorted(), members.length + 1],

@@ -62,7 +62,7 @@ describe("trace validation", () => {
     7_200_000,
   )
 
-  it("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
+  slow("agrees with the reference validator on multiple logs that are ordered only by messages", () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     const reversed = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(

@@ -33,7 +33,7 @@ describe("Parikh bounds", () => {
     return isAllowed
   }
 
-  it("never reject a valid trace that has only action names", () => {
+  slow("never reject a valid trace that has only action names", () => {
     fc.assert(
       fc.property(reactions, fc.nat(4), choices, (table, crowd, choices) => {
         const model = post(names, table, crowd)

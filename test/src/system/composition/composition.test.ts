@@ -26,6 +26,7 @@ import {
 } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
 /** Larger systems take too long to check. */
@@ -125,7 +126,7 @@ describe("two independent subsystems", () => {
     return { depth, distinct }
   }
 
-  it("have the product of their state spaces, each with its own faults", () => {
+  slow("have the product of their state spaces, each with its own faults", () => {
     fc.assert(
       fc.property(independent, independent, (one, other) => {
         const [first, second] = [one, other].map((description) => sizeOf(systemOf(description).model()))

@@ -20,6 +20,7 @@ import {
   UnknownProcess,
   unordered,
 } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 import { enabledWhere, seen } from "../../explored.ts"
 
 const Item = Schema.TaggedStruct("Item", {})
@@ -196,7 +197,7 @@ describe("three-phase commit", () => {
     return result?.verdict === "holds" ? "holds" : (result?.trace?.steps.length ?? 0) - 1
   }
 
-  it("needs a perfect failure detector", () => {
+  slow("needs a perfect failure detector", () => {
     expect(disagreement("failStop")).toBe("holds")
     expect(disagreement("perfect")).toBe("holds")
     expect(disagreement(wrongly(0))).toBe("holds")

@@ -15,6 +15,7 @@ import {
   variables,
   variant,
 } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 const verdictOf = (model: AnyModel) => {
   const { properties: [result], assumptions } = Effect.runSync(check(model))
@@ -59,7 +60,7 @@ const impatient = () => {
 }
 
 describe("eventual synchrony", () => {
-  it("assumes that faults and premature timeouts eventually stop", () => {
+  slow("assumes that faults and premature timeouts eventually stop", () => {
     const { eventually, model } = system({
       name: "impatient",
       ...impatient(),

@@ -24,6 +24,7 @@ import {
   variant,
   view,
 } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 const reportOf = (model: AnyModel) => Effect.runSync(check(model, { keepGoing: true, maxStates: 5_000 }))
 const assumed = (model: AnyModel) =>
@@ -96,7 +97,7 @@ describe("a timing assumption", () => {
 })
 
 describe("a report lists", () => {
-  it("the guard, the view and the fairness of single-decree-paxos/undisturbed, as text and as JSON", () => {
+  slow("the guard, the view and the fairness of single-decree-paxos/undisturbed, as text and as JSON", () => {
     const { constants, expected, model: make } = singleDecreePaxosSuite.configurations
       .find(({ name }) => name === "undisturbed")!
     const model = make(constants)

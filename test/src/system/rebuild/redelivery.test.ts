@@ -10,6 +10,7 @@ import { type AnyModel, fifo, system, unordered } from "../../../../src/index.ts
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import { raftCluster } from "../../../../src/replication/index.ts"
 import { rulesOf } from "../../../../src/system/rebuild/system-rules.ts"
+import { slow } from "../../../support/slow.ts"
 
 const network = unordered({ duplication: "unbounded" })
 
@@ -39,7 +40,7 @@ describe("paced retransmission under unbounded duplication", () => {
     expect(verdict).toBe("violated")
   })
 
-  it("adds no states", async () => {
+  slow("adds no states", async () => {
     const service = serviceWith()
     const isAcknowledged = (s: AnyState): boolean =>
       [...s.network].some(({ message }) => message._tag === "HeartbeatAck")
