@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Pool } from "pg"
+import { Client, type Pool } from "pg"
 import { describe, expect, it, onTestFinished } from "vitest"
 import type { Scenario, SimulationOptions } from "../../../../model-check/simulation/index.ts"
 import { project } from "../../../model-check/simulation/project.ts"
@@ -70,6 +70,38 @@ it("lets the commands on a shared Redis connection commute with statements", asy
     }, ISOLATED)
   expect(await search(6, true)).toMatchObject({ verdict: "holds", executions: (await search(2, true)).executions })
   expect((await search(6, false)).verdict).toBe("violated")
+})
+
+describe("a statement that can get into the transaction of another request", () => {
+  it("is found if BEGIN goes through the pool, and the request then waits for something else", async () => {
+    const { verdict } = await explore((world) => {
+      const [pool, redis] = [newPool(), newRedis()]
+      world.process("a", async () => {
+        await pool.query("begin")
+        await redis.get("n")
+        await pool.query("rollback")
+      })
+      world.process("b", () => increment(pool))
+      return async () => await count() === 1
+    }, ISOLATED)
+    expect(verdict).toBe("violated")
+  })
+
+  it("is found if both use one client, and it is sent long after the transaction starts", async () => {
+    const { verdict } = await explore(async (world) => {
+      const [client, redis] = [new Client(real.postgresUrl), newRedis()]
+      await Promise.all([client.connect(), redis.ping()])
+      world.process("b", async () => {
+        for (let read = 0; read < 6; read++) await redis.get("n")
+        await increment(client)
+      })
+      world.process("a", async () => {
+        for (const sql of ["begin", "insert into setting values (1)", "rollback"]) await client.query(sql)
+      })
+      return async () => await count() === 1
+    }, ISOLATED)
+    expect(verdict).toBe("violated")
+  })
 })
 
 it("explains that the server rejects the probe", async () => {
