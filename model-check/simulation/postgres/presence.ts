@@ -37,6 +37,16 @@ export const PATIENCE = 600_000
 /** How long after its setup has written a simulation may still be unannounced, in real milliseconds. */
 const ARRIVAL = 250
 
+/** How often the idle session looks for a statement that it holds up, in real milliseconds. */
+const POLL = 500
+
+/** A setup may create a database in each execution. Nobody shares those, and the server has few connections. */
+const MAX_PRESENCES = 8
+
+/** Dropping, renaming or copying a database fails unless all of its sessions end within five seconds. */
+const HELD_UP = `select from pg_locks join pg_database on (classid, objid) = (pg_database.tableoid, pg_database.oid)
+  where datname = current_database() and mode in ('ShareLock', 'AccessExclusiveLock')`
+
 const OTHERS = `select application_name as name, query from pg_stat_activity
   where datname = current_database() and application_name ~ '^touchstone \\S+ (runs|claims|resets|waits)$'`
 
@@ -69,6 +79,8 @@ export class Presence {
   #tables: Set<string> | undefined
   #state: State = "runs"
   #client: Promise<PoolClient> | undefined
+  /** Settles when the session is idle again. */
+  #idle: Promise<void> = Promise.resolve()
   #joining: Promise<void> | undefined
   /** The rivals that were waiting when the search began, and so cannot have disturbed it. */
   #waiting: ReadonlySet<string> = new Set()
@@ -81,8 +93,13 @@ export class Presence {
 
   /** Is called before a statement is sent. A server without a spare connection must not fail the simulation. */
   join(): Promise<void> {
-    getOrInsert(joined, this.#timeline, () => new Set()).add(this)
-    return this.#joining ??= this.#announce("runs").catch(ignore)
+    const presences = getOrInsert(joined, this.#timeline, () => new Set())
+    if (presences.size < MAX_PRESENCES) presences.add(this)
+    if (presences.has(this) && this.#joining === undefined) {
+      this.#joining = this.#announce("runs").catch(ignore)
+      void this.#leaveIfInTheWay()
+    }
+    return this.#joining ?? Promise.resolve()
   }
 
   /** Announces the tables of an execution. If another simulation has claimed one, the search restarts after that. */
@@ -97,16 +114,24 @@ export class Presence {
 
   /** Whether another simulation may have changed the data during the search. */
   async wasDisturbed(): Promise<boolean> {
+    if (this.#joining === undefined) return false
     const rivals = await this.#rivals().catch(() => [])
     return this.#hasMetRival || rivals.some(({ id, state }) => state !== "waits" || !this.#waiting.has(id))
   }
 
-  /** Announces a state before it looks, so of two that claim together at least one sees the other, and backs off. */
+  /**
+   * Announces a state before it looks, so of two that claim together at least one sees the other, and backs off. All
+   * presences of a search change together: one that kept its state could hold up the rival for which another waits.
+   */
   async waitUntil(state: State): Promise<void> {
     const deadline = Date.now() + PATIENCE
+    const siblings = joined.get(this.#timeline)
+    const presences = siblings?.has(this) ? [...siblings].filter((one) => one.#joining !== undefined) : [this]
+    const announce = (next: State) => Promise.all(presences.map((one) => one.#announce(next)))
+    const rivalsOfAll = async () => (await Promise.all(presences.map((one) => one.#rivals()))).flat()
     const waitFor = async (isInTheWay: (rival: Rival) => boolean): Promise<ReadonlyArray<Rival>> => {
       for (;; await sleep(randomInt(10, 50))) {
-        const rivals = await this.#rivals()
+        const rivals = await rivalsOfAll()
         const rival = rivals.find(isInTheWay)
         if (rival === undefined) return rivals
         if (Date.now() < deadline) continue
@@ -116,28 +141,48 @@ export class Presence {
         )
       }
     }
-    for (await this.#announce(state); (await this.#rivals()).some(excludes); await this.#announce(state)) {
-      await this.#announce("waits")
+    for (await announce(state); (await rivalsOfAll()).some(excludes); await announce(state)) {
+      await announce("waits")
       await sleep(randomInt(50))
       await waitFor(excludes)
     }
     const rivals = await waitFor((rival) => state === "claims" && rival.state === "runs")
-    this.#waiting = new Set(rivals.filter((rival) => rival.state === "waits").map(({ id }) => id))
-    this.#hasMetRival = false
+    for (const one of presences) {
+      one.#waiting = new Set(rivals.filter((rival) => rival.state === "waits").map(({ id }) => id))
+      one.#hasMetRival = false
+    }
   }
 
   async leave(): Promise<void> {
     const client = this.#client
     this.#client = this.#joining = this.#tables = undefined
     this.#hasMetRival = false
+    await this.#idle
     await client?.then(discard, ignore)
+  }
+
+  /** Gives the session up if it is broken, or if a setup waits to drop the database. The next statement joins again. */
+  async #leaveIfInTheWay(): Promise<void> {
+    const client = this.#client
+    for (let isInTheWay = false; this.#client === client;) {
+      if (isInTheWay) return this.leave()
+      await sleep(POLL, undefined, { ref: false })
+      if (this.#client === client) isInTheWay = await this.#send(HELD_UP).then((rows) => rows.length > 0, () => true)
+    }
   }
 
   async #announce(state: State): Promise<void> {
     this.#state = state
-    const client = await (this.#client ??= this.#pool.connect())
+    await this.#send(`set application_name = '${sessionName(this.#timeline, state)}'; ${NO_TIMEOUTS}`)
+  }
+
+  /** Every query of the session starts with the tables. */
+  #send(text: string): Promise<ReadonlyArray<unknown>> {
     const tables = this.#tables ? `select '[${[...this.#tables].join(" ")}]';` : ""
-    await client.query(`${tables} set application_name = '${sessionName(this.#timeline, state)}'; ${NO_TIMEOUTS}`)
+    const rows = Promise.all([this.#client ??= this.#pool.connect(), this.#idle])
+      .then(([client]) => rowsOf(client, `${tables} ${text}`))
+    this.#idle = rows.then(ignore, ignore)
+    return rows
   }
 
   async #rivals(): Promise<ReadonlyArray<Rival>> {
@@ -171,7 +216,7 @@ export const undisturbed = async <A>(
       if (failure === "error" && presences.length > 0) await sleep(ARRIVAL)
       const disturbed = await Promise.all(presences.map((presence) => presence.wasDisturbed()))
       if (!disturbed.includes(true)) return await outcome
-      for (const presence of presences) await presence.waitUntil("claims")
+      await presences[disturbed.indexOf(true)].waitUntil("claims")
     }
   } finally {
     for (const presence of joined.get(timeline) ?? []) await presence.leave()

@@ -116,6 +116,30 @@ it.each(["SIGINT", "SIGKILL"] as const)("has the server restore the definitions 
   await expect.poll(schema, { timeout: 100_000 }).toBe(before)
 })
 
+it("does not hold a connection to each database that a setup has created", async () => {
+  let setups = 0
+  const { executions, verdict } = await simulate(async (world) => {
+    const database = `run${++setups}`
+    await admin.query(`create database ${database}`)
+    const db = world.postgres(newPool({ database }))
+    for (const name of ["a", "b"]) world.process(name, () => db.query("select 1"))
+    return async () =>
+      (await admin.query("select from pg_stat_activity where application_name ~ ' runs$'")).rowCount! <= 8
+  }, { ...LIMITS, maxExecutions: 10 })
+  expect([verdict, executions]).toEqual(["incomplete", 10])
+})
+
+it("lets the setup drop its database and create it again", async () => {
+  const shop = newPool({ database: "shop" })
+  const { executions, verdict } = await simulate(async (world) => {
+    await admin.query("drop database if exists shop")
+    await admin.query("create database shop")
+    const db = world.postgres(shop)
+    for (const name of ["a", "b"]) world.process(name, () => db.query("select 1"))
+  }, { ...LIMITS, maxExecutions: 3 })
+  expect([verdict, executions]).toEqual(["incomplete", 3])
+})
+
 describe("concurrent simulations", () => {
   const withdrawals = (table: string, lock: string, beforeCheck?: () => unknown): Scenario => async (world) => {
     await admin.query(`update ${table} set balance = 100`)
@@ -141,6 +165,21 @@ describe("concurrent simulations", () => {
     const locks = ["for update", "for update", ""]
     expect(await Promise.all(locks.map((lock) => verdictOf(withdrawals("wallet", lock)))))
       .toEqual(["holds", "holds", "violated"])
+  })
+
+  it("do not deadlock if each logs in with two roles", async () => {
+    const checking = new Set<string>()
+    const failing = (name: string): Scenario => (world) => {
+      world.server(url)
+      for (const user of ["postgres", "tenant"]) {
+        world.process(user, () => new Pool({ ...admin.options, user }).query("table wallet"))
+      }
+      return async () => {
+        for (checking.add(name); checking.size < 2;) await outside(() => sleep(10))
+        return false
+      }
+    }
+    expect(await Promise.all(["one", "other"].map(failing).map(verdictOf))).toEqual(["violated", "violated"])
   })
 
   it("do not wait for one on other tables", async () => {
