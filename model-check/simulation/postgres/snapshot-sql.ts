@@ -205,6 +205,25 @@ export const FINISH = `
   if to_regnamespace('${COPY}') is not null then ${restore(true)} drop schema ${COPY} cascade; end if;`
 
 /**
+ * {@link FINISH} for a program that has died. Its other backends still finish their statements, and a write that
+ * committed after the restoration would stay for good. So this gives them time to start, and waits for their locks.
+ * Nobody would see its error, so it tries again after a conflict with another session.
+ */
+export const FINISH_AFTER_DEATH = `
+  for attempt in 1..5 loop
+    perform pg_sleep(0.1); commit;
+    exit when to_regnamespace('${COPY}') is null;
+    declare item record;
+    begin ${SETTINGS}
+      for item in select name from ${COPY}.relations where kind = 'r' and to_regclass(name) is not null loop
+        execute format('lock table only %s in share mode', item.name);
+      end loop;
+      ${FINISH}
+      exit;
+    exception when deadlock_detected or lock_not_available then null; end;
+  end loop;`
+
+/**
  * Precedes {@link FINISH} for the copy of an earlier program. Somebody may have worked with the database since, so
  * this keeps the rows that will be replaced, and refuses if the schema has changed.
  */

@@ -9,7 +9,7 @@ import type { Timeline } from "../timeline.ts"
 import { type RealPool, rowsOf } from "./driver.ts"
 import { discard, guard } from "./guardian.ts"
 import { Presence, sessionName } from "./presence.ts"
-import { COPY, FINISH, keepReplaced, REHEARSE, REPLACED, RESTORE, SAVE } from "./snapshot-sql.ts"
+import { COPY, FINISH, FINISH_AFTER_DEATH, keepReplaced, REHEARSE, REPLACED, RESTORE, SAVE } from "./snapshot-sql.ts"
 
 /** The state of a server, which can be put back. */
 export interface Snapshot {
@@ -72,8 +72,7 @@ export const snapshotOfPostgres = async (pool: RealPool, timeline: Timeline): Pr
   try {
     await presence.waitUntil("claims")
     if (await hasSchema(pool, COPY)) await recover(pool)
-    // The other backends of a dead program first finish their statements.
-    dismiss = await guard(pool, { watched: name, guardian: name }, `perform pg_sleep(0.1); commit; ${FINISH}`)
+    dismiss = await guard(pool, { watched: name, guardian: name }, FINISH_AFTER_DEATH)
     const script = `${block(SAVE)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
     await run(pool, script, "repeatable read").catch((error) => {
       const remedy = error.code === INSUFFICIENT_PRIVILEGE

@@ -149,6 +149,18 @@ it("rejects a setup that has used the server before it was copied", async () => 
     .rejects.toThrow("before world.server; with { reset: true }, call world.server first")
 })
 
+it("does not guess which database to reset", async () => {
+  await expect(simulate(changing(urlOf("postgres", ""), "select 1"), OPTIONS)).rejects.toThrow("name the database")
+})
+
+it("takes a user that the URL leaves out from the environment, as the clients do", async () => {
+  const url = (await newDatabase()).replace("owner@", "")
+  onTestFinished(() => void vi.unstubAllEnvs())
+  vi.stubEnv("PGUSER", "owner")
+  expect((await simulate(changing(url, "delete from wallet"), OPTIONS)).verdict).toBe("holds")
+  expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
+})
+
 it("keeps seeded times, while a default follows virtual time", async () => {
   const url = await newDatabase()
   const before = await dumpOf(url)
@@ -238,13 +250,41 @@ it("keeps the copy, and drops nothing, if the scenario has renamed a table", asy
 })
 
 describe("after its program is killed", () => {
+  const COPY_IS_GONE = "to_regnamespace('touchstone_reset') is null"
+  const until = (url: string, condition: string): Promise<void> =>
+    expect.poll(() => run(url, `select where ${condition}`), { timeout: 100_000 }).toHaveLength(1)
+
+  /** Kills a program during a transaction of another session, and returns that session when the server waits for it. */
+  const killDuring = async (url: string, statement: string): Promise<Client> => {
+    await using program = await searchInProgram(url, { reset: true }, CHANGES)
+    const session = new Client(url.replace("owner", "postgres"))
+    await session.connect()
+    onTestFinished(() => session.end())
+    await session.query(`begin; set deadlock_timeout = '1h'; ${statement}`)
+    await program.kill()
+    await until(url, `exists (select from pg_locks where not granted) or ${COPY_IS_GONE}`)
+    return session
+  }
+
   it("is restored by the server", async () => {
     const url = await newDatabase()
     const before = await dumpOf(url)
     await using program = await searchInProgram(url, { reset: true }, CHANGES)
     expect(await run(url, "select from users")).toHaveLength(3)
     await program.kill()
-    await expect.poll(() => dumpOf(url), { timeout: 100_000 }).toBe(before)
+    await until(url, COPY_IS_GONE)
+    expect(await dumpOf(url)).toBe(before)
+  })
+
+  it.each([
+    ["a write that was in flight", "delete from wallet", "commit"],
+    ["a deadlock with a reader", "table users", "lock table wallet; commit"],
+  ])("is restored after %s", async (_, first, last) => {
+    const url = await newDatabase()
+    const before = await dumpOf(url)
+    await (await killDuring(url, first)).query(last)
+    await until(url, COPY_IS_GONE)
+    expect(await dumpOf(url)).toBe(before)
   })
 
   it("is restored by the next simulation if the server could not, which keeps the rows written since", async () => {

@@ -92,6 +92,17 @@ it("lets concurrent simulations take turns", async () => {
   expect(await state()).toEqual(before)
 })
 
+it("does not deadlock with a simulation that declares the same databases in the opposite order", async () => {
+  const other = url.replace(/2$/, "4")
+  const verdictOf = async (first: string, second: string): Promise<string> =>
+    (await simulate((world) => {
+      world.server(first, { reset: true })
+      return increments(true, undefined, second)(world)
+    }, OPTIONS)).verdict
+  expect(await Promise.all([verdictOf(url, other), verdictOf(other, url)])).toEqual(["holds", "holds"])
+  expect(await state()).toEqual(before)
+})
+
 it("rejects a user who could not restore the keys, before any has changed", async () => {
   await send("ACL SETUSER guest on >secret ~* +@all -restore")
   await expect(simulate(increments(true, undefined, url.replace("//", "//guest:secret@")), OPTIONS))
