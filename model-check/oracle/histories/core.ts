@@ -8,7 +8,7 @@ import { shrinkList } from "../../../src/model/values/shrink.ts"
 import type { Criterion } from "./consistency.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { completedAt, isCompleted, type Operations } from "./recorded-operation.ts"
-import { type Window, withSource } from "./window.ts"
+import { type Window, withBlindWrites, withSource } from "./window.ts"
 
 /** One subproblem of a check: some operations, and the process whose results are checked. */
 export interface Subproblem {
@@ -144,9 +144,14 @@ export const coreOf = (criterion: Criterion, { operations, process }: Subproblem
  * The core of an inconsistent window. Its results conflict, whatever the others were, given that the operations before the
  * window ended when they did.
  */
-export const coreOfWindow = (criterion: Criterion, { operations }: Subproblem, window: Window): Core => {
+export const coreOfWindow = (criterion: Criterion, problem: Subproblem, window: Window): Core => {
   const trials = new Trials(criterion, undefined)
   const core = trials.shrink(window)
-  const wider = core.operations.length === 1 ? withSource(criterion, operations, window, core.operations[0]) : undefined
-  return wider === undefined ? core : trials.shrink(wider)
+  if (core.operations.length > 1) return core
+  // A single result is impossible in the window, but earlier operations may have produced it.
+  const wider = withSource(criterion, problem.operations, window, core.operations[0])
+  if (wider !== undefined) return trials.shrink(wider)
+  const { isQuery, overwrites } = withBlindWrites(criterion)!
+  const hasOtherUpdates = problem.operations.some(({ operation }) => !overwrites(operation) && !isQuery?.(operation))
+  return hasOtherUpdates ? coreOf(criterion, problem, core.operations) : core
 }

@@ -16,6 +16,7 @@ import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
 import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
+import { longestOrder } from "./longest-order.ts"
 import { searchPartitions } from "./partition-search.ts"
 import {
   answerOf,
@@ -194,12 +195,13 @@ const verdictOf = (
   const check = { object, operations, bytes, hasTime, atLimit }
   const open = [...parts].filter(([part]) => confirmed.get(part)?.order === undefined)
   for (const [part, own] of open) {
-    // In a short partition, the general search is fast too, and also finds the longest valid order.
+    // In a short partition, the general search is fast too.
     const suspects = own.length >= LONG_HISTORY ? confirmed.get(part)?.suspects ?? [] : []
     const window = refutedWindow(criterion, own, suspects, WINDOW_STEPS, hasTime)
     if (window === undefined) continue
     const problem = { operations: own, process: undefined }
-    return violationOf(object, operations, criterion, { problem, longest: [], stuck: [], window })
+    const order = longestOrder(criterion, own, suspects, window, hasTime)
+    return violationOf(object, operations, criterion, { problem, ...order, window })
   }
   const verdict = searchPartitions(check, criterion, open.map(([, own]) => own))
   if (verdict.verdict !== "consistent" || !criterion.isRealTime) return verdict

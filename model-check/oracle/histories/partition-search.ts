@@ -8,7 +8,6 @@ import { minimum } from "../../../src/model/values/extremes.ts"
 import type { Criterion, JudgedObject, Threads } from "./consistency.ts"
 import type { Subproblem } from "./core.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
-import { LONG_HISTORY } from "./long-registers.ts"
 import { type Listing, listingsOf } from "./program-order.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
@@ -63,12 +62,6 @@ class PartitionSearch {
     const orders = this.search === undefined ? [] : [new Set(this.search.order), new Set(this.search.longest)]
     const missing = orders.map((order) => this.#threads.recorded.filter((_, entry) => !order.has(entry)))
     return Math.max(this.#until, ...missing.map((operations) => minimum(operations.map(completedAt))))
-  }
-
-  /** The refutation by a fast path, unless the history is so short that a search may add the longest order to it. */
-  get refutation(): Refutation | undefined {
-    const isFinal = this.#suspects !== undefined && this.#problem.operations.length >= LONG_HISTORY
-    return isFinal ? { problem: this.#problem, longest: [], stuck: [], suspects: this.#suspects } : undefined
   }
 
   start(bytes: number): void {
@@ -187,8 +180,6 @@ export const searchPartitions = (
       return new PartitionSearch(criterion, { process, operations: own }, threads, transitions, quick)
     })
   )
-  const refuted = parts.find(({ refutation }) => refutation !== undefined)?.refutation
-  if (refuted !== undefined) return violationOf(object, operations, criterion, refuted)
   const unsolved = () => parts.filter(({ witness }) => witness === undefined)
   const undecided = (reached: "time" | "memory") => atLimit(reached, minimum(parts.map(({ until }) => until)))
   let slice = FIRST_SLICE

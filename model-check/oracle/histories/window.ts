@@ -32,7 +32,7 @@ const RADII = [4, 16, 64, 256, 1_024]
 const MAX_SUSPECTS = 4
 
 /** The specification, if windows apply to it. A user's `overwrites` is only a hint, so no verdict may rest on it. */
-const withBlindWrites = ({ byPart, isAtomic, object }: Criterion) =>
+export const withBlindWrites = ({ byPart, isAtomic, object }: Criterion) =>
   isAtomic && byPart && isBuiltIn(object) && "apply" in object && object.overwrites !== undefined
     ? { ...object, overwrites: object.overwrites }
     : undefined

@@ -1,14 +1,21 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
-import { isCompleted, type Operations } from "../../../../model-check/oracle/histories/recorded-operation.ts"
-import { windowOf } from "../../../../model-check/oracle/histories/window.ts"
+import { LONG_HISTORY } from "../../../../model-check/oracle/histories/long-registers.ts"
+import {
+  answerOf,
+  completedAt,
+  isCompleted,
+  type Operations,
+} from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { MIN_WINDOWED, windowOf } from "../../../../model-check/oracle/histories/window.ts"
 import {
   compareAndSetRegister,
   type Consistency,
   explain,
   judge,
   type JudgedObject,
+  keyValueStore,
   operationsOf,
   queue,
   type RecordedOperation,
@@ -16,7 +23,7 @@ import {
   timeLine,
 } from "../../../../model-check/oracle/index.ts"
 import { Transitions } from "../../../../src/history/transitions.ts"
-import type { SequentialObject } from "../../../../src/index.ts"
+import { encode, type SequentialObject } from "../../../../src/index.ts"
 import { below, concurrentEvents } from "../../../bench/generated-histories.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
@@ -125,6 +132,56 @@ it.each(slowRows<readonly [string, number, (index: number) => unknown]>([
   expect(verdict.isCoreMinimal).toBe(true)
   expect(verdict.core.length).toBeLessThan(8)
   expect(verdict.core.slice(-3)).toEqual(alone)
+})
+
+slow("a stale result of a register ends the longest order, which is valid", () => {
+  const operationOf = () => below(2) === 0 ? read : write(below(5))
+  const { alone, verdict: { longest, stuck } } = violated(object, 10, operationOf, [write(1), write(2), read])
+  expect(stuck).toEqual([{ recorded: alone[2], expected: { _tag: "ReadOk", value: 2 } }])
+  expect([longest.length, new Set(longest).size]).toEqual([AFTER + 2, AFTER + 2])
+  let [state, lastInvoked] = [object.initial, -Infinity]
+  const invalid = longest.filter((one) => {
+    const [next, result] = object.apply(state, one.operation as never)
+    state = next
+    lastInvoked = Math.max(lastInvoked, one.invoked)
+    return completedAt(one) < lastInvoked || encode(result) !== encode(answerOf(one)?.result)
+  })
+  expect(invalid).toEqual([])
+})
+
+slow("a long history has the longest order and the stuck operations of the general search", () => {
+  const seen = { stuck: 0 }
+  const shape = fc.record({ processes: fc.integer({ min: 2, max: 5 }), fault: fc.nat(LONG_HISTORY - 50) })
+  fc.assert(
+    fc.property(fc.noShrink(shape), fc.constantFrom(4, Infinity), ({ fault, processes }, values) => {
+      const operationOf = (at: number) => below(2) === 0 ? read : write(values === Infinity ? 10 + at : below(values))
+      const interlude = { after: fault, operations: [write(1), write(2), read], isStale: true }
+      const history = operationsOf(concurrentEvents(object, LONG_HISTORY, processes, operationOf, interlude))
+      // A copy of an object has neither the fast path nor windows.
+      const [fast, general] = [object, { ...object }].map((one) => judge(one as JudgedObject, history))
+      if (fast.verdict !== "inconsistent" || general.verdict !== "inconsistent") throw new Error("it is not rejected")
+      if (general.stuck.length === 0) return
+      expect([fast.longest.length, fast.stuck]).toEqual([general.longest.length, general.stuck])
+      seen.stuck++
+    }),
+    reaching(10, { stuck: 3 }, () => seen),
+  )
+})
+
+slow("a value that was appended long ago is not called impossible", () => {
+  const store = keyValueStore()
+  const key = "x"
+  const operations = [
+    { _tag: "Put", key, value: "a" },
+    { _tag: "Append", key, value: "b" },
+    ...Array.from({ length: MIN_WINDOWED }, () => ({ _tag: "Put", key, value: "c" })),
+    { _tag: "Get", key },
+  ]
+  const history = operations.map((operation, at): RecordedOperation<any, any> => {
+    const result = operation._tag === "Get" ? { _tag: "GetOk", value: "ab" } : { _tag: `${operation._tag}Ok` }
+    return { process: "p", operation, invoked: 2 * at, outcome: { _tag: "Ok", result, at: 2 * at + 1 } }
+  })
+  expect(explain(judge(store, history))).not.toContain("impossible")
 })
 
 slow("a stale result of a register has its write in the core, however long ago that was", () => {
