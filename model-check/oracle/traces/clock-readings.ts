@@ -8,18 +8,36 @@
  * A process reacts only to messages and to its own clock. So the model may validate the events in any causal order,
  * whatever their real times.
  *
+ * A growing log eliminates its old points in time. With bounded delays, a message may still refer to one of them, so the
+ * events are also written to a journal, which takes a tenth of the memory and restores the points on demand.
+ *
  * @module
  */
 import type { LoggedClocks } from "../../../src/model/logged-clocks.ts"
 import { DifferenceConstraints, type Point } from "./difference-constraints.ts"
 import type { Expected } from "./expected-event.ts"
 import { InvalidOrder } from "./log-order.ts"
+import { JOURNAL_EVENTS } from "./retention.ts"
 
 /** The epsilon for strict inequalities: an event precedes its clock's next tick. Multiples are exact below 2³³. */
 const EPSILON = 2 ** -20
 
 /** The old events are forgotten in this many batches per window. */
 const BATCHES = 16
+
+/** The number of events that the journal serialises together. */
+const PAGE = 256
+
+/** The parts of an event that bear on its time. */
+type Timing = readonly [
+  log: number,
+  process: string | null,
+  isStart: boolean,
+  reading: readonly [process: string, ticks: number] | null,
+  receives: ReadonlyArray<string>,
+  sends: ReadonlyArray<string>,
+  waited: boolean,
+]
 
 /** The incarnation of each process: the number of times that it has started. */
 type Starts = { readonly [process: string]: number }
@@ -51,11 +69,11 @@ const mergeStarts = (one: Starts, other: Starts): Starts => {
 /** The clock readings of one trace, added in causal order. */
 export class ClockReadings {
   readonly #clocks: LoggedClocks
-  readonly #times = new DifferenceConstraints()
+  #times = new DifferenceConstraints()
   /** Whether the clocks are drift-free, and so equal real time up to their skew. */
   readonly #isDriftFree: boolean
   /** For drift-free clocks, the point in time that corresponds to the first logged reading. */
-  readonly #origin = this.#times.add()
+  #origin = this.#times.add()
   #first: number | undefined
   /** Per log, its last event. */
   readonly #last = new Map<number, EventContext>()
@@ -68,13 +86,18 @@ export class ClockReadings {
   /** The time of each event that has not been forgotten. */
   readonly #recent: Array<Point> = []
   /** Whether the sends of some messages have left the window. */
-  hasSlid = false
-  /** Whether the delay of a message could not be checked, because its send may be one of those. */
+  #hasSlid = false
+  /** All events so far, as pages of JSON and the unfinished page. Absent without bounded delays, or once it is full. */
+  #journal: { readonly pages: Array<string>; readonly page: Array<Timing> } | undefined
+  /** Whether the points have been restored from the journal. They are then kept while it lasts, so that happens once. */
+  #isRestored = false
+  /** Whether the delay of a message could not be checked, because its send is neither in the window nor in a journal. */
   isUndecided = false
 
   constructor(clocks: LoggedClocks) {
     this.#clocks = clocks
     this.#isDriftFree = clocks.rate.min === 1 && clocks.rate.max === 1
+    this.#journal = clocks.delay && { pages: [], page: [] }
   }
 
   /**
@@ -84,14 +107,47 @@ export class ClockReadings {
    */
   add(log: number, expected: Expected): void {
     if (this.#isRefuted) return
-    const contradiction = this.#contradiction(log, expected)
-    if (contradiction === undefined) return
+    const { event: { action, parameters = {}, receives = [], sends = [], waited = false }, reading } = expected
+    const process = typeof action === "string" ? this.#clocks.processOf(action, parameters) : undefined
+    const isStart = process !== undefined && this.#clocks.isStart(action!)
+    const read = reading === undefined ? null : [reading.process, reading.ticks] as const
+    const timing: Timing = [log, process ?? null, isStart, read, receives, sends, waited]
+    const mayLackSend = this.#hasSlid && receives.some((message) => !this.#sent.has(message))
+    if (mayLackSend && this.#mayBeBounded(waited)) this.#restore()
+    const contradiction = this.#contradiction(timing)
+    if (contradiction === undefined) return this.#write(timing)
     expected.contradiction = contradiction
     this.#isRefuted = true
   }
 
+  #write(timing: Timing): void {
+    const journal = this.#journal
+    if (journal === undefined) return
+    if (journal.page.push(timing) === PAGE) journal.pages.push(JSON.stringify(journal.page.splice(0)))
+    if (journal.pages.length * PAGE + journal.page.length > JOURNAL_EVENTS) this.#journal = undefined
+  }
+
+  /** Adds all events again, so that the eliminated sends are known. */
+  #restore(): void {
+    if (this.#journal === undefined) {
+      this.isUndecided = true
+      return
+    }
+    this.#times = new DifferenceConstraints()
+    this.#origin = this.#times.add()
+    this.#recent.length = 0
+    for (const known of [this.#last, this.#sent, this.#started, this.#lastReading]) known.clear()
+    for (const page of this.#journal.pages) {
+      for (const timing of JSON.parse(page) as ReadonlyArray<Timing>) this.#contradiction(timing)
+    }
+    for (const timing of this.#journal.page) this.#contradiction(timing)
+    this.#hasSlid = false
+    this.#isRestored = true
+  }
+
   /** Forgets the events of a growing log before the last `window`, but not what they imply about later times. */
   slide(window: number): void {
+    if (this.#isRestored && this.#journal !== undefined) return
     // Without a bound on delays, a message says nothing that the order of a single log does not.
     const needsSends = this.#clocks.delay !== undefined || this.#last.size > 1
     const kept = needsSends ? Math.max(1, window) : 1
@@ -102,7 +158,7 @@ export class ClockReadings {
     for (const [message, { time }] of this.#sent) {
       if (time.number >= oldest) continue
       this.#sent.delete(message)
-      this.hasSlid ||= needsSends
+      this.#hasSlid ||= needsSends
     }
     const needed = new Set([
       this.#origin,
@@ -118,13 +174,11 @@ export class ClockReadings {
     return delay !== undefined && (delay.min > 0 || (!waited && (!mayHoldUp || isTimely !== undefined)))
   }
 
-  #contradiction(log: number, { event, reading }: Expected): string | undefined {
-    const { action, parameters = {}, receives = [], sends = [], waited = false } = event
-    const process = typeof action === "string" ? this.#clocks.processOf(action, parameters) : undefined
+  #contradiction([log, named, isStart, reading, receives, sends, waited]: Timing): string | undefined {
+    const process = named ?? undefined
     const senders = receives.flatMap((message) => this.#sent.get(message) ?? [])
-    this.isUndecided ||= this.hasSlid && senders.length < receives.length && this.#mayBeBounded(waited)
     const context = this.#follows(this.#last.get(log), senders, process)
-    if (process !== undefined && this.#clocks.isStart(action as string)) {
+    if (process !== undefined && isStart) {
       context.starts = { ...context.starts, [process]: (this.#started.get(process)?.starts[process] ?? 0) + 1 }
       this.#started.set(process, context)
     }
@@ -134,8 +188,8 @@ export class ClockReadings {
       const reason = `the start of ${process} is not logged; log it first: ${BEGIN(process)}`
       throw new InvalidOrder({ log, event: context.event, reason })
     }
-    if (reading !== undefined && !this.#canRead(reading.process, reading.ticks, context.time)) {
-      return `the clock of ${reading.process} cannot read ${reading.ticks} here, given the earlier readings: ${this.#rules}`
+    if (reading !== null && !this.#canRead(...reading, context.time)) {
+      return `the clock of ${reading[0]} cannot read ${reading[1]} here, given the earlier readings: ${this.#rules}`
     }
     return process === undefined || waited || senders.every((sender) => this.#isInTime(process, sender, context))
       ? undefined

@@ -24,6 +24,16 @@ export const rejectsDelivery = (verdict: TraceVerdict): boolean =>
 const willBeRepeated = (event: TraceEvent): boolean =>
   isDelivery(event) && event.parameters?.["channel"] !== undefined && event.receives === undefined
 
+/** Whether an event is a delivery that does not say what was delivered, so that it may have been a copy. */
+export const isAnonymous = (event: TraceEvent): boolean =>
+  isDelivery(event) && event.receives === undefined && Object(event.parameters?.["envelope"]).message === undefined
+
+/** The ordered channel of a delivery that has a message ID. If the channel's next ID is the same, that is a copy. */
+export const channelWithId = (event: TraceEvent): string | undefined => {
+  const channel = event.parameters?.["channel"]
+  return isDelivery(event) && channel !== undefined && event.receives !== undefined ? encode(json(channel)) : undefined
+}
+
 /** A delivery, as one that leaves a copy of its message in flight. */
 export const leavingCopy = (event: TraceEvent): TraceEvent =>
   isDelivery(event) ? { ...event, action: `re${event.action}` } : event

@@ -6,12 +6,26 @@
  *
  * @module
  */
+import { isSameValue } from "../../../src/model/values/encoding.ts"
+import { channelWithId, isAnonymous } from "./duplicates.ts"
 import type { Expected } from "./expected-event.ts"
 import { CHECKPOINT_EVENTS } from "./retention.ts"
 import type { Checkpoint, TraceSearch } from "./trace-search.ts"
 
 /** An event, without the caches that refer to a compilation. */
 export type RecentEvent = Pick<Expected, "event" | "contradiction">
+
+interface Entry extends RecentEvent {
+  readonly index: number
+  /** Whether the next delivery on its ordered channel has the same ID. */
+  isRepeated: boolean
+  /** Whether the current explanation takes it for a `redeliver`. */
+  leavesCopy: boolean
+}
+
+/** Whether the current explanation may be wrong about the copy of a message, without having been rejected for it. */
+const isGuessed = ({ event, isRepeated, leavesCopy }: Entry): boolean =>
+  isAnonymous(event) || (isRepeated && !leavesCopy)
 
 /** The number of latest checkpoints that are all kept. Older ones are thinned out. */
 const DENSE_CHECKPOINTS = 64
@@ -23,7 +37,10 @@ export class RecentEvents {
   /** The number of events that have been dropped. */
   dropped = 0
   readonly #size: number
-  readonly #events: Array<RecentEvent> = []
+  readonly #events: Array<Entry> = []
+  /** By ordered channel, its last delivery with an ID. */
+  readonly #lastDelivery = new Map<string, Entry>()
+  #hasDroppedGuess = false
   /** The number of events beyond the size at which the next ones are dropped. */
   #slack = 0
   /** The number of events after which the next checkpoint is due. */
@@ -35,7 +52,28 @@ export class RecentEvents {
   }
 
   add(events: ReadonlyArray<RecentEvent>): void {
-    for (const { contradiction, event } of events) this.#events.push({ event, contradiction })
+    for (const { contradiction, event } of events) {
+      const index = this.dropped + this.#events.length
+      const entry = { event, contradiction, index, isRepeated: false, leavesCopy: false }
+      this.#events.push(entry)
+      const channel = channelWithId(event)
+      if (channel === undefined) continue
+      const last = this.#lastDelivery.get(channel)
+      this.#lastDelivery.set(channel, entry)
+      if (last === undefined || !isSameValue(last.event.receives, event.receives)) continue
+      last.isRepeated = true
+      this.#hasDroppedGuess ||= last.index < this.dropped
+    }
+  }
+
+  /** Whether a delivery before this index may have been explained wrongly. Any later event may then be rejected. */
+  hasGuessBefore(index: number): boolean {
+    return this.#hasDroppedGuess || this.#events.slice(0, index - this.dropped).some(isGuessed)
+  }
+
+  /** Whether the event at this index is impossible in every state. */
+  isImpossible(index: number): boolean {
+    return this.#events[index - this.dropped]?.contradiction !== undefined
   }
 
   /** Takes a checkpoint if one is due, and drops the events that have left the window. */
@@ -52,6 +90,7 @@ export class RecentEvents {
     // The window must start at a checkpoint, unless the search has not settled for a long time.
     const start = checkpoints.findLast(({ done }) => done <= oldest && done > oldest - this.#size)?.done ?? oldest
     this.#checkpoints = checkpoints.filter(({ done }) => done >= start)
+    this.#hasDroppedGuess = this.hasGuessBefore(start)
     this.#events.splice(0, start - this.dropped)
     this.dropped = start
     this.#slack = this.#events.length - this.#size + gap
@@ -72,8 +111,13 @@ export class RecentEvents {
     return this.#events.slice(done - this.dropped)
   }
 
-  /** Discards the checkpoints after this one, since they lack a copy of a message. */
-  rewind({ done }: Checkpoint): void {
+  /**
+   * Discards the checkpoints after this one, since they lack a copy of a message.
+   *
+   * @param copies - the indices of the later deliveries that have left one.
+   */
+  rewind({ done }: Checkpoint, copies: ReadonlySet<number>): void {
+    for (const entry of this.#events.slice(done - this.dropped)) entry.leavesCopy = copies.has(entry.index)
     this.#checkpoints = this.#checkpoints.filter((checkpoint) => checkpoint.done <= done)
     // Otherwise frequent duplicates would each repeat the same events.
     this.#interval = 1

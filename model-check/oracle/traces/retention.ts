@@ -6,6 +6,8 @@
 
 /** The sliding window has one event per this many bytes of the memory limit, so that it takes a small part of it. */
 export const BYTES_PER_EVENT = 4_096
+/** The most events in the journal of clock readings. Restoring this many points in time takes over a gigabyte. */
+export const JOURNAL_EVENTS = 2 ** 21
 /** The number of events between two checkpoints, from which a search for duplicates can start. */
 export const CHECKPOINT_EVENTS = 16
 /** The number of settled events over which the growth of a compilation is measured. */

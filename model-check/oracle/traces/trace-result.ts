@@ -31,7 +31,7 @@ const TraceResult = Schema.Struct({
     description: "the limit that made the verdict unknown",
   }),
   window: Schema.optionalKey(Count).annotate({
-    description: "the size of the sliding window, if the trace is longer: duplicates and delays are checked within it",
+    description: "the size of the sliding window, if the trace is longer: duplicates are recognised within it",
   }),
   explained: Schema.optionalKey(Count).annotate({ description: "how many events can be explained" }),
   nearest: Schema.optionalKey(

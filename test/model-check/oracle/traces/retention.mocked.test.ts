@@ -11,12 +11,12 @@ import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-eve
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import type { TraceVerdict } from "../../../../model-check/oracle/traces/trace-verdict.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
-import { fifo, sampled, unordered, variables } from "../../../../src/index.ts"
+import { fifo, ignore, machine, named, sampled, system, unordered, variables } from "../../../../src/index.ts"
 import { delivery, longTraces } from "../../../bench/long-traces.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { slow } from "../../../support/slow.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { drive } from "./naive-run.ts"
 
@@ -28,6 +28,7 @@ vi.mock("../../../../model-check/oracle/traces/retention.ts", async (original) =
   ...await original<object>(),
   BYTES_PER_EVENT: 2 ** 26,
   CHECKPOINT_EVENTS: 2,
+  JOURNAL_EVENTS: 400,
 }))
 
 const withWindow = (events: number) => ({ bytes: events * 2 ** 26 })
@@ -188,10 +189,59 @@ slow("rejects a slow drift at the same event, although it shows only over many w
       event.sends?.[0].startsWith("done") === true ? { ...event, ticks: Math.floor(factor * event.ticks!) } : event
     )
   const oracle = new Oracle(model(), withWindow(3))
-  expect(streamed(oracle, drifting(1.1))).toMatchObject({ verdict: "consistent", window: 3 })
+  expect(streamed(oracle, drifting(1.1))).toMatchObject({ verdict: "consistent" })
   const rejectedAt = summary(oracle.judge(drifting(1.2)))
   expect(rejectedAt).toBeGreaterThan(20)
   expect(summary(streamed(oracle, drifting(1.2)))).toBe(rejectedAt)
-  const late = drifting(1).map((event) => event.receives?.[0] === "put 39" ? { ...event, receives: ["put 1"] } : event)
-  expect([oracle.judge(late).verdict, streamed(oracle, late).verdict]).toEqual(["inconsistent", "unknown"])
+})
+
+slow("checks the delay of a message whose send has left the window, until the journal is full", () => {
+  const { eventsOf, model } = longTraces["drifting clocks"]
+  const oracle = new Oracle(model(), withWindow(3))
+  const receiving = (message: string, request: number) =>
+    Array.from({ length: request + 1 }, (_, at) => eventsOf(at + 1)).flat().map((event) =>
+      event.receives?.[0] === `put ${request}` ? { ...event, receives: [message] } : event
+    )
+  expect(summary(streamed(oracle, receiving("put 1", 100)))).toBe(300)
+  expect(summary(streamed(oracle, receiving("a message whose send is not logged", 100)))).toBe("consistent")
+  expect(streamed(oracle, receiving("put 1", 140))).toMatchObject({ verdict: "unknown", window: 3 })
+})
+
+it.each(slowRows<readonly [string, boolean, boolean]>([
+  ["without IDs, taken for a copy of a later message", false, true],
+  ["without IDs, taken for the next message", false, false],
+  ["with IDs, taken for the next message", true, false],
+]))("does not blame a copy on an ordered channel that shows only a window later: %s", (_, hasIds, isQueueShort) => {
+  const messages = Schema.TaggedUnion({ Add: { amount: Schema.Int } })
+  const { input, next, process, send } = machine({ durable: { sent: Schema.Int, sum: Schema.Int }, messages })
+  const adder = process({
+    initial: { sent: 0, sum: 0 },
+    inputs: {
+      add: input((s) => next({ ...s, sent: s.sent + 1 }, send("p", { _tag: "Add", amount: s.sent + 1 }))),
+      // It is possible only if the first message was delivered twice.
+      finish: input((s) => s.sum === 4 ? next(s) : ignore),
+      idle: input((s) => next(s)),
+    },
+    receive: { Add: (s, { amount }) => next({ ...s, sum: s.sum + amount }) },
+  })
+  const model = system({ name: "adder", processes: [named("p", adder)], network: fifo({ duplication: 1 }) }).model()
+  const add = { action: "p.add" }
+  const deliver = (id: string) => ({
+    action: "deliver",
+    parameters: { channel: { from: "p", to: "p" } },
+    ...hasIds && { receives: [id] },
+  })
+  const events = [
+    ...isQueueShort ? [add, add] : [add, add, add],
+    ...["1", "1", "2"].map(deliver),
+    ...Array.from({ length: 30 }, () => ({ action: "p.idle" })),
+    { action: "p.finish" },
+  ]
+  const oracle = new Oracle(model, withWindow(4))
+  expect(oracle.judge(events).verdict).toBe("consistent")
+  expect(streamed(oracle, events)).toMatchObject({ verdict: "unknown", window: 4 })
+  if (!hasIds) return
+  // With IDs, a copy that has been recognised leaves no doubt.
+  const wrong = [add, deliver("1"), deliver("1"), ...events.slice(6)]
+  expect(summary(streamed(oracle, wrong))).toBe(wrong.length - 1)
 })
