@@ -54,7 +54,7 @@ const take = async (execution: Execution, event: PendingEvent): Promise<void> =>
 /**
  * Fires a timer at a time, or when it is due if that is later. The clock may move back for it.
  *
- * @param horizon - the time after which a round must not sweep the user's tables.
+ * @param horizon - the time after which a round must not sweep the user's tables or delete files.
  */
 export const fire = async (
   execution: Execution,
@@ -67,7 +67,7 @@ export const fire = async (
   const isAhead = earliest > timer.timer.due
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
-  execution.tablesReadAhead = time > horizon ? new Set() : undefined
+  execution.distantRound = time > horizon ? { tablesRead: new Set() } : undefined
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
   const effects = new Set<string>()
@@ -96,7 +96,7 @@ export const fire = async (
     }
   } finally {
     stop()
-    execution.tablesReadAhead = undefined
+    execution.distantRound = undefined
   }
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }

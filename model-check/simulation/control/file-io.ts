@@ -11,6 +11,7 @@ import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
 import { types } from "node:util"
 import type { Actor } from "../actor.ts"
+import type { Network } from "../remote/connection.ts"
 import { isUnderTest } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
 import { isLogFile, noteDescriptor, noteLogging, opensLog, readsLog } from "./log-files.ts"
@@ -48,6 +49,10 @@ const mutates = (name: string, [file, flags]: Array<any>): boolean =>
   name === "open"
     ? (flags & (O_CREAT | O_RDWR | O_TRUNC | O_WRONLY)) !== 0
     : name !== "readFile" && (typeof file !== "number" || !isLog(file))
+
+/** The look-ahead skips a synchronous deletion that would be permitted, since its date is years ahead. */
+const isPremature = ({ environment }: Actor, name: string): boolean =>
+  /^(?:rm|rmdir|unlink)$/.test(name) && (environment as Network).distantRound !== undefined
 
 const requestIn = (args: Array<any>): any => args.find((arg) => typeof arg?.oncomplete === "function")
 
@@ -93,7 +98,7 @@ export const guardFiles = (interception: Interception): void => {
         const what = `does real I/O (${name}${isSynchronous ? "Sync" : ""})`
         const address = typeof file === "number" ? "an open file" : String(file)
         const error = refusalOf(actor, { what, address, isSynchronous })
-        if (error === undefined) return perform()
+        if (error === undefined) return isSynchronous && isPremature(actor, name) ? undefined : perform()
         if (!failsAloud(actor)) return isSynchronous ? undefined : new Promise(() => {})
         if (request === undefined) throw error
         return process.nextTick(() => request.oncomplete(error))
