@@ -7,8 +7,12 @@ import { once } from "node:events"
 import { createServer, type Server as Listener, type Socket } from "node:net"
 import { invalid } from "../../src/model/validation/definition.ts"
 
-/** Both ranges lie below the ephemeral ports, so that no outgoing connection takes the port of a node that is down. */
-const [FIRST_PORT, RANGE] = [20_000, 6_000]
+/**
+ * Both ranges lie below the ephemeral ports, so that no outgoing connection takes the port of a node that is down. They
+ * also end below the default ports of RabbitMQ, CockroachDB, Sentinel, MongoDB and Kubernetes' services: on macOS, a port
+ * appears free even if such a server listens on it on all interfaces, and it would get the calls to a node that is down.
+ */
+const [FIRST_PORT, RANGE] = [20_000, 2_500]
 
 const MAX_ATTEMPTS = 1_000
 
