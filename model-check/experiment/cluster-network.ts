@@ -103,12 +103,18 @@ export class ClusterNetwork {
     this.inspect()
     this.#apply([partition], [...this.#connections])
     return () => {
+      this.inspectPartitions()
       this.#partitions.delete(partition)
       for (const end of partition.ends) end()
+    }
+  }
+
+  /** Warns if the current partitions may have had no effect so far. */
+  inspectPartitions(): void {
+    for (const { side: [{ name: node }] } of this.#partitions) {
       // A node may have looked for another route during the partition.
       this.inspect()
       // Unix sockets, shared files and short connections escape `inspect`.
-      const node = side[0].name
       const message = `${node} has no connection to a peer through the proxies; peers should use the advertise ports`
       if (!this.#carriesPeers) this.#warn({ kind: "bypass", node, message })
     }
@@ -176,8 +182,7 @@ export class ClusterNetwork {
     const { link, socket } = connection
     this.#connections.add(connection)
     if (this.#latency !== undefined) this.#latency.ends.push(link.begin(this.#latency.fault))
-    link.accept(socket.on("close", () => this.#connections.delete(connection)))
-    socket.resume()
+    void link.acceptPatiently(socket.on("close", () => this.#connections.delete(connection)))
   }
 
   /** Finds out who has opened each connection, where that is not yet known. */

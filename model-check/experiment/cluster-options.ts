@@ -6,6 +6,7 @@
 import { firstDuplicate, invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
 import { show } from "../../src/model/values/show.ts"
 import type { Server } from "./server.ts"
+import { socketsOf } from "./sockets.ts"
 import { validateFunctions, validateInteger, validatePlatform } from "./validation.ts"
 
 /**
@@ -78,6 +79,8 @@ export const validateCluster = (options: ClusterOptions<string>): void => {
     throw invalid(`ports is ${show(ports)}; expected distinct names, such as ["client", "peer"]`)
   }
   validatePlatform("a cluster")
+  // This throws if `lsof` is missing, without which a cluster can neither start nor close.
+  socketsOf([process.pid])
 }
 
 /** @throws InvalidDefinition unless the result of `command` is a program with its arguments. */

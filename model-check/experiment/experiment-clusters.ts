@@ -31,9 +31,13 @@ const observeCluster = Effect.fnUntraced(function*(cluster: RunningCluster, faul
   const [start, leaders, elections] = [now(), leadership?.leaders ?? [], leadership?.elections]
   yield* Effect.acquireRelease(Effect.sync(() => leadership?.watch(nodes)), (stop) => Effect.sync(() => stop?.()))
   return Effect.map(ask, (): ClusterObservations => {
-    // A new leader shows that a partition had an effect, in spite of a leak.
+    cluster.network.inspectPartitions()
+    // A new leader shows that a partition had an effect in spite of a leak, unless another fault explains the election.
     const hasNewLeader = leaders.length > 0 && leadership?.elections !== elections
-    const leak = hasNewLeader ? undefined : cluster.warnings.find(isLeak)
+    const stopsLeader = faults.some(({ _tag, server }) =>
+      (_tag === "Pause" || _tag === "Kill") && leaders.some((leader) => leader === server)
+    )
+    const leak = hasNewLeader && !stopsLeader ? undefined : cluster.warnings.find(isLeak)
     const isolations = faults.filter(({ _tag, server }) => _tag === "Isolate" && clusterOf(server) === cluster)
     return {
       annotations: [

@@ -1,11 +1,15 @@
 import { spawn } from "node:child_process"
+import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import { once } from "node:events"
 import { existsSync, readFileSync, rmSync } from "node:fs"
-import { connect } from "node:net"
+import { connect, createServer, type Socket } from "node:net"
 import { dirname, join } from "node:path"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { text } from "node:stream/consumers"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import {
   type Cluster,
+  type ClusterNode,
+  type ClusterOptions,
   experiment,
   type InjectedFault,
   isolate,
@@ -47,7 +51,7 @@ describe("an experiment on a cluster", () => {
       pause(node, { turn: 0, before: "Read", milliseconds: 50 }),
       kill(node, { turn: 2, after: "Read", milliseconds: 60_000 }),
     )
-    expect(run.annotations.map(({ text }) => text)).toEqual(["n0 is paused", "n0 resumes", "n0 is killed"])
+    expect(run.annotations.map((one) => one.text)).toEqual(["n0 is paused", "n0 resumes", "n0 is killed"])
     expect(run.warnings).toEqual([])
     assertConsistent(run.object, run)
     // The end of the experiment ends its faults.
@@ -60,6 +64,29 @@ describe("an experiment on a cluster", () => {
     await using cluster = await startCluster(quorumCluster("bypass"))
     const run = await runOn(cluster, isolate(cluster.nodes[0], { turn: 1 }))
     expect(() => assertConsistent(run.object, run)).toThrow(/isolate\(n0, { turn: 1 }\) may have had no effect: n\d /)
+  })
+
+  it("does not pass if the nodes share a file, even if the partition never heals", async () => {
+    const server = `require("node:http").createServer(({ url }, response) => {
+  const [key, value] = JSON.parse(decodeURIComponent(url.slice(1)))
+  if (value !== undefined) fs.writeFileSync("../" + key, JSON.stringify(value))
+  response.end(fs.readFileSync("../" + key))
+}).listen(process.argv[1], "127.0.0.1")`
+    await using cluster = await startCluster({
+      ...quorumCluster(),
+      command: ({ port }) => [process.execPath, "-e", server, `${port}`],
+    })
+    const run = await runOn(cluster, isolate(cluster.nodes[0], { turn: 1 }))
+    expect(() => assertConsistent(run.object, run)).toThrow("n0 has no connection to a peer through the proxies")
+  })
+
+  it("does not take the election after a leader's crash for the effect of a partition", async () => {
+    const isLeader = async ({ id }: ClusterNode): Promise<boolean> => id === (Number.isNaN(leader.pid) ? 1 : 0)
+    await using cluster = await startCluster({ ...quorumCluster("udp"), isLeader })
+    const [leader, , follower] = cluster.nodes
+    const run = await runOn(cluster, isolate(follower, { turn: 1 }), kill(leader, { turn: 2, after: "Read" }))
+    expect(run.annotations.map((one) => one.text)).toContain("n1 becomes leader")
+    expect(() => assertConsistent(run.object, run)).toThrow("may have had no effect")
   })
 
   it("rejects faults that do not fit", async () => {
@@ -93,6 +120,19 @@ describe("the start of a cluster fails", () => {
     await expect(startCluster(quorumCluster())).rejects.toThrow("run it on Linux, macOS or WSL")
   })
 
+  it("on macOS without lsof, before it starts a node", async () => {
+    const { platform } = process
+    Object.defineProperty(process, "platform", { value: "darwin" })
+    vi.stubEnv("PATH", import.meta.dirname)
+    onTestFinished(() => {
+      Object.defineProperty(process, "platform", { value: platform })
+      vi.unstubAllEnvs()
+    })
+    const command = vi.fn<ClusterOptions["command"]>(() => ["true"])
+    await expect(startCluster({ command })).rejects.toThrow("a cluster needs lsof on the PATH")
+    expect(command).not.toHaveBeenCalled()
+  })
+
   it("if a node does not listen", async () => {
     await expect(startCluster({ command: () => ["sleep", "600"], timeout: 200 })).rejects.toThrow(
       "n0, n1, n2 did not listen on listen.client",
@@ -116,6 +156,27 @@ it("the operating system lists the sockets of a node", async () => {
   const ends = [{ port: client.localPort!, remotePort: port }, { port, remotePort: client.localPort! }]
   expect(ownersOf([pid, process.pid], ends)).toEqual([process.pid, pid])
   client.destroy()
+})
+
+it("a proxy waits a moment for a port that its node is about to open", async () => {
+  const options: ClusterOptions<any> = { ...quorumCluster(), ports: ["client", "peer", "late"], nodes: 1 }
+  await using cluster = await startCluster(options)
+  const [{ advertise, listen }] = cluster.nodes
+  const server = createServer((socket) => socket.end("welcome"))
+  onTestFinished(() => void server.close())
+  // The port opens once the proxy has been refused.
+  const onSocket = (message: unknown) =>
+    (message as { socket: Socket }).socket.once(
+      "error",
+      () => server.listening || server.listen(listen["late"], "127.0.0.1"),
+    )
+  const client = connect(advertise["late"], "127.0.0.1")
+  subscribe("net.client.socket", onSocket)
+  onTestFinished(() => void unsubscribe("net.client.socket", onSocket))
+  expect(await text(client)).toBe("welcome")
+  await once(server.close(), "close")
+  unsubscribe("net.client.socket", onSocket)
+  await expect(text(connect(advertise["late"], "127.0.0.1"))).rejects.toThrow("ECONNRESET")
 })
 
 const isRunning = (pid: number): boolean => {
