@@ -9,8 +9,8 @@ import { invalid } from "../../src/model/validation/definition.ts"
 
 /**
  * Both ranges lie below the ephemeral ports, so that no outgoing connection takes the port of a node that is down. They
- * also end below the default ports of RabbitMQ, CockroachDB, Sentinel, MongoDB and Kubernetes' services: on macOS, a port
- * appears free even if such a server listens on it on all interfaces, and it would get the calls to a node that is down.
+ * also end below the default ports of RabbitMQ, CockroachDB, Sentinel and MongoDB. On macOS, a port appears free even
+ * if such a server listens on it on all interfaces, and that server would get the calls to a node that is down.
  */
 const [FIRST_PORT, RANGE] = [20_000, 2_500]
 
