@@ -105,7 +105,11 @@ const completions = createHook({
 
 /** Takes control of a resource that an addon has created. */
 export const interceptAddonCall = (actor: Actor, id: number, type: string): void => {
-  if (subscriptions.has(type)) return
+  if (subscriptions.has(type)) {
+    return actor.environment.assume(
+      `The native call ${type} is not scheduled, since one has lasted more than ${PATIENCE / 1_000} s.`,
+    )
+  }
   if (!isUnderTest(actor) && !actor.environment.explores(actor)) return actor.environment.didIo(actor, `calls ${type}`)
   const before = latestPromise
   latestCall = undefined

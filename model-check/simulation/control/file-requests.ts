@@ -12,7 +12,6 @@ import { programOf } from "../program.ts"
 import { captureStack } from "../source-place.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
-import { isLogFile } from "./log-files.ts"
 
 const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSREQCALLBACK", "FSREQPROMISE"])
 
@@ -20,10 +19,19 @@ const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSRE
 const INTERNAL = /\breadFileHandle\b|fs\/read\/context|\._read \(node:internal\/fs\/|\bgetSource\b.*node:internal/
 
 /** The operations that are no steps, since they only prepare or end others. */
-const AUXILIARY = /^(?:close|fstat|fsync|fdatasync|write.*)$/
+const AUXILIARY = /^(?:close|fstat|fsync|fdatasync)$/
 
-const isStep = (key: string, [file]: Array<unknown>): boolean =>
-  !AUXILIARY.test(key) && !isLogFile(file) && !INTERNAL.test(captureStack())
+/** A logger's stream writes for each request, and nothing waits. A step for each would multiply the schedules. */
+const STREAM_WRITE = "A write to an open log completes within the step that starts it; no option lifts this."
+
+const LISTING = "A call of opendir completes within the step that starts it; use readdir to lift this."
+
+/** An append to a log is one step: its write if that returns a promise, and otherwise its `open`. */
+const isStep = (key: string, flags: unknown, isPromise: boolean): boolean => {
+  if (key.startsWith("write")) return isPromise
+  const opensToWrite = key === "openFileHandle" && (Number(flags) & fs.constants.O_WRONLY) !== 0
+  return !opensToWrite && !AUXILIARY.test(key) && !INTERNAL.test(captureStack())
+}
 
 /** Node passes every status of a file in the same array. */
 const copyOf = (result: unknown): unknown =>
@@ -37,7 +45,8 @@ export const interceptFileRequests = (interception: Interception): void => {
       const result = original(...args)
       const request = args.find((arg) => typeof arg?.oncomplete === "function")
       if ((request === undefined && !types.isPromise(result)) || !isUnderTest(actor)) return result
-      const complete = startBackgroundWork(actor, "a file operation", isStep(key, args))
+      if (request !== undefined && key.startsWith("write")) actor.environment.assume(STREAM_WRITE)
+      const complete = startBackgroundWork(actor, "a file operation", isStep(key, args[1], request === undefined))
       if (request === undefined) return result.finally(() => new Promise<void>(complete))
       const { oncomplete } = request
       request.oncomplete = (...results: Array<unknown>) => {
@@ -77,6 +86,7 @@ export const interceptFileResource = (actor: Actor, id: number, type: string, re
   if (!REQUESTS.has(type) || !isUnderTest(actor)) return false
   // Node does not expose the binding behind `opendir`, so the step waits until the callback has run.
   if (type.startsWith("FSREQ") && captureStack().includes("node:internal/fs/dir:")) {
+    actor.environment.assume(LISTING)
     listings.set(id, actor.environment.holdStep())
     completions.enable()
   }

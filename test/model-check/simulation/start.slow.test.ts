@@ -40,6 +40,7 @@ const verdictOf = async (url: URL, options?: SimulationOptions): Promise<string>
   (await simulate(visits(url, areDistinct), { maxSeconds: 500, ...options })).verdict
 
 const LISTEN = "server.listen(1)"
+const LOG = `import.meta.dirname + "/audit.log"`
 
 describe("an entry point", () => {
   it.each([
@@ -126,6 +127,9 @@ describe("a request", () => {
     ["reads a file", "await fs.promises.readFile(import.meta.filename)"],
     ["looks for a file", `await new Promise((resolve) => fs.stat("no such file", resolve))`],
     ["streams a file", "await fs.createReadStream(import.meta.filename).toArray()"],
+    ["appends to a log", `await fs.promises.appendFile(${LOG}, "x")`],
+    ["waits for the callback of an append", `await new Promise((resolve) => fs.appendFile(${LOG}, "x", resolve))`],
+    ["looks for a log", `await fs.promises.stat(${LOG}).catch(() => {})`],
     ["looks up this machine", `await require("dns").promises.lookup("localhost")`],
     ["looks up a simulated origin", `await new Promise((resolve) => require("dns").lookup("app.test", resolve))`],
   ])("lets another one in while it %s, and the token replays", async (_, wait) => {
@@ -140,15 +144,26 @@ describe("a request", () => {
   it.each([
     ["a stream", `const log = fs.createWriteStream(path, { flags: "a" })`, `log.write("x")`, "requests.txt"],
     ["a stream that truncates", "const log = fs.createWriteStream(path)", `log.write("x")`, "app.log"],
-    ["appendFile", "", `fs.appendFile(path, "x", () => {})`, "access.log"],
     ["appendFileSync", "", `fs.appendFileSync(path, "x")`, "access.log"],
-    ["the appendFile of promises", "", `void fs.promises.appendFile(path, "x")`, "access.log"],
   ])("logs with %s, which takes no step", async (_, start, log, name) => {
     const url = counter(`const path = import.meta.dirname + "/${name}"; ${start}; ${LISTEN}`, log)
     const { executions, verdict, warnings } = await simulate(visits(url, areDistinct))
     expect([verdict, warnings]).toEqual(["holds", undefined])
     expect(executions).toBe((await simulate(visits(counter(LISTEN), areDistinct))).executions)
     expect(readFileSync(new URL(name, url), "utf8")).toMatch(/^(?:xx)+$/)
+  })
+
+  it("lets another one in while it writes to the handle of a log", async () => {
+    const url = counter(`const log = await fs.promises.open(${LOG}, "a"); ${LISTEN}`, `await log.write("x")`)
+    expect(await verdictOf(url)).toBe("violated")
+  })
+
+  it.each([
+    ["A write to an open log", `const log = fs.createWriteStream(${LOG}); ${LISTEN}`, `log.write("x")`],
+    ["opendir", LISTEN, "await (await fs.promises.opendir(import.meta.dirname)).close()"],
+  ])("names what completes within its step: %s", async (name, start, wait) => {
+    const { assumptions } = await simulate(visits(counter(start, wait), () => true))
+    expect(assumptions).toContainEqual(expect.stringContaining(name))
   })
 
   it("that exits with a failure is a violation, even if the application catches the error", async () => {
