@@ -108,6 +108,14 @@ NestFactory.create(App, { logger: false }).then((app) => app.enableShutdownHooks
   expect([report, warnings]).toEqual([expect.stringMatching(/^holds/), undefined])
 })
 
+it("knows from the first execution that the requests of an entry point share its pool", async () => {
+  const url = application(`const client = await pool.connect()
+  await client.query("update wallet set balance = balance + 10")
+  client.release(true)`)
+  const { assumed } = await simulate(deposits(url), { ...OPTIONS, maxExecutions: 1 })
+  expect(assumed?.map(({ kind }) => kind)).toContain("pooled")
+})
+
 it("the endless interval of a loaded module does not cut executions off", async () => {
   const url = application(SQL.fixed, `export { deposit }; setInterval(() => pool.query("select from wallet"), 30_000)`)
   const { verdict } = await simulate(async (world) => {
@@ -135,14 +143,34 @@ describe("the state of a package", () => {
       const url = withState(ONCE)
       await expect(simulate(loadedDeposits(url, refill, (total) => total === 10), { ...LIMITS, search })).rejects
         .toThrow(
-          /At first: http \(.\) → postgres: update wallet set[^]*Then: nothing more[^]*package keeps state.*clear it/,
+          /At first: http \(.\) → postgres: update wallet set[^]*Then: .+\n.*package keeps state.*clear it/,
         )
     },
   )
 
-  it("may be the warm-up of a driver", async () => {
-    const url = withState(`${SQL.fixed}\nstate.size ??= (await pool.query("select count(*) from pg_class")).rowCount`)
-    const { report } = await simulate(loadedDeposits(url), OPTIONS)
+  it("is an error if it saves a request to another service", async () => {
+    const scenario = loadedDeposits(withState(`${SQL.fixed}\nstate.receipt ??= fetch("http://mail.test")`))
+    const withMail: Scenario = (world) => {
+      world.fetch(() => new Response(), { origin: "http://mail.test", name: "mail" })
+      return scenario(world)
+    }
+    await expect(simulate(withMail, LIMITS)).rejects.toThrow(/At first: http \(.\) → mail GET/)
+  })
+
+  it("is an error if only the first execution fails", async () => {
+    const url = withState(`const amount = state.amount ?? 0
+  state.amount = 10
+  await pool.query("update wallet set balance = balance + $1", [amount])`)
+    await expect(simulate(loadedDeposits(url), LIMITS)).rejects.toThrow("failed at first, and passed when it ran again")
+  })
+
+  const WARM_UP = `if ((state.calls = (state.calls ?? 0) + 1) === 1) await pool.query("select count(*) from pg_class")`
+
+  it.each([
+    ["follows the work", `${SQL.fixed}\n${WARM_UP}`],
+    ["delays one request", `${WARM_UP}\n${SQL.fixed}`],
+  ])("may be the warm-up of a driver, which %s", async (_, deposit) => {
+    const { report } = await simulate(loadedDeposits(withState(deposit)), OPTIONS)
     expect(report).toMatch(/^holds/)
     expect(report).not.toContain("Generated values")
   })
