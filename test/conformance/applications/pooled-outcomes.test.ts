@@ -44,7 +44,9 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
 /** Returns nothing if the reduction does not apply or does not end, so that it claims nothing. */
 const compare = async (program: PooledProgram) => {
   const reduced = await search(program, true, true)
-  if (reduced.verdict !== "holds" || !reduced.assumed?.some(({ kind }) => kind === "pooled")) return undefined
+  // If no connection of the pool changes hands, the requests count as `isolated`.
+  const isReduced = reduced.assumed?.some(({ kind }) => kind === "pooled" || kind === "isolated")
+  if (reduced.verdict !== "holds" || !isReduced) return undefined
   const { driver, max, requests } = program
   // The order on a shared Redis connection, and the timers with which postgres.js connects, exclude some outcomes.
   const isSeparable = max >= requests.length && !usesRedis(program) && driver !== "postgres.js"
@@ -55,7 +57,7 @@ const compare = async (program: PooledProgram) => {
   return { isUnreduced, outcomes: reduced.outcomes.size, saves: reduced.executions < reference.executions }
 }
 
-/** Two requests whose last blocks conflict. Before these, one reads what the other writes, which doubles the outcomes. */
+/** Two requests whose last blocks conflict. First, one reads what the other writes, which doubles the outcomes. */
 const outcomesOf = async (one: Block, other: string, driver: PooledProgram["driver"] = "extended") => {
   const requests = [
     [{ statements: ["insert into names values (1)"] }, one],
@@ -68,9 +70,20 @@ it.each([
   ["a trigger and a view", "update other set n = ?", "table total"],
   ["a cascade", "delete from parent", "insert into child values (1)"],
   ["a deferred foreign key", "insert into late values (1)", "delete from parent"],
+  ["a partition", "insert into parted values (1)", "table part"],
   ["a sequence", "select nextval('tickets')::int", "select nextval('tickets')::int"],
 ])("orders statements that conflict through %s", async (_, one, other) => {
   expect(await outcomesOf({ statements: [one] }, other)).toBe(4)
+})
+
+it("orders a row lock that a rollback to a savepoint frees", async () => {
+  const statements = ["savepoint s", "select from one for update", "rollback to s"]
+  expect(await outcomesOf({ statements, level: "read committed" }, "select from one for update skip locked")).toBe(4)
+})
+
+it("orders a second read of a table, which takes no new lock", async () => {
+  const statements = ["select n from one where id = 1", "select n from one where id = 1"]
+  expect(await outcomesOf({ statements, level: "read committed" }, "update one set n = ? where id = 1")).toBe(6)
 })
 
 it("orders a read in a block that a function rolls back", async () => {

@@ -11,6 +11,7 @@ export const SCHEMA = `
   create table parent (id int primary key); create table child (parent int references parent on delete cascade);
   create table late (parent int references parent deferrable initially deferred);
   create table names (name int unique); create sequence tickets; create view total as select sum(n)::int from audit;
+  create table parted (n int) partition by list (n); create table part partition of parted default;
   create function audit() returns trigger language plpgsql as
     'begin insert into audit select new.n + count(*) from one where n > 0; return new; end';
   create trigger audit after update on other for each row execute function audit()`
@@ -18,7 +19,7 @@ export const SCHEMA = `
 /** The physical order of the rows of `one` decides which of them gets which ticket. */
 export const RESET = `
   truncate one; delete from other; delete from audit; delete from late; delete from parent; delete from names;
-  insert into one values (1, 0), (2, 0); insert into other values (0); insert into parent values (1);
+  delete from part; insert into one values (1, 0), (2, 0); insert into other values (0); insert into parent values (1);
   select setval('tickets', 1)`
 
 export const CONTENTS = `select ${
@@ -117,7 +118,7 @@ const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
       // The number of schedules is exponential in this.
       .filter((requests) => lengthOf(requests.flat()) <= (count === 2 ? 8 : 6)),
   })
-    // If requests wait for the pool, the reduction saves little, and the steps of a handler only multiply the schedules.
+    // If requests wait for the pool, the reduction saves little, and a handler only multiplies the schedules.
     .map((program) => ({ ...program, hasHandler: program.hasHandler && program.max >= count }))
 })
 
