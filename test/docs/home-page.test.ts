@@ -23,7 +23,7 @@ describe("the home page", async () => {
     await expect(traceSvg(shownDiagram([subject]))).toMatchFileSnapshot("../../docs/counterexample.svg")
   })
 
-  it("fails to build without its diagram or its code", () => {
+  slow("fails to build without its diagram or its code", () => {
     expect(() => homePage([{ ...subject, checked: [] }], quotedGuides())).toThrow(
       `needs the counterexample of ${SHOWN.suite}/`,
     )

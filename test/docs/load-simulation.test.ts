@@ -1,12 +1,13 @@
 import { expect, it } from "vitest"
 import { COMPARED } from "../../docs/generator/balancer-comparison.ts"
 import { ALGORITHMS, INCIDENT, type Scenario, simulate } from "../../docs/generator/browser/load-simulation.ts"
+import { slow } from "../support/slow.ts"
 
 const run = (name: string, scenario: Partial<Scenario> = {}) =>
   simulate(ALGORITHMS[name][1], { weights: [1, 1, 1, 1], utilisation: 0.7, incident: "none", seed: 1, ...scenario })
 const sum = (values: ReadonlyArray<number>): number => values.reduce((sum, value) => sum + value, 0)
 
-it("gives every algorithm the same requests, and accounts for each", () => {
+slow("gives every algorithm the same requests, and accounts for each", () => {
   const runs = Object.keys(ALGORITHMS).map((name) => run(name, { incident: "failed", weights: [2, 1, 1] }))
   const requests = sum(runs[0].routed)
   expect(requests / (600 * 1.5 * 0.7)).toBeCloseTo(1, 0.7)

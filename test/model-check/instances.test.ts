@@ -16,7 +16,6 @@ import {
   unordered,
   variables,
 } from "../../src/index.ts"
-import { slow } from "../support/slow.ts"
 
 const MODES: ReadonlyArray<CheckOptions> = [{}, { exact: true }, { search: "dfs" }, { search: "dfs", exact: true }]
 
@@ -268,7 +267,7 @@ it("trace diffs show instances through their variable's Schema", () => {
 })
 
 describe("an instance of a class with a custom Schema", () => {
-  slow("works as process state, observed field, message and reply", () => {
+  it("works as process state, observed field, message and reply", () => {
     const { input, next, process, reply, send } = machine({
       durable: { account: AccountSchema },
       volatile: { last: Schema.NullOr(AccountSchema) },

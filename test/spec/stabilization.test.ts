@@ -4,6 +4,7 @@ import { check } from "../../model-check/check/check.ts"
 import { walks } from "../../model-check/engine/walk/walks.ts"
 import { type Stabilization, stabilizing } from "../../spec/stabilization.ts"
 import { machine, named, system, unordered } from "../../src/index.ts"
+import { slow } from "../support/slow.ts"
 
 const { next, process, send, setTimer } = machine({
   volatile: { attempts: Schema.Int, received: Schema.Boolean },
@@ -49,7 +50,7 @@ it("finds a system that stops short of its goal", () => {
   expect(verdicts(false)).toMatchObject({ recovers: "violated" })
 })
 
-it("finds a livelock under a lasting partition, unless that is outside the assumptions", () => {
+slow("finds a livelock under a lasting partition, unless that is outside the assumptions", () => {
   const servers = ["p", "q"]
   expect(verdicts(true, { servers })).toMatchObject({ recoversInTime: "violated" })
   expect(verdicts(true, { servers, tolerates: () => false })).toMatchObject({ recoversInTime: "incomplete" })

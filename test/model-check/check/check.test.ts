@@ -292,7 +292,7 @@ describe("a limit", () => {
 })
 
 describe("a check that ends early", () => {
-  it("reports progress until its signal aborts, and returns partial results", async () => {
+  slow("reports progress until its signal aborts, and returns partial results", async () => {
     const controller = new AbortController()
     const seen: Array<Progress> = []
     const report = await run(endless, {
@@ -337,7 +337,7 @@ describe("a check that ends early", () => {
     expect(seen).toHaveLength(until)
   })
 
-  it("stops at an Effect timeout", async () => {
+  slow("stops at an Effect timeout", async () => {
     const fiber = Effect.timeoutOption(check(endless), "200 millis")
     expect(await Effect.runPromise(fiber)).toMatchObject({ _tag: "None" })
   })
@@ -364,7 +364,7 @@ describe("a check that ends early", () => {
     }
   })
 
-  it("stops at maxSeconds", async () => {
+  slow("stops at maxSeconds", async () => {
     const report = await run(endless, { maxSeconds: 0.2 })
     expect(report).toMatchObject({ verdict: "incomplete", stopped: "max-seconds" })
     expect(report.distinct).toBeGreaterThan(1)
@@ -386,7 +386,7 @@ describe("a check that ends early", () => {
     expect(report.distinct).toBeGreaterThan(1)
   })
 
-  it("exposes a violation to onProgress as soon as it is found", async () => {
+  slow("exposes a violation to onProgress as soon as it is found", async () => {
     const seen: Array<Report> = []
     const found = { ...endless, properties: { ...endless.properties, small: integers.always((s) => s.n < 3) } }
     await run(found, { keepGoing: true, maxSeconds: 0.3, onProgress: (_, report) => seen.push(report()) })
@@ -521,7 +521,7 @@ describe("model validation", () => {
     expect(quorum).toEqual(["a", "b"])
   })
 
-  it("detects and names an action that changes its result late in the search", async () => {
+  slow("detects and names an action that changes its result late in the search", async () => {
     let calls = 0
     const { action, model } = variables({ phase: Schema.Literals(["a", "b"]), n: Schema.Int })
     const impure = model({

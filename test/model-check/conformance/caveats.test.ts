@@ -4,6 +4,7 @@ import { assertLock, checkLock, checkOutbox } from "../../../model-check/conform
 import { runKit } from "../../../model-check/conformance/kit.ts"
 import { settingsOf } from "../../../model-check/conformance/options.ts"
 import { attempt } from "../../../model-check/conformance/outcome.ts"
+import { slow } from "../../support/slow.ts"
 import { Documents } from "./subjects/documents.ts"
 
 const QUICK = { effort: 0.02 }
@@ -18,7 +19,7 @@ const lock = (onRefusal: () => void) => ({
   }),
 })
 
-it("a ReferenceError violates noUncaughtError, although a method may refuse by throwing", async () => {
+slow("a ReferenceError violates noUncaughtError, although a method may refuse by throwing", async () => {
   // @ts-expect-error The name is not defined.
   expect(await checkLock(lock(() => logger.info("taken")), QUICK)).toMatchObject({
     property: "noUncaughtError",
@@ -40,7 +41,7 @@ it("a ReferenceError is not hidden by an earlier TypeError", async () => {
   expect(property).toBe("noUncaughtError")
 })
 
-it("a TypeError is a warning, which a passing assertion prints", async () => {
+slow("a TypeError is a warning, which a passing assertion prints", async () => {
   const emitWarning = vi.spyOn(process, "emitWarning").mockImplementation(() => {})
   onTestFinished(() => emitWarning.mockRestore())
   const { report, warnings } = await assertLock(lock(() => Object(null).info("taken")), QUICK)
@@ -77,14 +78,14 @@ it.each([[1, undefined], [2, ["duplicateEvent"]]])(
   },
 )
 
-it("an in-process lock does not exclude other programs, but passes as the store", async () => {
+slow("an in-process lock does not exclude other programs, but passes as the store", async () => {
   const client = (mutex: Mutex) => ({ withLock: (section: any) => mutex.runExclusive(section) })
   await expect(checkLock({ sharedClient: true, store: () => ({}), client: () => client(new Mutex()) }, QUICK))
     .resolves.toMatchObject({ property: "mutualExclusion", report: expect.stringContaining("belongs in store") })
   await assertLock({ store: () => new Mutex(), remote: { callbacks: false }, client }, QUICK)
 })
 
-it("a client may use a setImmediate that was saved earlier", async () => {
+slow("a client may use a setImmediate that was saved earlier", async () => {
   const saved = setImmediate
   let calls = 0
   await assertLock(lock(() => new Promise((resolve) => saved(resolve)).then(() => void calls++)), QUICK)

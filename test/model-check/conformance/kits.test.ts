@@ -46,7 +46,7 @@ const checkSize = (limit: number, replay?: string) =>
   }, settingsOf("checkSize", { effort: 0.06, ...replay && { replay } }))
 
 describe("the verdict of a kit", () => {
-  it("is `passed` after a sample, and lists properties, faults and workloads", async () => {
+  slow("is `passed` after a sample, and lists properties, faults and workloads", async () => {
     const { report, verdict } = await assertLock(lock, { ...QUICK, without: ["pause"] })
     expect(verdict).toBe("passed")
     expect(report.replaceAll(/\d+(,\d+)*/g, "N").split("\n")).toEqual([

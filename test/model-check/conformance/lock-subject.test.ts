@@ -65,7 +65,7 @@ describe("the members isHeld, shared and withLock of a client with release", () 
 })
 
 describe("a store", () => {
-  it("may come from a promise of another library", async () => {
+  slow("may come from a promise of another library", async () => {
     const promised = (): PromiseLike<Documents<string>> => {
       // The subject's type says that its own store is synchronous.
       const promise = Promise.resolve<Documents<string>>(lock.store() satisfies Documents<string>)

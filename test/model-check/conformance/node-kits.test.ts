@@ -48,7 +48,7 @@ describe("the kits for nodes", () => {
     expect(duplicated.report).not.toContain("arrives twice")
   })
 
-  it("demand progress only after the failures that a store tolerates", async () => {
+  slow("demand progress only after the failures that a store tolerates", async () => {
     const check = (failures: number) =>
       checkReplicatedStore<any>({
         nodes: 2,
@@ -80,7 +80,7 @@ describe("the kits for nodes", () => {
     expect((await check({ failures: 1, of: [1, 2], beyond: "blocks" })).property).toBe("linearizability")
   })
 
-  it("demand that a node takes over again after its failure only if it rejoins", async () => {
+  slow("demand that a node takes over again after its failure only if it rejoins", async () => {
     // Node 0 has the data. Only the others serve clients, and none of them after a restart.
     const check = (rejoins: boolean) =>
       checkReplicatedStore<any>({
@@ -118,7 +118,7 @@ describe("the kits for nodes", () => {
     expect((await check(false)).property).toBe("progress")
   })
 
-  it("fail the next node as soon as a restarted one is ready", async () => {
+  slow("fail the next node as soon as a restarted one is ready", async () => {
     // Each node has a copy in memory. A restarted one fetches its copy from the other, but only after a second.
     const check = (rejoins: NonNullable<Tolerance["rejoins"]>) =>
       checkReplicatedStore<any>({

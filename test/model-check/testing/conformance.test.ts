@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest"
 import { assertConforms, conforms } from "../../../model-check/testing/testing.ts"
 import { add, type AnyModel, bag, list, names, record, remove, set, struct, variables } from "../../../src/index.ts"
 import { withSlashes } from "../../support/slashes.ts"
+import { slow } from "../../support/slow.ts"
 
 const clients = names("c", 2)
 
@@ -55,7 +56,7 @@ const failureOf = (effect: Effect.Effect<unknown, { readonly message: string }>)
   Effect.runPromise(Effect.map(Effect.flip(effect), ({ message }) => message))
 
 describe("a system that matches the model", () => {
-  it("conforms with both synchronous and asynchronous methods", async () => {
+  slow("conforms with both synchronous and asynchronous methods", async () => {
     const found = await Effect.runPromise(conforms(lock, { ...adapter, system: () => new RealLock() }))
     expect(found).toMatchObject({ walks: 100, steps: 2000 })
     expect(found.taken["acquire"]).toBeGreaterThan(100)

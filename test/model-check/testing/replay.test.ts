@@ -8,6 +8,7 @@ import { replay, traceCodec } from "../../../model-check/testing/testing.ts"
 import { type AnyModel, encode, isModelError, type Trace, variables } from "../../../src/index.ts"
 import { randomValueModel, valueModelDescription } from "../../support/random-value-model.ts"
 import { reaching } from "../../support/reaching.ts"
+import { slow } from "../../support/slow.ts"
 
 /** A trace after a round trip through JSON. */
 const written = (model: AnyModel, trace: Trace) => JSON.parse(JSON.stringify(asJson.trace(model, trace)))
@@ -15,7 +16,7 @@ const written = (model: AnyModel, trace: Trace) => JSON.parse(JSON.stringify(asJ
 class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
 
 describe("a trace that was written as JSON", () => {
-  it("is restored with its original values", () => {
+  slow("is restored with its original values", () => {
     const values = [
       Option.none(),
       Option.some(5n),

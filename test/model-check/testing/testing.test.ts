@@ -5,6 +5,7 @@ import { suite } from "../../../model-check/suite-definition/suite.ts"
 import { assertHolds, checkSuite, holds, violates } from "../../../model-check/testing/testing.ts"
 import "../../../model-check/testing/vitest.ts"
 import { type AnyModel, implies, range, variables } from "../../../src/index.ts"
+import { slow } from "../../support/slow.ts"
 
 const { action, always, model } = variables({ n: Schema.Literals(range(0, 5)) })
 
@@ -140,7 +141,7 @@ describe("checkSuite", () => {
     ])
   })
 
-  it("reports every unexpected outcome", () => {
+  slow("reports every unexpected outcome", () => {
     expect(failureOf(checkSuite(counters(4, unreachable), { all: true }))).toMatch(
       /^counters\/two: 3 distinct states, expected 4\n\ncounters\/nine: action increment sets n to 6/,
     )

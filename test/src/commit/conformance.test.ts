@@ -2,6 +2,7 @@ import { expect, it } from "vitest"
 import { assertConforms } from "../../../model-check/testing/testing.ts"
 import { type TransactionOutcome, twoPhaseCommit, type TwoPhaseCommitMessage } from "../../../src/commit/index.ts"
 import { type Envelope, unordered } from "../../../src/index.ts"
+import { slow } from "../../support/slow.ts"
 
 type Message = typeof TwoPhaseCommitMessage.Type["_tag"]
 type Name = "coordinator" | `p${number}`
@@ -130,7 +131,7 @@ const conformance = (Kind: typeof Participant) => {
   })
 }
 
-it("a separate implementation of two-phase commit conforms to the model, message by message", async () => {
+slow("a separate implementation of two-phase commit conforms to the model, message by message", async () => {
   const { taken } = await conformance(Participant)
   expect(taken["deliver"]).toBeGreaterThan(100)
 })

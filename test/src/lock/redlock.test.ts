@@ -12,6 +12,7 @@ import {
   redlockNode,
   type RedlockPersistence,
 } from "../../../src/lock/index.ts"
+import { slow } from "../../support/slow.ts"
 import { HandDriven } from "../hand-driven.ts"
 
 const lock = (nodes: number, persistence: RedlockPersistence = "memory", requests = 2) =>
@@ -193,7 +194,7 @@ describe("Redlock", () => {
     expect(applyInput(run, "c2", "release")).toBe(false)
   })
 
-  it("on five nodes, too many to explore, is exclusive in random walks", () => {
+  slow("on five nodes, too many to explore, is exclusive in random walks", () => {
     const system = lock(5, "delayedRestart", 1)
     const { exclusive } = mutualExclusion(system)
     const { verdict } = Effect.runSync(

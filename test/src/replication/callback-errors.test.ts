@@ -129,7 +129,7 @@ it("describes five errors, and lists all", async () => {
 })
 
 describe.each([["Raft", "isRead"], ["chain", "isQuery"]] as const)("a read in %s", (service, callback) => {
-  it("is listed if it changes the state", async () => {
+  slow("is listed if it changes the state", async () => {
     capturedWarnings()
     const { caught } = await reportOf(load({ service, mistake: "counting", isQuery: () => true }), { maxStates: 300 })
     expect(caught).toEqual([{

@@ -10,6 +10,7 @@ import {
 } from "../../../src/replication/index.ts"
 import type { RunnableSystem } from "../../../src/runtime/index.ts"
 import { Deployment } from "../../endurance/deployment.ts"
+import { slow } from "../../support/slow.ts"
 
 const Operation = Schema.TaggedUnion({ Read: {}, Write: { value: Schema.String } })
 const [read, write] = [{ _tag: "Read" } as const, (value: string) => ({ _tag: "Write", value } as const)]
@@ -84,7 +85,7 @@ describe("a Viewstamped primary", () => {
     expect(results).toHaveLength(2)
   })
 
-  it("keeps the chunks of only its latest view for an absent backup", () => {
+  slow("keeps the chunks of only its latest view for an absent backup", () => {
     // Without heartbeats, an idle primary is replaced after every timeout.
     const idle = viewstampedReplication({ ...service, network: unordered(), detector: "unreliable" })
     const { ask, delivered, deployment } = started(idle, 1_000)

@@ -10,6 +10,7 @@ import { backOff, range, register, unordered } from "../../../src/index.ts"
 import { minTimeout, viewstampedReplicationByHeartbeats } from "../../../src/replication/index.ts"
 import { minAllowance, minKeyLifetime } from "../../../src/service/index.ts"
 import { models } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 
 const between = (min: number, max: number) =>
   fc.tuple(fc.integer({ min, max }), fc.integer({ min, max }))
@@ -62,7 +63,7 @@ it("leastAllowance exceeds the delay by the tick that reading a clock can lose",
   expect(minAllowance({ min: 1, max: 40 })).toBe(41)
 })
 
-it("a view change completes when messages take much longer than the heartbeat period", () => {
+slow("a view change completes when messages take much longer than the heartbeat period", () => {
   const delay = { min: 5, max: 5 }
   const system = viewstampedReplicationByHeartbeats({
     object: register(0),

@@ -4,10 +4,11 @@ import { range } from "../../../src/index.ts"
 import { SendBuffer } from "../../../src/runtime/send-buffer.ts"
 import { scoped } from "../../../src/system/process/subjects.ts"
 import { reaching } from "../../support/reaching.ts"
+import { slow } from "../../support/slow.ts"
 import { deliversItems, MessagePair } from "./message-pair.ts"
 
 describe("a channel without loss", () => {
-  it("drops only superseded messages, despite lost and reordered frames and restarts of the receiver", () => {
+  slow("drops only superseded messages, despite lost and reordered frames and restarts of the receiver", () => {
     const seen = { superseded: 0 }
     fc.assert(deliversItems(seen), reaching(100, { superseded: 20 }, () => seen))
   })

@@ -6,6 +6,7 @@ import { Readable } from "node:stream"
 import { describe, expect, it, vi } from "vitest"
 import { judgeResultJsonSchema, judgeResultsJsonSchema } from "../../../../model-check/cli/judge/judge-result.ts"
 import { transactionLineJsonSchema } from "../../../../model-check/oracle/index.ts"
+import { slow } from "../../../support/slow.ts"
 import { root } from "../../touchstone.ts"
 import { run as touchstone } from "../in-process.ts"
 
@@ -230,7 +231,7 @@ describe("touchstone judge", () => {
     })
   })
 
-  it("exits with 2 when a limit is reached", async () => {
+  slow("exits with 2 when a limit is reached", async () => {
     const many = Array.from(
       { length: 40 },
       (_, value) => event(`p${value}`, "Invoked", { operation: { _tag: "Enqueue", value: value % 20 } }),

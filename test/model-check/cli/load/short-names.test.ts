@@ -10,6 +10,7 @@ import { suiteNamed } from "../../../../model-check/cli/load/suite-names.ts"
 import { suite } from "../../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { variables } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 import { run } from "../in-process.ts"
 
 const model = variables({ on: Schema.Boolean }).model({ name: "lamp", initial: { on: false }, actions: {} })
@@ -50,7 +51,7 @@ describe("the last part of a suite's name", () => {
     await expect(Effect.runPromise(suitesNamed(mine, ["lock"]))).rejects.toThrow("write a/lock or b/lock")
   })
 
-  it("names every built-in suite, unless another one has it as an alias", async () => {
+  slow("names every built-in suite, unless another one has it as an alias", async () => {
     for (const { name } of suites) {
       const short = name.split("/").at(-1)!
       const [found] = suiteNamed(await Effect.runPromise(suitesFor([short])), short) ?? []

@@ -101,7 +101,7 @@ describe("a symmetric model with a liveness property", () => {
       .toMatchObject({ stopped: "interrupted", verdicts: ["holds", "incomplete"], vacuous: [] })
   })
 
-  it("stops at a violation in the safety phase, with a shortest trace", () => {
+  slow("stops at a violation in the safety phase, with a shortest trace", () => {
     const broken = variant(model, "broken", ({ always }) => ({
       properties: {
         ...model.properties,

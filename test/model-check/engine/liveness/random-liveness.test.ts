@@ -121,7 +121,7 @@ const verdictsOf = (
 
 const orders = fc.constantFrom("bfs" as const, "bfs" as const, "bfs" as const, "dfs" as const)
 
-it("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
+slow("liveness verdicts agree with brute force on random models, and every lasso is fair", () => {
   const seen = { holds: 0, violated: 0, incomplete: 0 }
   fc.assert(
     fc.property(liveDescription, orders, (description, order) => {

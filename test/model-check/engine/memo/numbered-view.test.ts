@@ -60,7 +60,7 @@ const uses: ReadonlyArray<(view: any) => unknown> = [
   (view) => Object.setPrototypeOf(view, null),
 ]
 
-it("returns and throws like a record view, after any sequence of operations", () => {
+slow("returns and throws like a record view, after any sequence of operations", () => {
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...uses), { maxLength: 8 }), (some) => {
       const { copied, plain } = views()

@@ -7,6 +7,7 @@ import { check } from "../../../../model-check/check/check.ts"
 import { GROUPED_INSTANCES } from "../../../../model-check/engine/thresholds.ts"
 import { type AnyModel, range, variables } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 const Members = Schema.ReadonlySet(Schema.String)
 const Counts = Schema.ReadonlyMap(Schema.String, Schema.Int)
@@ -58,7 +59,7 @@ const STATES = ["", "a", "b", "c", "ab", "ac", "bc", "abc"].flatMap((flags) =>
   [1, 2].map((count) => ({ flags: new Set(`xy${flags}`), counts: new Map([["a", count]]), queue: new Set<string>() }))
 )
 
-it("finds a dependence that needs certain answers to look-ups, and one order", () => {
+slow("finds a dependence that needs certain answers to look-ups, and one order", () => {
   const seen = { dependent: 0, independent: 0 }
   const conditions = fc.shuffledSubarray(Object.keys(CONDITIONS), { minLength: 1, maxLength: 3 })
   fc.assert(

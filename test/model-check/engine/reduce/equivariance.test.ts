@@ -247,7 +247,7 @@ describe("the tick of a system", () => {
     return { ...whole, actions }
   }
 
-  it("is rejected if a handler makes it asymmetric", () => {
+  slow("is rejected if a handler makes it asymmetric", () => {
     expect(explored(ticking(["p1", "p2"]), { symmetry: true }).symmetric).toEqual([["p1", "p2"]])
     expect(() => explored(ticking(["p2"]), { symmetry: true })).toThrow("action tick is not symmetric in p1, p2")
   })

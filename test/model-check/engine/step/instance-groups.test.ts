@@ -151,7 +151,7 @@ describe("on random actions", () => {
   /** Small trees are abandoned, so that groups are also evaluated directly. */
   const thresholds = fc.record({ FEW_BYTES: fc.constantFrom(600, 2 ** 20), SMALLEST_GROUP: fc.constantFrom(2, 4) })
 
-  slow("groups agree with the naive twin", () => {
+  it("groups agree with the naive twin", () => {
     let large = 0
     fc.assert(
       fc.property(description, choices, thresholds, (description, choices, drawn) => {

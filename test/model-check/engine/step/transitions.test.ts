@@ -2,6 +2,7 @@ import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { type AnyModel, bag, range, set, variables } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 const callsOf = (model: AnyModel) => {
   const search = new ExplicitSearch(model)
@@ -45,7 +46,7 @@ it.each([{ what: "set", sent: set(Schema.String) }, { what: "bag", sent: bag(Sch
   },
 )
 
-it("distinguishes all counts of a bag element", () => {
+slow("distinguishes all counts of a bag element", () => {
   const { action, model } = variables({ sent: bag(Schema.String) })
   const counting = model({
     name: "counting",

@@ -9,6 +9,7 @@ import type { AnyModel } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { isSlice, replay } from "../../../support/replay.ts"
+import { slowRows } from "../../../support/slow.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
 import { outcome, runToEnd, verdicts, withFallback } from "./report-summary.ts"
 
@@ -43,7 +44,7 @@ const counterexamples = (model: AnyModel, { properties }: Report) =>
   properties.filter(({ name, trace }) => trace !== undefined && model.properties[name]?.sought === "counterexample")
 
 it.each(
-  everyKind({ graphs: 80, models: 10, "symmetric models": 10 }).filter(({ kind }) => kind === "graphs" || !isSlice),
+  slowRows(everyKind({ graphs: 80, models: 10, "symmetric models": 10 })),
 )(
   "gives the same results with 1, 2 and 3 threads on $runs random $kind",
   ({ described, kind, runs }) => {

@@ -9,7 +9,7 @@ import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
-import { long, slowRows } from "../../../support/slow.ts"
+import { long, slow, slowRows } from "../../../support/slow.ts"
 
 const numbers = fc.array(fc.nat(), { maxLength: 30, size: "max" })
 const many = fc.array(numbers, { minLength: 5, maxLength: 20, size: "max" })
@@ -41,7 +41,7 @@ describe("a guided walk", () => {
     },
   )
 
-  it("with slow instances is reproduced by its segments, whose seeds encode the slowness", () => {
+  slow("with slow instances is reproduced by its segments, whose seeds encode the slowness", () => {
     let slow = 0
     const isReproduced = fc.property(systemDescription.map(randomSystem), many, (model, choices) => {
       const [walk, again] = [guidedWalks(model, { slows: true }), walks(model)]

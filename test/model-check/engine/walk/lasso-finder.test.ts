@@ -73,7 +73,7 @@ describe("bounded liveness", () => {
     expect(resultOf(bounded).verdict).toBe("incomplete")
   })
 
-  it("finds a cycle that exists only under a view", () => {
+  slow("finds a cycle that exists only under a view", () => {
     const endless = { ...counter(0), actions: { up: fair(counting.action((s) => ({ n: s.n + 1 })), "weak") } }
     const viewed = view({ ...endless, properties: { never: counting.eventually(() => false) } }, { nothing: ["n"] })
     expect(resultOf(viewed)).toMatchObject({ verdict: "violated", trace: { loop: 0, steps: [{}, { action: "up" }] } })

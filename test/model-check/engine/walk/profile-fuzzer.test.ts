@@ -48,7 +48,7 @@ slow("a direct walk of a random system has the states and verdicts of the compil
   )
 })
 
-it("a direct walk skips a step that replaces an Option with an equal one", () => {
+slow("a direct walk skips a step that replaces an Option with an equal one", () => {
   const { input, next, process } = machine({
     volatile: { n: Schema.Option(Schema.Int) },
     messages: Schema.TaggedStruct("None", {}),

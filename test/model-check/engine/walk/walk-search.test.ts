@@ -118,7 +118,7 @@ describe("a search by walks", () => {
     })
   })
 
-  it("makes the same walks for the same seed, whatever the slice length", () => {
+  slow("makes the same walks for the same seed, whatever the slice length", () => {
     const options = { walks: 20, depth: 30, seed: 3 }
     const sliced = new WalkSearch(paxosRegister({ clients: 3 }), options)
     while (!sliced.run(0));

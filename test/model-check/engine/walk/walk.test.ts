@@ -117,7 +117,7 @@ describe("a walk", () => {
     expect(walked.map(({ violation }) => violation !== undefined)).toEqual(started.map((one) => one >= 4))
   })
 
-  it("takes one step per number after the first, and keeps its trace after later walks", () => {
+  slow("takes one step per number after the first, and keeps its trace after later walks", () => {
     const walk = walks(paxosRegister({ clients: 3 }))
     const first = walk([1, 2, 3, 4])
     for (let seed = 0; seed < 50; seed++) walk(Array.from({ length: 60 }, (_, index) => seed * index))

@@ -49,7 +49,7 @@ const histories = (timeouts: number): fc.Arbitrary<ReadonlyArray<Recorded>> => {
   })
 }
 
-it("agrees with brute force across keys, and linearizable implies sequentially consistent", () => {
+slow("agrees with brute force across keys, and linearizable implies sequentially consistent", () => {
   let nonLocal = 0
   fc.assert(
     fc.property(histories(0), (history) => {

@@ -17,6 +17,7 @@ import { naiveInitial, naiveSteps, plain, type State, text } from "../../../supp
 import { namesOf, randomSystem, type SystemDescription, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 import { choices, chooser } from "./naive-judge.ts"
 
 /** The time bound of the models, beyond the readings that are compared. */
@@ -203,7 +204,7 @@ describe("clock readings", () => {
     )
   }, 7_200_000)
 
-  it("get the same verdict as from the model with explicit ticks", () => {
+  slow("get the same verdict as from the model with explicit ticks", () => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
       fc.property(

@@ -2,6 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { fair, names, record, set, variables } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** Bypasses the type checker. */
 const untyped = (value: unknown): any => value
@@ -28,7 +29,7 @@ describe("fairness", () => {
     expect(checked({ finish: fair(again, "weak", []) }, often).verdict).toBe("violated")
   })
 
-  it("is required for progress", () => {
+  slow("is required for progress", () => {
     expect(checked({ finish: fair(finish, "weak") }, bothEnd).verdict).toBe("holds")
     const [unfair] = checked({ finish }, bothEnd).properties
     expect(unfair).toMatchObject({ verdict: "violated", parameters: { w: "w1" }, trace: { loop: 0 }, fairness: [] })

@@ -192,7 +192,7 @@ describe("a view", () => {
     expect(assumptions?.map(({ kind }) => kind)).toContain("view")
   })
 
-  it("preserves the fairness obligation of a message that is renumbered in flight", () => {
+  slow("preserves the fairness obligation of a message that is renumbered in flight", () => {
     const { eventually, model } = singleDecreePaxos({
       proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
       quorums: majority(["a1"]),
@@ -221,7 +221,7 @@ describe("a view", () => {
     expect([distinct, decides?.verdict]).toEqual([65, "violated"])
   })
 
-  it("does not starve a message while similar ones with higher numbers are delivered", () => {
+  slow("does not starve a message while similar ones with higher numbers are delivered", () => {
     const Message = Schema.TaggedUnion({ Letter: { version: Schema.Int }, Thanks: {} })
     const writing = machine({ volatile: { version: Schema.Int }, messages: Message })
     const write = (version: number) => writing.send("reader", { _tag: "Letter", version })

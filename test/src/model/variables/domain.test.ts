@@ -198,7 +198,7 @@ describe("the values of a finite Schema", () => {
     expect(listed(Point).map(({ double }) => double)).toEqual([2, 2, 4, 4])
   })
 
-  it("satisfy the Schema, and are distinct", () => {
+  slow("satisfy the Schema, and are distinct", () => {
     fc.assert(fc.property(schema, (schema) => {
       const found = listed(schema)
       expect(found.every(Schema.is(schema))).toBe(true)

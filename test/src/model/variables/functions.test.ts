@@ -12,6 +12,7 @@ import {
   variant,
 } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
+import { slow } from "../../../support/slow.ts"
 
 const Processes = names("p", 2)
 const Vote = Schema.Literals(["yes", "no"])
@@ -53,7 +54,7 @@ describe("functions", () => {
     expect(distinct).toBe(10)
   })
 
-  it("are rejected if there are too many, or a key is repeated", () => {
+  slow("are rejected if there are too many, or a key is repeated", () => {
     expect(functions(names("k", 16), [0, 1]).length).toBe(65_536)
     expect(() => functions(names("k", 17), [0, 1])).toThrow(DomainNotEnumerable)
     expect(() => functions(names("k", 17), [0, 1])).toThrow(

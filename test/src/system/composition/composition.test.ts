@@ -57,7 +57,7 @@ const toOthers = (description: SystemDescription): SystemDescription => ({
 })
 
 describe("a system that is the only subsystem of another", () => {
-  it("has the same states, steps and verdicts, up to renaming", () => {
+  slow("has the same states, steps and verdicts, up to renaming", () => {
     fc.assert(
       fc.property(systemDescription, (description) => {
         const { definition } = systemOf(description)
@@ -465,7 +465,7 @@ describe("a subsystem", () => {
       )
   })
 
-  it("is limited by its own fault budgets and by those of the composed system", () => {
+  slow("is limited by its own fault budgets and by those of the composed system", () => {
     const crashing = system({ ...given, faults: { crashStop: 1 } }).definition
     const subsystems = [subsystem("x", crashing), subsystem("y", crashing)]
     const holdingProperties = (faults: object) => {

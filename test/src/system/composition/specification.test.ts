@@ -20,6 +20,7 @@ import {
 } from "../../../../src/index.ts"
 import { atomicService } from "../../../../src/replication/index.ts"
 import { models, replay } from "../../../support/replay.ts"
+import { slow } from "../../../support/slow.ts"
 
 const { input, next, process } = machine({ volatile: { level: Schema.Int }, messages: Schema.Never })
 /** A dial of four positions that turns by some of these amounts. */
@@ -111,7 +112,7 @@ it("assumes an obligation whose verdict depends on object identity", () => {
   ])
 })
 
-it("reports the calls that the audits of an obligation have left out, and audits them with auditAll", () => {
+slow("reports the calls that the audits of an obligation have left out, and audits them with auditAll", () => {
   const model = withObligation(({ n }) => n >= 0, 2_100)
   const run = (options: CheckOptions) => Effect.runSync(check(model, options)).sampledAudits?.[0]
   const sample = { audit: "purity", skipped: expect.any(Number), functions: ["property safe of counters"] }

@@ -136,7 +136,7 @@ describe("a timer that is named after a process", () => {
     expect(enabledWhere(model, (s) => s.left.wrongSuspicions === 0)).not.toContain("timeout")
   })
 
-  it("fires if that process is up but unreachable", () => {
+  slow("fires if that process is up but unreachable", () => {
     const project = (s: any) => `${s.status.a} ${JSON.stringify(s.cut)} ${s.cutLinks}`
     const faults = {}
     expect(leadsWhen(pair("perfect", { faults, network: unordered({ partitions: 1 }) }), project)).toEqual([
@@ -197,7 +197,7 @@ describe("three-phase commit", () => {
     return result?.verdict === "holds" ? "holds" : (result?.trace?.steps.length ?? 0) - 1
   }
 
-  slow("needs a perfect failure detector", () => {
+  it("needs a perfect failure detector", () => {
     expect(disagreement("failStop")).toBe("holds")
     expect(disagreement("perfect")).toBe("holds")
     expect(disagreement(wrongly(0))).toBe("holds")

@@ -72,7 +72,7 @@ describe("a timing assumption", () => {
     }
   })
 
-  it("lets a user show that two proposers of Paxos decide", () => {
+  slow("lets a user show that two proposers of Paxos decide", () => {
     const { eventually, model } = singleDecreePaxos({
       proposals: [{ value: "v1", rounds: "unbounded" }, { value: "v2", rounds: "unbounded" }],
       quorums: majority(["a1"]),

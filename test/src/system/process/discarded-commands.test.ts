@@ -14,6 +14,7 @@ import {
   variant,
 } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
 const { broadcast, cancelTimer, input, next, process, reply, send, setTimer } = machine({
@@ -40,7 +41,7 @@ const scenarios = fc.record({
   search: fc.constantFrom("bfs", "dfs", "symbolic"),
 })
 
-it("reports exactly the commands that a handler creates and does not return", () => {
+slow("reports exactly the commands that a handler creates and does not return", () => {
   const printed = capturedWarnings()
   const seen = { warned: 0, silent: 0 }
   fc.assert(
