@@ -9,7 +9,7 @@
 import type { Ending } from "./ending.ts"
 import type { Execution } from "./execution.ts"
 import { fireAll, YEAR } from "./look-ahead.ts"
-import { HORIZON, keyOf, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
+import { HORIZON, isExpiry, keyOf, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
 import { fire, lookingAhead } from "./round.ts"
 
 /** Fires timers after the last step of an execution. */
@@ -17,6 +17,15 @@ export type Probe = (execution: Execution) => Promise<void>
 
 /** Repeats an execution, with a probe before its final check. */
 type Repeat = (probe: Probe) => Promise<Ending>
+
+/** What the review of an execution needs from the search. */
+interface Review {
+  readonly repeat: Repeat
+  /** Runs the schedule without deviations and faults. */
+  readonly runPlain: () => Promise<{ readonly execution: Execution; readonly ending: Ending }>
+  /** Identifies the messages that the execution has lost, and its crashes. */
+  readonly losses: string
+}
 
 /** A pass narrows the interval by this factor. The first pass, over a year, needs about 120 rounds. */
 const ROUNDS_PER_PASS = 128
@@ -78,15 +87,33 @@ const leapFor = async (execution: Execution, timer: PackageTimer, repeat: Repeat
 }
 
 /**
- * Whether an execution that has passed would fail without its leaps, although the check does not need the delayed work.
- * That work may have removed the evidence, as a job does that releases a seat which was booked twice.
+ * Whether the final check fails before the delayed work in one schedule, and passes there in another. That work may have
+ * removed the evidence of a race, as a job does that releases a seat which was booked twice. A check that needs the work
+ * fails before it in all schedules or, if the work is a retry, in all that have the same losses.
  */
-const hidesViolation = async ({ agenda, session: { packageTimers } }: Execution, repeat: Repeat): Promise<boolean> =>
-  agenda.hasLeapt && packageTimers.checksEarly &&
-  (await packageTimers.withoutLeaps(() => repeat(async () => {}))).type === "violated"
+const hidesViolation = async (execution: Execution, { losses, repeat }: Review): Promise<boolean> => {
+  const { agenda, session: { packageTimers } } = execution
+  const { awaitsExpiry, mayLeap, plan } = packageTimers
+  if (!mayLeap || (plan.leaps.length === 0 && !awaitsExpiry)) return false
+  const hasWaited = agenda.hasLeapt || awaitsExpiry
+  const early: Ending = hasWaited
+    ? await packageTimers.withoutDelayedWork(() => repeat(async () => {}))
+    : { type: "passed" }
+  return packageTimers.noteEarly(losses, early)
+}
+
+/** Learns from the plain schedule whether delayed work needs a fault. A swarm may never take that schedule. */
+const classifyWork = async (execution: Execution, { runPlain }: Review): Promise<void> => {
+  const { faults, session: { packageTimers } } = execution
+  if (faults.length === 0 || packageTimers.awaitsExpiry) return
+  const plain = await runPlain()
+  packageTimers.isRecovery = plain.execution.distant.length === 0
+  packageTimers.noteEarly("", plain.ending)
+}
 
 /** Restarts the search if an execution has left work for which it needs a leap. Otherwise returns its ending. */
-export const reviewed = async (execution: Execution, ending: Ending, repeat: Repeat): Promise<Ending> => {
+export const reviewed = async (execution: Execution, ending: Ending, review: Review): Promise<Ending> => {
+  const { repeat } = review
   const { distant, session: { packageTimers }, unfired } = execution
   const namesOf = (timers: ReadonlyArray<PackageTimer>): string =>
     [...new Set(timers.map(({ housekeeper }) => housekeeper.name))].join(" and ")
@@ -94,17 +121,15 @@ export const reviewed = async (execution: Execution, ending: Ending, repeat: Rep
   for (const timer of packageTimers.mayLeap ? distant : []) leaps.push(await leapFor(execution, timer, repeat))
   const [first] = leaps.filter((leap) => leap !== undefined).toSorted(([one], [other]) => one - other)
   if (first !== undefined) {
-    // After a fault, the work may be a retry, which the check needs in some schedules only.
-    if (packageTimers.plan.leaps.length === 0) {
-      packageTimers.checksEarly = ending.type === "passed" && execution.faults.length === 0
-    }
+    if (packageTimers.plan.leaps.length === 0) await classifyWork(execution, review)
     if (packageTimers.plan.leaps.length < MAX_LEAPS) packageTimers.restartAfter(first)
     const reason = `the timers of ${namesOf(distant)} still find work after ${MAX_LEAPS} leaps of the clock; call ` +
       "world.stop() to check earlier"
     return { type: "cut", reason }
   }
-  if (ending.type === "passed" && await hidesViolation(execution, repeat)) {
-    const reason = "in some schedules, the final check fails before the clock leaps to delayed work, and passes " +
+  if (ending.type === "passed" && await hidesViolation(execution, review)) {
+    const reason =
+      "in some schedules, the final check fails before the clock leaps to a job or an expiry, and passes " +
       "afterwards; call world.stop() to check before that work, or let the check always require that it is done"
     return { type: "cut", reason }
   }
@@ -115,7 +140,8 @@ export const reviewed = async (execution: Execution, ending: Ending, repeat: Rep
     return { type: "cut", reason }
   }
   // The look-ahead misses some work, such as a synchronous change of memory.
-  if (unfired.length === 0 || (await repeat(fireAll)).type !== "passed") return ending
+  const mayHaveWork = unfired.some((timer) => !isExpiry(timer) || packageTimers.isEndless(timer))
+  if (!mayHaveWork || (await repeat(fireAll)).type !== "passed") return ending
   const reason = `the final check passes only after the timers of ${namesOf(unfired)} have fired, which seem to be ` +
     "idle; let a process await their outcome, or call world.stop() to check without them"
   return { type: "cut", reason }

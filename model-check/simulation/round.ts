@@ -7,7 +7,7 @@
 import { promiseHooks } from "node:v8"
 import { currentActor, type PendingEvent, receiverOf } from "./actor.ts"
 import type { Execution } from "./execution.ts"
-import { type Effects, isPackageTimer, MAX_TIMERS, type PackageTimer } from "./package-timers.ts"
+import { type Effects, isExpiry, isPackageTimer, MAX_TIMERS, type PackageTimer } from "./package-timers.ts"
 import { callingProject } from "./source-place.ts"
 
 /** A round with more steps is endless. */
@@ -90,6 +90,7 @@ export const fire = async (
         delete session.error
       }
       if (next.kind === "request") effects.add(`request ${++taken.requests}`)
+      if (isExpiry(timer) && next !== timer) effects.add("keyspace event")
       if (next.hasData) findings.add(`data ${findings.size + 1}`)
       if (execution.violation !== undefined) effects.add("error")
       execution.violation = undefined

@@ -4,15 +4,16 @@
  * @module
  */
 import type { PendingTimer } from "../actor.ts"
+import { EXPIRY } from "../package-timers.ts"
 import type { Backend } from "../redis/backend.ts"
 import type { Host } from "./line.ts"
 
 /** Whether a channel or a pattern is one of keyspace events. */
 export const isKeyspaceChannel = (channel: unknown): boolean => String(channel).startsWith("__key")
 
-/** Keeps a timer at the next deadline of a server. Like the timer of a package, it is awaited if it leads to work. */
+/** Keeps a timer at the next deadline of a server. It is awaited if a subscriber receives its event. */
 export const announceExpiry = ({ network, remote }: Host, backend: Backend): void => {
-  const housekeeper = { name: `${remote.name} expiry`, place: "expiry" }
+  const housekeeper = { name: `${remote.name} expiry`, place: EXPIRY }
   let pending: { readonly due: number; readonly event: PendingTimer } | undefined
   const run = (): void => {
     pending = undefined

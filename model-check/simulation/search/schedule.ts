@@ -58,12 +58,17 @@ export const execute = async (
   const schedule: Array<Deviation> = []
   const signatures: Array<number> = []
   const widths: Array<number> = []
+  let losses = ""
   const execution: Execution = new Execution(
     session,
     (choices) => {
       const choice = strategy(choices, execution)
       if (choice === undefined) return undefined
       if (choice > 0) schedule.push([execution.step, choice])
+      const { action, actor, event } = choices[choice]
+      if (action === "lost" || action === "crash" || action === "drop") {
+        losses += `${action} ${actor.name} ${event?.kind} ${event?.serial ?? actor.progress}\n`
+      }
       signatures.push(execution.signature)
       widths.push(choices.length)
       return choice
@@ -76,7 +81,11 @@ export const execute = async (
   const run = { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers }
   const repeat = (probe: Probe): Promise<Ending> =>
     runExecution(new Execution(session, following(schedule, []), false, granularity, sample?.rewound()), probe)
-  return { run: { ...run, ending: await reviewed(execution, ending, repeat) }, execution }
+  const runPlain = async () => {
+    const plain = new Execution(session, following([], []), false, granularity, undefined)
+    return { execution: plain, ending: await runExecution(plain) }
+  }
+  return { run: { ...run, ending: await reviewed(execution, ending, { losses, repeat, runPlain }) }, execution }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */

@@ -174,6 +174,43 @@ describe("the keyspace event `expired`", () => {
     expect((await explore(racing, { replay: replay! })).verdict).toBe("violated")
     expect((await explore(freeing((redis) => redis.setnx("seats", 1)), { isolated: true })).report).toMatch(/^holds/)
   })
+
+  /** Subscribers that only change memory, and a key that expires after an hour. */
+  const recording = (names: string, check: (seen: Array<string>) => unknown): Scenario => async (world) => {
+    const seen: Array<string> = []
+    for (const name of names) {
+      await newRedis().on("message", (_, key) => seen.push(`${name} ${key} ${world.now}`))
+        .subscribe("__keyevent@0__:expired")
+    }
+    world.process("ann", () => newRedis().set("cart", 1, "EX", 3_600))
+    return () => check(seen)
+  }
+
+  it("is awaited by a subscriber that only changes memory", async () => {
+    await notifying()
+    expect((await explore(recording("a", (seen) => seen.join() === "a cart 3600000"))).report).toMatch(/^holds/)
+  })
+
+  it("shows a race of two such subscribers", async () => {
+    await notifying()
+    const racing = recording("ab", (seen) => !seen[0]?.startsWith("b"))
+    const { replay, schedule, verdict } = await explore(racing)
+    expect(verdict).toBe("violated")
+    expect(await explore(racing, { replay: replay! })).toMatchObject({ verdict, schedule })
+  })
+
+  it.each([["expired", "incomplete"], ["del", "violated"]])(
+    "does not hide a race, for a subscriber to `%s`",
+    async (event, verdict) => {
+      await notifying()
+      const result = await explore(async (world) => {
+        await newRedis().subscribe(`__keyevent@0__:${event}`)
+        for (const name of "ab") world.process(name, () => newRedis().set("owner", name, "EX", 3_600))
+        return async () => await real.keys.get("owner") !== "a"
+      })
+      expect(result.verdict).toBe(verdict)
+    },
+  )
 })
 
 it("gives hash fields virtual TTLs, or the error of a server that has none", async () => {
