@@ -99,7 +99,7 @@ slow("does not depend on slices where functions read too much for their trees", 
   expect(sliced).toEqual(whole)
 }, 600_000)
 
-slow("does not depend on when a counterexample is requested, though its steps may be re-evaluated", () => {
+it("does not depend on when a counterexample is requested, though its steps may be re-evaluated", () => {
   const keys = names("k", 80)
   const { action, always, model } = variables({ n: Schema.Int, all: record(keys, Schema.Int) })
   // Its tree is abandoned after a few states.
