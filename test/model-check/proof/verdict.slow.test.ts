@@ -672,6 +672,8 @@ describe("a focus", () => {
     ["next({ ...s, b: s.n > 1e6 && !s.e.map?.((x) => x) })", "", /^a unknown:/],
     ["next({ ...s, n: new Set(s.xs).add(from).has(self) ? 1 : 0 })", "", /^a proved/],
     ["next({ ...s, o: self.toUpperCase() + from.trim() })", "", /^a proved/],
+    ["next({ ...s, o: String.fromCharCode(parseInt(encodeURIComponent(self), 10)) })", "", /^a proved/],
+    ["next({ ...s, b: parseFloat(self) === 9 })", "", /^a unknown:/],
     ["next({ ...s, b: self.toUpperCase() === 'P9' })", "", /^a unknown:/],
     ["next({ ...s, b: self.startsWith('q') })", "", /refused: the property startsWith of an unknown name/],
     ["{ let b = false; self.replace('9', () => b = true); return next({ ...s, b }) }", "", /refused: an assignment/],
