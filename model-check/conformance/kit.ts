@@ -187,7 +187,7 @@ export class KitRun<Case extends string> {
    */
   finish(success: "holds" | "passed", workloads: string): KitResult {
     const { cases, faults, fixedLimits = [], limits: particular = [], methods, name, properties } = this.#kit
-    const { seed, without } = this.#settings
+    const { effort, seed, without } = this.#settings
     const { executions } = this
     const { assumed } = this.#caveats
     const { errors } = this.#incidents
@@ -214,10 +214,11 @@ export class KitRun<Case extends string> {
     ]
     const verdict = gaps.length > 0 ? "incomplete" : success
     const injected = Array.from(this.#faults, ([fault, times]) => `${times.toLocaleString("en-US")} ${fault}`)
+    const reduced = effort < 1 && verdict !== "holds" ? `, effort reduced to ${effort}` : ""
     const report = [
       `${name} ${verdict === "incomplete" ? "is incomplete" : verdict}: no violation in ${
         count(executions, "execution")
-      } (${count(this.#steps, "step")}, seed ${seed})`,
+      } (${count(this.#steps, "step")}, seed ${seed}${reduced})`,
       ...gaps.map((gap) => `  but ${gap}`),
       ...cut?.story ?? [],
       ...warningLines(warnings),

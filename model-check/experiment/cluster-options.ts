@@ -21,7 +21,7 @@ export interface ClusterNode<Port extends string = string> extends Server {
   readonly listen: { readonly [name in Port]: number }
   /** The ports by which its peers must know the node. Each is a proxy to the `listen` port of the same name. */
   readonly advertise: { readonly [name in Port]: number }
-  /** Its working directory, which survives its crashes. */
+  /** Its working directory, which survives its crashes. Only its owner has access: `chown` it for another user. */
   readonly directory: string
 }
 

@@ -46,8 +46,9 @@ export interface RealStoreResult {
   readonly logs?: string
 }
 
-const faultLine = ({ kind, leader, nodes }: StoreFault): string => {
+const faultLine = ({ awaited, kind, leader, nodes }: StoreFault): string => {
   const fault = `  ${kind} of ${nodes.join(", ")}`
+  if (awaited !== undefined) return `${fault}: no failover; the store recovered only once ${awaited} had restarted`
   if (leader === undefined) return fault
   const { after, before } = leader
   return `${fault}: ${after === before ? `${before} stays leader` : `the leader changes from ${before} to ${after}`}`

@@ -49,6 +49,11 @@ export class StoreHistory {
     this.#client = client
   }
 
+  /** Whether some `read` has returned a written value. */
+  get hasReadValue(): boolean {
+    return this.#read.values().some((value) => value !== null)
+  }
+
   /** The number of calls, and of those that have completed. */
   get counts(): { readonly invoked: number; readonly completed: number } {
     const completed = this.#calls.filter(({ outcome }) => outcome._tag === "Ok")

@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../engine/walk/random.ts"
 import { type ClusterNode, namesOf } from "./cluster-options.ts"
-import type { RunningCluster } from "./cluster.ts"
+import { ClusterFailed, type RunningCluster } from "./cluster.ts"
 import { type EndFault, killNodes, partitionNodes, pauseNode, restartNodes } from "./node-faults.ts"
 import type { StoreHistory } from "./store-history.ts"
 import { within } from "./waiting.ts"
@@ -30,6 +30,8 @@ export interface StoreFault {
   readonly nodes: ReadonlyArray<string>
   /** The leader before the fault, and that of the other nodes during it. Absent without `isLeader`. */
   readonly leader?: { readonly before: string; readonly after: string }
+  /** The node without which the others did not recover from an outage within the `timeout`. Absent if they did. */
+  readonly awaited?: string
 }
 
 /** A fault, aimed at the leader or, without `isLeader`, at each node in turn. */
@@ -89,6 +91,9 @@ export const ATTACKS: ReadonlyArray<Attack> = [
 /** Resolves when a call has succeeded or failed, or after a time. Its outcome is in the history. */
 const tried = (milliseconds: number, call: Promise<void>): Promise<void> => within(milliseconds, call.catch(() => {}))
 
+const NO_FAILOVER =
+  "If the store has no failover, check only outages: { without: [\"partition\", \"pause\", \"crash\"] }."
+
 /** Runs one client per node, and injects faults. */
 export class StoreNemesis {
   readonly #cluster: RunningCluster
@@ -133,10 +138,12 @@ export class StoreNemesis {
   /**
    * Injects a fault, waits for the other nodes to take over, and ends it.
    *
+   * @param needsFailover - if false, the fault also ends when the other nodes have not taken over within the timeout.
    * @param chosen - the node to aim at; the leader by default.
    */
   async inject(
     { begin, isReadOnly = false, kind, victims: choose }: Attack,
+    needsFailover: boolean,
     chosen?: ClusterNode,
   ): Promise<StoreFault> {
     const [cluster, history] = [this.#cluster, this.#history]
@@ -159,6 +166,7 @@ export class StoreNemesis {
 
     const end = await begin(cluster, victims)
     let successor: ClusterNode | undefined
+    let awaited: string | undefined
     try {
       if (!isReadOnly) void tried(0, history.write(victims[0], `${key}alone`))
       // Frequent reads catch a new leader that responds before it has applied its log.
@@ -168,12 +176,24 @@ export class StoreNemesis {
       await this.#served(survivors, "write", key)
       // A paused node finds these reads waiting when it resumes, before it can learn of its successor.
       await Promise.all(victims.flatMap((node) => [1, 2, 3].map(() => tried(300, history.read(node, key)))))
+    } catch (error) {
+      if (!(error instanceof ClusterFailed && error.reason === "timeout")) throw error
+      if (needsFailover) {
+        const message = `the store was unavailable without ${namesOf(victims)} (${kind}): ${error.message}`
+        throw new ClusterFailed({ reason: "timeout", message: `${message}\n${NO_FAILOVER}` })
+      }
+      awaited = target.name
     } finally {
       end()
       this.#readOnly = []
     }
+    if (awaited !== undefined) {
+      await this.#served(nodes, "write", key)
+      successor = chosen === undefined ? await cluster.leader() : undefined
+    }
     const names = (kind === "outage" ? nodes : victims).map(({ name }) => name)
-    return { kind, nodes: names, ...successor && { leader: { before: target.name, after: successor.name } } }
+    const leader = successor && { before: target.name, after: successor.name }
+    return { kind, nodes: names, ...leader && { leader }, ...awaited && { awaited } }
   }
 
   /** Waits until the cluster is whole again, and reads every key. */

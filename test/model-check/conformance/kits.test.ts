@@ -50,7 +50,7 @@ describe("the verdict of a kit", () => {
     const { report, verdict } = await assertLock(lock, { ...QUICK, without: ["pause"] })
     expect(verdict).toBe("passed")
     expect(report.replaceAll(/\d+(,\d+)*/g, "N").split("\n")).toEqual([
-      "checkLock passed: no violation in N executions (N steps, seed N)",
+      "checkLock passed: no violation in N executions (N steps, seed N, effort reduced to N.N)",
       "  properties: mutualExclusion, progress",
       "  methods: tryAcquire, release",
       "  faults: N late; without pause",

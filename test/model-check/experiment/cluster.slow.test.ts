@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process"
 import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import { once } from "node:events"
-import { existsSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, readFileSync, rmSync, statSync } from "node:fs"
 import { connect, createServer, type Socket } from "node:net"
 import { dirname, join } from "node:path"
 import { text } from "node:stream/consumers"
@@ -138,6 +138,17 @@ describe("the start of a cluster fails", () => {
       "n0, n1, n2 did not listen on listen.client",
     )
   })
+})
+
+it("another user can reach a node's directory, but can read nothing until it is handed over", async () => {
+  await using cluster = await startCluster({ ...quorumCluster(), nodes: 1 })
+  const [{ directory }] = cluster.nodes
+  const modes = [dirname(directory), directory, `${directory}.log`].map((path) => statSync(path).mode & 0o777)
+  expect(modes).toEqual([0o711, 0o700, 0o600])
+})
+
+it("a log shows the command as a shell would take it", async () => {
+  await expect(startCluster({ command: () => ["sh", "-c", "exit 2", ""] })).rejects.toThrow("$ sh -c 'exit 2' ''")
 })
 
 it("the operating system lists the sockets of a node", async () => {

@@ -1,9 +1,11 @@
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
 import { join } from "node:path"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
+import { RunningCluster } from "../../../model-check/experiment/cluster.ts"
 import {
   assertRealStore,
   checkRealStore,
+  type ClusterNode,
   type RealStore,
   type RealStoreOptions,
   type StoreFaultKind,
@@ -44,6 +46,50 @@ it("finds that an outage loses what is not on disk", async () => {
   const { report, verdict } = await check(quorumCluster("no disk"), only("outage"))
   expect(verdict).toBe("violated")
   expect(report).toMatch(/n0, n1, n2 are killed\n[^]*→ null/)
+  expect(report).not.toContain("No `read` returned")
+})
+
+it("points at a `read` that never returns a value, without waiting for a failover", async () => {
+  const read: RealStore["read"] = async (node, key) => void await quorumClient.read(node, key)
+  // No other node ever leads, and the timeout is longer than that of the test.
+  const { report, verdict } = await check({ read, isLeader: async ({ id }) => id === 0, timeout: 1e9 }, only("pause"))
+  expect(verdict).toBe("violated")
+  expect(report).toContain("No `read` returned a value")
+})
+
+describe("a store without failover", () => {
+  // The data is in this process and no node listens, so that the short timeout need not cover the start of a server.
+  const primary = (isDurable: boolean): Partial<RealStore> => {
+    const data = new Map<string, string>()
+    const at = ({ id, pid }: ClusterNode, key: string): string => {
+      if (id > 0 || Number.isNaN(pid)) throw new Error("no primary")
+      return isDurable ? key : `${pid} ${key}`
+    }
+    return {
+      read: async (node, key) => data.get(at(node, key)),
+      write: async (node, key, value) => data.set(at(node, key), value),
+      isLeader: async ({ id }) => id === 0,
+      timeout: 2_000,
+    }
+  }
+  beforeEach(() => {
+    const listening = vi.spyOn(RunningCluster.prototype, "listening").mockResolvedValue()
+    return () => listening.mockRestore()
+  })
+  const command = () => ["sleep", "600"]
+
+  it("is incomplete under a crash, with advice", async () => {
+    const { report } = await check({ ...primary(true), command }, only("crash"))
+    expect(report).toMatch(
+      /^incomplete: the store was unavailable without n0 \(crash\).*\nIf the store has no failover/,
+    )
+  })
+
+  it("passes an outage only if it keeps its data", async () => {
+    const { report } = await check({ ...primary(true), command }, only("outage"))
+    expect(report).toMatch(/^passed.*\n {2}outage of n0, n1, n2: no failover; .* once n0 had restarted/)
+    expect((await check({ ...primary(false), command }, only("outage"))).verdict).toBe("violated")
+  })
 })
 
 it("injects a fault only when all nodes are ready", async () => {
@@ -76,6 +122,11 @@ describe("a check is incomplete", () => {
     const { reason, report } = await check({ read: async (node, key) => await quorumClient.read(node, key) ?? "404" })
     expect(reason).toBe("read")
     expect(report).toContain(`\`read\` returned "404" for k1`)
+  })
+
+  it("if `read` returns no string, and names the type", async () => {
+    const { report } = await check({ read: async () => Buffer.from("v1") as never })
+    expect(report).toContain("(of type Buffer) for k1")
   })
 
   it("if a node exits, and the assertion shows its output", async () => {
