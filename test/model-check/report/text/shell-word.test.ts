@@ -1,6 +1,6 @@
 import { win32 } from "node:path"
 import { expect, it } from "vitest"
-import { shellWord } from "../../../model-check/cli/shell-word.ts"
+import { shellWord } from "../../../../model-check/report/text/shell-word.ts"
 
 it.each(
   [
