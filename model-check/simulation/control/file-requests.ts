@@ -1,6 +1,6 @@
 /**
  * Makes the asynchronous file operations of the code under test complete in the order in which they were started.
- * `file-io.ts` has refused a change before it gets here, so these are reads, logging, and the start of a program.
+ * `file-io.ts` has refused a change before it gets here, so these are reads, logging, and the work of a setup.
  *
  * @module
  */
@@ -33,6 +33,14 @@ const isStep = (key: string, flags: unknown, isPromise: boolean): boolean => {
   return !opensToWrite && !AUXILIARY.test(key) && !INTERNAL.test(captureStack())
 }
 
+/**
+ * Whether an actor is the setup of a scenario with a server. Its clients start in the background, and may read a file
+ * that they then cache, as ioredis 5 does in its handshake. The setup must wait for that, or real time would decide how
+ * far they have got at the first step.
+ */
+const isStartingClients = ({ environment, kind }: Actor): boolean =>
+  kind === "scenario" && environment.hasServer && environment.step === 0 && !environment.isTearingDown
+
 /** Node passes every status of a file in the same array. */
 const copyOf = (result: unknown): unknown =>
   types.isFloat64Array(result) || types.isBigInt64Array(result) ? result.slice() : result
@@ -44,7 +52,8 @@ export const interceptFileRequests = (interception: Interception): void => {
     interception.substitute(holder, key, (actor, args, original) => {
       const result = original(...args)
       const request = args.find((arg) => typeof arg?.oncomplete === "function")
-      if ((request === undefined && !types.isPromise(result)) || !isUnderTest(actor)) return result
+      const isAsynchronous = request !== undefined || types.isPromise(result)
+      if (!isAsynchronous || !(isUnderTest(actor) || isStartingClients(actor))) return result
       if (request !== undefined && key.startsWith("write")) actor.environment.assume(STREAM_WRITE)
       const complete = startBackgroundWork(actor, "a file operation", isStep(key, args[1], request === undefined))
       if (request === undefined) return result.finally(() => new Promise<void>(complete))

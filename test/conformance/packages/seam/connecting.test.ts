@@ -1,6 +1,7 @@
 import { Redis } from "ioredis"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
+import { readFile } from "node:fs/promises"
 import { type AddressInfo, createServer, type Socket } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -9,7 +10,7 @@ import { LIMITS } from "../../postgres/database.ts"
 import { redisServer } from "../../servers/redis.ts"
 import { ignore, increment, useServers } from "./servers.ts"
 
-const { explore, newPool, newRedis, real } = useServers()
+const { count, explore, newPool, newRedis, real } = useServers()
 const PASSWORD = "s3cret@/ü"
 
 const withLogin = (url: string, username: string, password = PASSWORD): string =>
@@ -126,4 +127,16 @@ describe("a client that outlives an execution", () => {
       for (const name of "ab") world.process(name, () => redis!.incr("n"))
     })).rejects.toThrow(/of an earlier execution is used.*world\.load/)
   })
+})
+
+it("lets a client finish the file reads that the setup does not await", async () => {
+  // As in ioredis 5, which reads its own version during the first handshake of a process.
+  let manifest: Promise<unknown> | undefined
+  const { report } = await explore((world) => {
+    let isReady = false
+    void (manifest ??= readFile(import.meta.filename)).then(() => newRedis().ping()).then(() => isReady = true)
+    for (const name of "ab") world.process(name, () => isReady && increment(newPool()))
+    return async () => await count() === 2
+  }, { isolated: true })
+  expect(report).toMatch(/^holds/)
 })
