@@ -258,6 +258,9 @@ it("counts a call that reads objects from the cached copy of a numbered record",
 })
 
 describe("trace validation", () => {
+  /** The logs of two processes. A single log would get new compilations as it grows, whose audits start afresh. */
+  const ticks = (count: number) => [range(1, count).map(() => ({ action: "tick" })), []]
+
   it("says that its verdict may be wrong if a function compares objects by reference", () => {
     const { action, model } = variables({ draft: Job, saved: Job, n: Schema.Int })
     const editor = model({
@@ -281,7 +284,7 @@ describe("trace validation", () => {
     const { action, model } = variables({ job: Job })
     const actions = { tick: action(({ job }) => ({ job: { size: job.size + 1 } })) }
     const oracle = new Oracle(model({ name: "growing", initial: { job: { size: 0 } }, actions }))
-    expect(oracle.judge(range(1, STEPS).map(() => ({ action: "tick" })))).toEqual({
+    expect(oracle.judge(...ticks(STEPS))).toEqual({
       verdict: "consistent",
       unlogged: 0,
     })
@@ -291,7 +294,8 @@ describe("trace validation", () => {
   it("keeps its counts after it has reached its memory limit", () => {
     const { action, model } = variables({ n: Schema.Int })
     const counter = model({ name: "counter", initial: { n: 0 }, actions: { tick: action(({ n }) => ({ n: n + 1 })) } })
-    const oracle = new Oracle(counter, { bytes: 2 ** 20 })
+    // With unlogged steps, the search cannot discard the past.
+    const oracle = new Oracle(counter, { bytes: 2 ** 23, unlogged: 1 })
     expect(oracle.judge(range(1, 60_000).map(() => ({ action: "tick" })))).toMatchObject({ reached: "memory" })
     const { sampledAudits } = oracle
     expect(sampledAudits).toMatchObject([{ audit: "purity" }])
@@ -300,9 +304,9 @@ describe("trace validation", () => {
   })
 
   it("audits every call with auditAll", () => {
-    const ticks = range(0, LATE.purity).map(() => ({ action: "tick" }))
-    expect(new Oracle(load("purity")).judge(ticks).verdict).toBe("consistent")
-    expect(() => new Oracle(load("purity"), { auditAll: true }).judge(ticks)).toThrow(failingWith("ImpureFunction"))
+    const logs = ticks(LATE.purity + 1)
+    expect(new Oracle(load("purity")).judge(...logs).verdict).toBe("consistent")
+    expect(() => new Oracle(load("purity"), { auditAll: true }).judge(...logs)).toThrow(failingWith("ImpureFunction"))
   })
 })
 
