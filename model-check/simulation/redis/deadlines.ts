@@ -72,13 +72,27 @@ local function call(name, value)
   return redis.call("h" .. name, key, "FIELDS", 1, field)[1]
 end`
 
+/** Returns if the deadline has changed. Otherwise reads the content, if an argument requests it. */
+const UNCHANGED = `${SELECTED}
+if call("pexpiretime") ~= tonumber(ARGV[3]) then return false end
+local content = ARGV[6] and hex(field and redis.call("hget", key, field) or redis.call("dump", key))`
+
 const SCRIPTS = {
   /** Applies a command and a time, unless the deadline has changed. Returns the new one, or the content. */
-  move: `${SELECTED}
-if call("pexpiretime") ~= tonumber(ARGV[3]) then return false end
-local content = ARGV[6] and hex(field and redis.call("hget", key, field) or redis.call("dump", key))
+  move: `${UNCHANGED}
 call(ARGV[4], ARGV[5])
 return content or string.format("%.0f", call("pexpiretime"))`,
+  /**
+   * Like `move`, for a TTL that must end with the event `expired`. Redis 7.0 reads its clock twice in PEXPIRE and in
+   * RESTORE, and drops the key without that event if the TTL has passed in between. The key is then put back.
+   */
+  expire: `${UNCHANGED}
+local dump = not field and redis.pcall("dump", key)
+call(ARGV[4], ARGV[5])
+while type(dump) == "string" and redis.call("exists", key) == 0 do
+  if redis.pcall("restore", key, 1, dump).err then break end
+end
+return content or "0"`,
   /** Returns 1 if the key or field exists. That makes the server expire it, if it is due. */
   exists: `${SELECTED}
 return field and redis.call("hexists", key, field) or redis.call("exists", key)`,

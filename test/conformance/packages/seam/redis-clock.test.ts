@@ -6,8 +6,9 @@
 import type { Redis } from "ioredis"
 import { once } from "node:events"
 import { setTimeout as sleep } from "node:timers/promises"
-import { describe, expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import type { Scenario } from "../../../../model-check/simulation/index.ts"
+import { RedisWire } from "../../../../model-check/simulation/seam/redis-wire.ts"
 import { useServers } from "./servers.ts"
 
 const { explore, newRedis, real } = useServers()
@@ -189,6 +190,22 @@ describe("the keyspace event `expired`", () => {
   it("is awaited by a subscriber that only changes memory", async () => {
     await notifying()
     expect((await explore(recording("a", (seen) => seen.join() === "a cart 3600000"))).report).toMatch(/^holds/)
+  })
+
+  it("arrives even if the server's clock ticks during PEXPIRE, which then deletes the key", async () => {
+    await notifying()
+    // A TTL of 0 has the same effect as that tick.
+    const { send } = RedisWire.prototype
+    let ticks = 0
+    const spy = vi.spyOn(RedisWire.prototype, "send").mockImplementation(function(this: RedisWire, commands) {
+      const ticking = commands.map(({ args }) =>
+        args.at(-2) === "pexpire" && args.at(-1) === "1" ? (ticks++, { args: [...args.slice(0, -1), "0"] }) : { args }
+      )
+      return send.call(this, ticking)
+    })
+    onTestFinished(() => spy.mockRestore())
+    expect((await explore(recording("a", (seen) => seen.join() === "a cart 3600000"))).report).toMatch(/^holds/)
+    expect(ticks).toBeGreaterThan(0)
   })
 
   it("shows a race of two such subscribers", async () => {
