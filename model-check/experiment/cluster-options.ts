@@ -30,7 +30,7 @@ export interface ClusterNode<Port extends string = string> extends Server {
  *
  * @category Clusters
  */
-export interface ClusterOptions<Port extends string = "client" | "peer"> {
+export interface RealClusterOptions<Port extends string = "client" | "peer"> {
   /** The names of each node's ports; `["client", "peer"]` by default. A node is up once it listens on the first. */
   readonly ports?: ReadonlyArray<Port>
   /**
@@ -56,7 +56,7 @@ export interface ClusterOptions<Port extends string = "client" | "peer"> {
 /** Such as `n0, n2`. */
 export const namesOf = (nodes: ReadonlyArray<ClusterNode>): string => nodes.map(({ name }) => name).join(", ")
 
-/** The names of the {@link ClusterOptions}. */
+/** The names of the {@link RealClusterOptions}. */
 export const CLUSTER_OPTIONS = ["ports", "command", "files", "setup", "isLeader", "nodes", "timeout"] as const
 
 /** The default of `ports`. */
@@ -66,7 +66,7 @@ const areNames = (names: unknown): names is ReadonlyArray<string> =>
   Array.isArray(names) && names.length > 0 && names.every((name) => typeof name === "string")
 
 /** @throws InvalidDefinition */
-export const validateCluster = (options: ClusterOptions<string>): void => {
+export const validateCluster = (options: RealClusterOptions<string>): void => {
   const { command, files, isLeader, nodes = 1, ports = DEFAULT_PORTS, setup, timeout = 1 } = withKnownKeys(
     "a cluster",
     options,

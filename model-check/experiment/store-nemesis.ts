@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../engine/walk/random.ts"
 import { type ClusterNode, namesOf } from "./cluster-options.ts"
-import { ClusterFailed, type RunningCluster } from "./cluster.ts"
+import { RealClusterFailed, type RunningCluster } from "./cluster.ts"
 import { type EndFault, killNodes, partitionNodes, pauseNode, restartNodes } from "./node-faults.ts"
 import type { StoreHistory } from "./store-history.ts"
 import { within } from "./waiting.ts"
@@ -177,10 +177,10 @@ export class StoreNemesis {
       // A paused node finds these reads waiting when it resumes, before it can learn of its successor.
       await Promise.all(victims.flatMap((node) => [1, 2, 3].map(() => tried(300, history.read(node, key)))))
     } catch (error) {
-      if (!(error instanceof ClusterFailed && error.reason === "timeout")) throw error
+      if (!(error instanceof RealClusterFailed && error.reason === "timeout")) throw error
       if (needsFailover) {
         const message = `the store was unavailable without ${namesOf(victims)} (${kind}): ${error.message}`
-        throw new ClusterFailed({ reason: "timeout", message: `${message}\n${NO_FAILOVER}` })
+        throw new RealClusterFailed({ reason: "timeout", message: `${message}\n${NO_FAILOVER}` })
       }
       awaited = target.name
     } finally {

@@ -9,12 +9,12 @@ import { describe, expect, it, onTestFinished, vi } from "vitest"
 import {
   type Cluster,
   type ClusterNode,
-  type ClusterOptions,
   experiment,
   type InjectedFault,
   isolate,
   kill,
   pause,
+  type RealClusterOptions,
   startCluster,
 } from "../../../model-check/experiment/index.ts"
 import { ownersOf, socketsOf } from "../../../model-check/experiment/sockets.ts"
@@ -128,7 +128,7 @@ describe("the start of a cluster fails", () => {
       Object.defineProperty(process, "platform", { value: platform })
       vi.unstubAllEnvs()
     })
-    const command = vi.fn<ClusterOptions["command"]>(() => ["true"])
+    const command = vi.fn<RealClusterOptions["command"]>(() => ["true"])
     await expect(startCluster({ command })).rejects.toThrow("a cluster needs lsof on the PATH")
     expect(command).not.toHaveBeenCalled()
   })
@@ -170,7 +170,7 @@ it("the operating system lists the sockets of a node", async () => {
 })
 
 it("a proxy waits a moment for a port that its node is about to open", async () => {
-  const options: ClusterOptions<any> = { ...quorumCluster(), ports: ["client", "peer", "late"], nodes: 1 }
+  const options: RealClusterOptions<any> = { ...quorumCluster(), ports: ["client", "peer", "late"], nodes: 1 }
   await using cluster = await startCluster(options)
   const [{ advertise, listen }] = cluster.nodes
   const server = createServer((socket) => socket.end("welcome"))

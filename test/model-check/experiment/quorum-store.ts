@@ -4,7 +4,7 @@
  * @module
  */
 import { join } from "node:path"
-import type { Client, ClusterOptions, StoreClient } from "../../../model-check/experiment/index.ts"
+import type { Client, RealClusterOptions, StoreClient } from "../../../model-check/experiment/index.ts"
 
 type Mistake = "none" | "stale reads" | "no disk" | "udp" | "bypass"
 
@@ -16,7 +16,7 @@ const request = async ({ port }: { readonly port: number }, ...args: ReadonlyArr
 
 export const quorumClient = { read: request, write: request } satisfies StoreClient
 
-export const quorumCluster = (mistake: Mistake = "none"): ClusterOptions => ({
+export const quorumCluster = (mistake: Mistake = "none"): RealClusterOptions => ({
   command: ({ id, listen }, nodes) => {
     const peers = nodes.toSpliced(id, 1).map((node) => (mistake === "bypass" ? node.listen : node.advertise).peer)
     const program = join(import.meta.dirname, "quorum-node.ts")

@@ -60,7 +60,7 @@ describe("touchstone judge on traces", () => {
     expect([status, stderr]).toEqual([2, `touchstone: ${never}:1:1: yes is received before it can have been sent\n`])
   })
 
-  slow("reads and prints JSON that matches the published schemas", async ({ expect }) => {
+  slow("reads and prints JSON that matches the published schemas", async () => {
     for (
       const [name, schema] of Object.entries({
         "trace-result": traceResultJsonSchema(),
