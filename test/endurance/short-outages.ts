@@ -12,9 +12,9 @@ const CLOCK_RATE = 50
 
 /**
  * It starts while a request is in flight, and covers the start of two more, so that one could supersede the other. For
- * the runtime, to which a peer is absent after 5 s, it lasts 10.5 s.
+ * the runtime, to which a peer is absent after 5 s, it lasts 11.5 s.
  */
-const OUTAGE = 2.1 * PERIOD
+const OUTAGE = 2.3 * PERIOD
 
 const scaled = (milliseconds: any): any => {
   if (typeof milliseconds === "number") return milliseconds * CLOCK_RATE
