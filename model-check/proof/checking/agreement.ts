@@ -135,6 +135,8 @@ export class Agreement {
     let mismatch = new Mismatch(`${when}: no transition has this event`)
     for (const [transition, values] of this.#transitionsFor(occurrence, structure)) {
       const paths = pathsToCompare(this.#translation, transition)
+      // Callers compare paths by identity.
+      const original = (path: Path): Path => transition.paths[paths.indexOf(path)]
       const possible = paths.filter(({ when }) => evaluate(when, structure, values))
       mismatch = new Mismatch(`${when}, the formulas do not select one path`)
       if (possible.length > 1 && this.#translation.space.focus === undefined) throw mismatch
@@ -143,14 +145,14 @@ export class Agreement {
         const constants = { ...values, [PATH.text]: paths.indexOf(path) }
         try {
           this.#requireResult(after, stepAlong(transition, paths), structure, constants, when)
-          return [transition, path]
+          return [transition, original(path)]
         } catch (error) {
           if (!(error instanceof Mismatch)) throw error
           mismatch = error
         }
       }
       const failing = possible.find(({ failure }) => failure !== undefined)
-      if (failing !== undefined) return [transition, failing]
+      if (failing !== undefined) return [transition, original(failing)]
     }
     throw mismatch
   }
