@@ -27,7 +27,7 @@ export interface Core {
 const MAX_TRIAL_STEPS = 20_000
 const MAX_SHRINK_STEPS = 1_000_000
 /** The steps that an attempt is charged for each operation, with or without a result, before its search starts. */
-const SETUP_STEPS = 2
+const SETUP_STEPS = 4
 
 /** Tests sets of results for inconsistency, within one budget. */
 class Trials {
