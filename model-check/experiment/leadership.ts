@@ -22,7 +22,7 @@ export class Leadership {
   readonly #annotate: (text: string) => void
   readonly #claims = new Map<ClusterNode, Claim>()
 
-  /** @param annotate - is told of each change. */
+  /** @param annotate - is called for each change. */
   constructor(isLeader: (node: ClusterNode) => Promise<boolean>, annotate: (text: string) => void) {
     this.#isLeader = isLeader
     this.#annotate = annotate

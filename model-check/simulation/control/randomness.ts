@@ -15,7 +15,7 @@ const fraction = (actor: Actor): number => {
   return (actor.random() * 2 ** 21 + (actor.random() >>> 11)) / 2 ** 53
 }
 
-/** So many consecutive numbers for one place in a package fill a buffer, from which it cuts ids. */
+/** This many consecutive numbers for one place in a package fill a buffer, from which it cuts ids. */
 const BUFFER_DRAWS = 200
 
 const buffers = new Set<string>()
