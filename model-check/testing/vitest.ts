@@ -12,7 +12,7 @@ import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
 import type { Proof, ProveOptions } from "../proof/index.ts"
 import { evaluateSimulation, type SimulationAssertionOptions } from "../simulation/assertion.ts"
-import type { Scenario } from "../simulation/scenario.ts"
+import type { Scenario } from "../simulation/world/scenario.ts"
 import { holds, type HoldsOptions, type NotAsExpected, violates, type ViolatesOptions } from "./testing.ts"
 import { judgeTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
 

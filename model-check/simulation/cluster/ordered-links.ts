@@ -5,7 +5,7 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { Actor, Lane } from "../actor.ts"
+import type { Actor, Lane } from "../base/actor.ts"
 import type { Packet } from "./transport.ts"
 
 interface Link {

@@ -6,11 +6,11 @@
  *
  * @module
  */
-import type { Actor, PendingEvent } from "../actor.ts"
-import type { Controller } from "../controller.ts"
-import type { Delay } from "../delay.ts"
-import { NO_FAULTS } from "../fault-profile.ts"
-import { RandomStream, type Sample } from "../sample.ts"
+import type { Actor, PendingEvent } from "../base/actor.ts"
+import type { Delay } from "../base/delay.ts"
+import type { Controller } from "../remote/controller.ts"
+import { NO_FAULTS } from "../scheduling/fault-profile.ts"
+import { RandomStream, type Sample } from "../scheduling/sample.ts"
 import type { Host } from "./host.ts"
 import type { OrderedLinks } from "./ordered-links.ts"
 import { type Packet, Transport } from "./transport.ts"

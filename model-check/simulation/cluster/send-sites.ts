@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { placesIn } from "../source-place.ts"
-import type { TracedStep } from "../trace.ts"
+import { placesIn } from "../base/source-place.ts"
+import type { TracedStep } from "../reporting/trace.ts"
 
 /** A distinct stack of requests: its frames, innermost first, and the types of the messages that it has sent. */
 interface Site {

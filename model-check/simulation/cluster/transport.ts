@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { Actor, Lane, PendingEvent } from "../actor.ts"
-import type { Controller } from "../controller.ts"
-import type { Delay } from "../delay.ts"
+import type { Actor, Lane, PendingEvent } from "../base/actor.ts"
+import type { Delay } from "../base/delay.ts"
+import type { Controller } from "../remote/controller.ts"
 import type { Host } from "./host.ts"
 
 /** A request or reply. */

@@ -4,10 +4,10 @@
  * @module
  */
 import { shortened } from "../../report/text/string.ts"
-import type { Actor, PendingEvent } from "../actor.ts"
-import type { Controller } from "../controller.ts"
-import type { RandomStream, Sample } from "../sample.ts"
-import type { TracedStep } from "../trace.ts"
+import type { Actor, PendingEvent } from "../base/actor.ts"
+import type { Controller } from "../remote/controller.ts"
+import type { TracedStep } from "../reporting/trace.ts"
+import type { RandomStream, Sample } from "../scheduling/sample.ts"
 import type { Host } from "./host.ts"
 import { messageType } from "./message-type.ts"
 import type { Packet } from "./transport.ts"

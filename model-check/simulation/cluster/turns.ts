@@ -10,7 +10,7 @@
  * @module
  */
 import { Record } from "effect"
-import type { RandomStream, Sample } from "../sample.ts"
+import type { RandomStream, Sample } from "../scheduling/sample.ts"
 
 /** A message between two nodes, which are numbered from 0. */
 export interface Message {

@@ -10,7 +10,7 @@
  */
 import { createHook } from "node:async_hooks"
 import { promiseHooks } from "node:v8"
-import { type Actor, currentActor, outside, resumeAs } from "../actor.ts"
+import { type Actor, currentActor, outside, resumeAs } from "../base/actor.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import { type Interception, realProcess } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"

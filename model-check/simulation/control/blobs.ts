@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
-import { captureStack } from "../source-place.ts"
+import type { Actor } from "../base/actor.ts"
+import { captureStack } from "../base/source-place.ts"
 
 /** Node's `Immediate`. */
 interface Immediate {

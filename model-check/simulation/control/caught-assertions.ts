@@ -5,8 +5,8 @@
  * @module
  */
 import { AssertionError } from "node:assert"
-import { currentActor } from "../actor.ts"
-import { atPlace, captureStack } from "../source-place.ts"
+import { currentActor } from "../base/actor.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import type { Interception } from "./interception.ts"
 
 const failed = (): void => {

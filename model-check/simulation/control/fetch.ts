@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { currentActor, outside } from "../actor.ts"
+import { currentActor, outside } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { invalid, SimulationError } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import { type Connection, fetchFailed, type Network } from "../remote/connection.ts"
 import { acceptedEncodings } from "../remote/content-encoding.ts"
 import { fetchOnce } from "../remote/fetch-response.ts"
 import { applicationOf, type FetchHandler } from "../remote/http-handler.ts"
 import { END, type HttpRequest } from "../remote/http-message.ts"
 import { isApplication, Origins, portOf } from "../remote/origins.ts"
-import { shown } from "../remote/payload.ts"
 import type { Service, ServiceTraits } from "../remote/service.ts"
-import { invalid, SimulationError } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
 import type { Interception } from "./interception.ts"
 import { refusalOf } from "./refusal.ts"
 import { expectStragglers } from "./stragglers.ts"

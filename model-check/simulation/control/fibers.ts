@@ -5,8 +5,8 @@
  * @module
  */
 import { Cause, Clock, Context, Duration, Effect, Exit, Fiber, Layer, Scheduler } from "effect"
-import { type Actor, currentActor } from "../actor.ts"
-import { invalid, isAssertion } from "../simulation-error.ts"
+import { type Actor, currentActor } from "../base/actor.ts"
+import { invalid, isAssertion } from "../base/simulation-error.ts"
 import { monotonicClock, wallClock } from "./clocks.ts"
 import { inCurrentContext, scheduleTask } from "./tasks.ts"
 import { VirtualTimer } from "./timers.ts"

@@ -10,7 +10,7 @@
 import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
 import { types } from "node:util"
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
 import type { Network } from "../remote/connection.ts"
 import { isUnderTest } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"

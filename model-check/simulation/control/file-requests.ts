@@ -7,11 +7,11 @@
 import { createHook } from "node:async_hooks"
 import fs from "node:fs"
 import { types } from "node:util"
-import { type Actor, outside } from "../actor.ts"
-import { programOf } from "../program.ts"
-import { captureStack } from "../source-place.ts"
+import { type Actor, outside } from "../base/actor.ts"
+import { captureStack } from "../base/source-place.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
+import { programOf } from "./program.ts"
 
 const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSREQCALLBACK", "FSREQPROMISE"])
 

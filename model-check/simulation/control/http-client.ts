@@ -8,7 +8,7 @@
  */
 import { type Agent, ClientRequest, createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import { isIPv6, type Socket } from "node:net"
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
 import { assumeWholeBody, exchange, type HttpServer, type Upload } from "../remote/http-call.ts"
 import { bytesIn, fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "../remote/http-message.ts"
 import { MemorySocket } from "../remote/http-socket.ts"

@@ -7,10 +7,10 @@ import cluster from "node:cluster"
 import { Server as HttpServer } from "node:http"
 import { Server as HttpsServer } from "node:https"
 import { Server } from "node:net"
-import { programOf } from "../program.ts"
-import { invalid } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
+import { invalid } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import type { Interception } from "./interception.ts"
+import { programOf } from "./program.ts"
 
 /** The port that a server gets if it asks for any. */
 const ANY_PORT = 49_152

@@ -4,8 +4,8 @@
  * @module
  */
 import fs from "node:fs"
-import { outside } from "../actor.ts"
-import { captureStack } from "../source-place.ts"
+import { outside } from "../base/actor.ts"
+import { captureStack } from "../base/source-place.ts"
 import type { Interception } from "./interception.ts"
 
 const STDOUT = 1

@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { type Actor, owningActor } from "../actor.ts"
-import { currentProgram } from "../program.ts"
+import { type Actor, owningActor } from "../base/actor.ts"
+import { SimulationError } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import { isApplication } from "../remote/origins.ts"
-import { SimulationError } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
 import { type Interception, realProcess } from "./interception.ts"
+import { currentProgram } from "./program.ts"
 
 /** A test of a shutdown replaces the function itself. */
 const isMock = (original: Function): boolean =>

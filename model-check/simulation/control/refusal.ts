@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
+import { SimulationError } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import { Origins } from "../remote/origins.ts"
-import { SimulationError } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
 import { expectStragglers } from "./stragglers.ts"
 
 /** An operation that affects the world outside the process. */

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
 import { VirtualTimer } from "./timers.ts"
 
 /** Replaces a new real `Immediate` of a handler or process by a virtual one, and returns whether it does. */

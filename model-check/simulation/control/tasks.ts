@@ -4,7 +4,7 @@
  * @module
  */
 import { AsyncResource } from "node:async_hooks"
-import type { Actor, PendingEvent } from "../actor.ts"
+import type { Actor, PendingEvent } from "../base/actor.ts"
 
 /** Binds a callback to the current stores of every `AsyncLocalStorage`, as Node does when it accepts one. */
 export const inCurrentContext = (callback: () => void): () => void => {

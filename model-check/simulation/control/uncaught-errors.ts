@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { currentActor } from "../actor.ts"
+import { currentActor } from "../base/actor.ts"
 import { type Interception, realProcess, type Substitute } from "./interception.ts"
 
 const guarded: Substitute = (actor, [callback, ...args], original) =>

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { currentActor, type Environment } from "../actor.ts"
+import { currentActor, type Environment } from "../base/actor.ts"
 
 const held = new WeakMap<Environment, ReadonlyArray<object>>()
 

@@ -11,9 +11,9 @@
 import { randomInt, randomUUID } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { mixText } from "../hash.ts"
-import { invalid, SimulationError } from "../simulation-error.ts"
-import type { Timeline } from "../timeline.ts"
+import { mixText } from "../base/hash.ts"
+import { invalid, SimulationError } from "../base/simulation-error.ts"
+import type { Timeline } from "../scheduling/timeline.ts"
 import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { discard, NO_TIMEOUTS } from "./guardian.ts"
 

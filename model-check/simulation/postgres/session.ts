@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { outside } from "../actor.ts"
+import { outside } from "../base/actor.ts"
 import type { Epilogue } from "./clock.ts"
 import type { PoolClient, QueryConfig, QueryResult, RealPool } from "./driver.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"

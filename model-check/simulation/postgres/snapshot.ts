@@ -4,8 +4,8 @@
  *
  * @module
  */
-import { invalid, type SimulationError } from "../simulation-error.ts"
-import type { Timeline } from "../timeline.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
+import type { Timeline } from "../scheduling/timeline.ts"
 import { type RealPool, rowsOf } from "./driver.ts"
 import { discard, guard } from "./guardian.ts"
 import { Presence, sessionName } from "./presence.ts"

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Access } from "../actor.ts"
+import type { Access } from "../base/actor.ts"
 import { isName, statementsOf, syntaxAt, type Tokens } from "./sql.ts"
 
 /** A longer list of columns is left out. */

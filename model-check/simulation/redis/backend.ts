@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { outside } from "../actor.ts"
+import { outside } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { invalid, SimulationError } from "../base/simulation-error.ts"
 import type { Network } from "../remote/connection.ts"
-import { shown } from "../remote/payload.ts"
-import { invalid, SimulationError } from "../simulation-error.ts"
-import { EPOCH } from "../timeline.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
 import type { Wire } from "./driver.ts"
 import { Scripts } from "./scripts.ts"
 import { type Clock, Server } from "./server.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isError } from "../remote/reflection.ts"
+import { isError } from "../base/reflection.ts"
 import type { Wire } from "./driver.ts"
 
 /** The time at which a key or one of its fields expires. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
 import type { Interception } from "../control/interception.ts"
 
 /** A command, whose first argument is its name. */

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { EPOCH } from "../timeline.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
 
 /** The stamp of {@link EPOCH}, and a bound between all stamps and all real times. */
 const [ORIGIN, RECENT] = [1e11, 1.6e12]

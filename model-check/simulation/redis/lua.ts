@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { EPOCH } from "../timeline.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
 import { HEX } from "./deadlines.ts"
 import { STREAMS } from "./lua-streams.ts"
 

@@ -7,7 +7,7 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { type ClockMode, EPOCH, type Timeline } from "../timeline.ts"
+import { type ClockMode, EPOCH, type Timeline } from "../scheduling/timeline.ts"
 import { type Deadline, idOf } from "./deadlines.ts"
 
 /** The names of keys may differ between executions, and then are never all known. */

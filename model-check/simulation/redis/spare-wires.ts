@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isError } from "../remote/reflection.ts"
+import { isError } from "../base/reflection.ts"
 import type { Wire } from "./driver.ts"
 
 /** How long an unused connection waits for the next execution, in real milliseconds. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor, Environment } from "../actor.ts"
+import type { Actor, Environment } from "../base/actor.ts"
 
 const watchers = new WeakMap<AbortSignal, Map<Environment, Array<() => void>>>()
 

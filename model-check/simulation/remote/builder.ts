@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { isAsync, isLazy, isPromise } from "./reflection.ts"
+import { isAsync, isLazy, isPromise } from "../base/reflection.ts"
 
 /** One method call of a chain. */
 export interface Invocation {

@@ -4,12 +4,12 @@
  *
  * @module
  */
-import type { Access, Actor, Lane, PendingEvent, PendingMessage, PendingTimer } from "../actor.ts"
-import { mix, mixText } from "../hash.ts"
-import type { Failure } from "../warnings.ts"
+import type { Access, Actor, Lane, PendingEvent, PendingMessage, PendingTimer } from "../base/actor.ts"
+import { mix, mixText } from "../base/hash.ts"
+import { fingerprintAll, shown } from "../base/payload.ts"
+import type { Failure } from "../reporting/warnings.ts"
 import { onAbort } from "./abort.ts"
 import { type Connection, connectionLost, type OpenCall } from "./connection.ts"
-import { fingerprintAll, shown } from "./payload.ts"
 
 /** The reply to a call. */
 export interface Reply {

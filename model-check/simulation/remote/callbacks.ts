@@ -5,12 +5,12 @@
  * @module
  */
 import { AsyncResource } from "node:async_hooks"
-import type { Actor, Lane } from "../actor.ts"
-import { invalid, type SimulationError } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
+import type { Actor, Lane } from "../base/actor.ts"
+import { isPromise, isThenable } from "../base/reflection.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import type { Call } from "./call.ts"
 import { type Connection, connectionLost } from "./connection.ts"
-import { isPromise, isThenable } from "./reflection.ts"
 
 /**
  * - `body`: an argument of a call, such as the body of a transaction;

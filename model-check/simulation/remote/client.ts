@@ -7,15 +7,8 @@
 import leven from "leven"
 import { EventEmitter } from "node:events"
 import { promisify, types } from "node:util"
-import { type Actor, currentActor } from "../actor.ts"
-import { invalid, SimulationError } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
-import { signalFor } from "./abort.ts"
-import { Callbacks, sharesFunction } from "./callbacks.ts"
-import { viewOf } from "./collection.ts"
-import { type Connection, type Network, orderedLanes, type RemoteOptions } from "./connection.ts"
-import { type ProxyConnection, send } from "./method-call.ts"
-import { contains, copy } from "./payload.ts"
+import { type Actor, currentActor } from "../base/actor.ts"
+import { contains, copy } from "../base/payload.ts"
 import {
   hasMethod,
   isAsync,
@@ -27,7 +20,14 @@ import {
   isPromise,
   isThenable,
   rejectsProxies,
-} from "./reflection.ts"
+} from "../base/reflection.ts"
+import { invalid, SimulationError } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
+import { signalFor } from "./abort.ts"
+import { Callbacks, sharesFunction } from "./callbacks.ts"
+import { viewOf } from "./collection.ts"
+import { type Connection, type Network, orderedLanes, type RemoteOptions } from "./connection.ts"
+import { type ProxyConnection, send } from "./method-call.ts"
 
 /** A method of a proxied object, or a proxied function. */
 interface Method {

@@ -4,7 +4,7 @@
  * @module
  */
 import { types } from "node:util"
-import type { Collection } from "./reflection.ts"
+import type { Collection } from "../base/reflection.ts"
 
 /** How the elements of a collection cross the boundary of a remote. */
 export interface Translation {

@@ -4,7 +4,7 @@
  * @module
  */
 import zlib from "node:zlib"
-import { outside } from "../actor.ts"
+import { outside } from "../base/actor.ts"
 
 type Decoder = (bytes: Uint8Array) => Uint8Array
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
 import { type Connection, fetchFailed } from "./connection.ts"
 import { decoded, decoder } from "./content-encoding.ts"
 import { assumeWholeBody, exchange, type HttpServer } from "./http-call.ts"

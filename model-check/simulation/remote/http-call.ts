@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
+import type { Actor } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
 import { Call, type Reply, RequestMessage } from "./call.ts"
 import { type Connection, connectionLost } from "./connection.ts"
 import { type Application, bytesIn, type Frame, headIn, type HttpRequest, isFinal } from "./http-message.ts"
 import { HttpResponder, shownBody } from "./http-responder.ts"
-import { shown } from "./payload.ts"
 
 /** A handler behind the simulated network. */
 export interface HttpServer {

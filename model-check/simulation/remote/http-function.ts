@@ -4,8 +4,9 @@
  * @module
  */
 import { addAbortListener } from "node:events"
-import type { Environment } from "../actor.ts"
-import { invalid } from "../simulation-error.ts"
+import type { Environment } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { invalid } from "../base/simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
 import {
   type Application,
@@ -18,7 +19,6 @@ import {
   isFinal,
   type Responder,
 } from "./http-message.ts"
-import { shown } from "./payload.ts"
 
 const requests = new WeakMap<Environment, Array<Request>>()
 

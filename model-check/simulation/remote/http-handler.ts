@@ -5,14 +5,14 @@
  */
 import { createServer, type RequestListener, Server } from "node:http"
 import { Server as HttpsServer } from "node:https"
-import type { Environment } from "../actor.ts"
-import { invalid } from "../simulation-error.ts"
+import type { Environment } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { invalid } from "../base/simulation-error.ts"
 import { observeExpress, observeFastify, observeHono } from "./http-errors.ts"
 import { functionApplication } from "./http-function.ts"
 import type { Application } from "./http-message.ts"
 import { inject } from "./injection.ts"
 import { nodeApplication } from "./node-http.ts"
-import { shown } from "./payload.ts"
 
 /**
  * An HTTP application: a function from `Request` to `Response`, an object with such a `fetch` method (Hono), an

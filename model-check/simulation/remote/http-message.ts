@@ -6,8 +6,8 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
-import { SimulationError } from "../simulation-error.ts"
+import type { Actor } from "../base/actor.ts"
+import { SimulationError } from "../base/simulation-error.ts"
 
 /** Headers or trailers, in their original order and case. */
 export type Fields = ReadonlyArray<readonly [name: string, value: string]>

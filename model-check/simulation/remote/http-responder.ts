@@ -3,9 +3,10 @@
  *
  * @module
  */
-import type { Actor } from "../actor.ts"
-import { isAssertion } from "../simulation-error.ts"
-import type { Failure } from "../warnings.ts"
+import type { Actor } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { isAssertion } from "../base/simulation-error.ts"
+import type { Failure } from "../reporting/warnings.ts"
 import type { Network } from "./connection.ts"
 import { decoded } from "./content-encoding.ts"
 import {
@@ -20,7 +21,6 @@ import {
   Outbox,
   type Responder,
 } from "./http-message.ts"
-import { shown } from "./payload.ts"
 
 /** A body in a report. */
 export const shownBody = (body: Uint8Array): string =>

@@ -5,16 +5,26 @@
  */
 import { Effect } from "effect"
 import { AsyncResource } from "node:async_hooks"
-import { type Actor, currentActor } from "../actor.ts"
-import { invalid, isAssertion } from "../simulation-error.ts"
-import { atPlace, captureStack } from "../source-place.ts"
+import { type Actor, currentActor } from "../base/actor.ts"
+import { copy, shown } from "../base/payload.ts"
+import {
+  hasMethod,
+  isAsync,
+  isClass,
+  isData,
+  isError,
+  isLazy,
+  isObject,
+  isPromise,
+  isThenable,
+} from "../base/reflection.ts"
+import { invalid, isAssertion } from "../base/simulation-error.ts"
+import { atPlace, captureStack } from "../base/source-place.ts"
 import { Builder, evaluate, type Invocation } from "./builder.ts"
 import { Call, type Reply } from "./call.ts"
 import { type Boundary, type Callbacks, sharesFunction } from "./callbacks.ts"
 import { connectionLost, fetchFailed } from "./connection.ts"
-import { copy, shown } from "./payload.ts"
 import { guarded, placeholder } from "./placeholder.ts"
-import { hasMethod, isAsync, isClass, isData, isError, isLazy, isObject, isPromise, isThenable } from "./reflection.ts"
 
 /** The client of a remote, as its calls need it. */
 export interface ProxyConnection extends Boundary {

@@ -8,7 +8,7 @@ import { addAbortListener } from "node:events"
 import { ClientRequest, type IncomingMessage, type OutgoingMessage, type ServerResponse } from "node:http"
 import type { Server } from "node:net"
 import { Server as TlsServer } from "node:tls"
-import { invalid } from "../simulation-error.ts"
+import { invalid } from "../base/simulation-error.ts"
 import { reportErrorsOf } from "./http-errors.ts"
 import {
   type Application,

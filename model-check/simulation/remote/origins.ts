@@ -3,8 +3,8 @@
  *
  * @module
  */
-import type { Actor, Environment } from "../actor.ts"
-import { invalid } from "../simulation-error.ts"
+import type { Actor, Environment } from "../base/actor.ts"
+import { invalid } from "../base/simulation-error.ts"
 import type { HttpServer } from "./http-call.ts"
 
 const ANY_ORIGIN = "every origin"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { invalid } from "../simulation-error.ts"
+import { invalid } from "../base/simulation-error.ts"
 
 /** The part of a client of `pg` that is needed. */
 interface PostgresClient {

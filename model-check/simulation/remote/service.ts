@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { Actor, keepsAlive } from "../actor.ts"
-import type { Controller } from "../controller.ts"
-import { mix } from "../hash.ts"
+import { Actor, keepsAlive } from "../base/actor.ts"
+import { mix } from "../base/hash.ts"
+import type { Controller } from "./controller.ts"
 
 /** How faults affect a service. */
 export interface ServiceTraits {

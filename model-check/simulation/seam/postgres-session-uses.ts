@@ -11,7 +11,7 @@
  * @module
  */
 import type { Network } from "../remote/connection.ts"
-import type { TableUse } from "../search/tables.ts"
+import type { TableUse } from "../scheduling/tables.ts"
 
 /** Reports the uses of one session by the steps that run the client's code. */
 export class SessionUses {

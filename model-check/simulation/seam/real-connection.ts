@@ -5,7 +5,7 @@
  */
 import { connect, type Socket } from "node:net"
 import { unescape } from "node:querystring"
-import { invalid, type SimulationError } from "../simulation-error.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
 
 /** A server of another protocol may wait for more input instead of closing. In real milliseconds. */
 const HANDSHAKE = 10_000

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { PendingTimer } from "../actor.ts"
-import { EXPIRY } from "../package-timers.ts"
+import type { PendingTimer } from "../base/actor.ts"
 import type { Backend } from "../redis/backend.ts"
+import { EXPIRY } from "../scheduling/package-timers.ts"
 import type { Host } from "./line.ts"
 
 /** Whether a channel or a pattern is one of keyspace events. */

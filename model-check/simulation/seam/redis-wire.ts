@@ -4,8 +4,8 @@
  * @module
  */
 import type { Socket } from "node:net"
+import { isError } from "../base/reflection.ts"
 import type { Command, Wire } from "../redis/driver.ts"
-import { isError } from "../remote/reflection.ts"
 import { cannotConnect, closedByServer, credentialsOf, dial } from "./real-connection.ts"
 import { encode, Framer } from "./resp.ts"
 

@@ -5,10 +5,10 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import { invalid } from "../base/simulation-error.ts"
 import { addressOf } from "../control/addresses.ts"
 import { type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
-import { invalid } from "../simulation-error.ts"
-import type { Timeline } from "../timeline.ts"
+import type { Timeline } from "../scheduling/timeline.ts"
 import { message } from "./postgres-messages.ts"
 import { WirePool } from "./postgres-wire.ts"
 import { credentialsOf } from "./real-connection.ts"

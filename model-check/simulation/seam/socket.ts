@@ -4,7 +4,7 @@
  * @module
  */
 import type { Socket } from "node:net"
-import { outside } from "../actor.ts"
+import { outside } from "../base/actor.ts"
 
 type Chunk = { readonly chunk: Buffer | string; readonly encoding: BufferEncoding }
 

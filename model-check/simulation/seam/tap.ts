@@ -5,10 +5,10 @@
  * @module
  */
 import { Socket } from "node:net"
-import { outside } from "../actor.ts"
+import { outside } from "../base/actor.ts"
 import { inMemory, tapsIn } from "../control/addresses.ts"
 import { Interception } from "../control/interception.ts"
-import type { Controller } from "../controller.ts"
+import type { Controller } from "../remote/controller.ts"
 
 /** Rewrites the requests of one connection. It runs outside the simulation, one call at a time. */
 export interface Relay {

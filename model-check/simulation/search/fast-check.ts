@@ -4,9 +4,9 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
-import { mix } from "../hash.ts"
-import type { ArbitraryLike, Generate } from "../sample.ts"
-import { invalid } from "../simulation-error.ts"
+import { mix } from "../base/hash.ts"
+import { invalid } from "../base/simulation-error.ts"
+import type { ArbitraryLike, Generate } from "../scheduling/sample.ts"
 
 /**
  * @param feature - the kit or option that needs the package.

@@ -6,10 +6,10 @@
  *
  * @module
  */
-import type { Choice } from "../agenda.ts"
-import type { Strategy } from "../execution.ts"
-import { mix } from "../hash.ts"
-import { FAULTS } from "../options.ts"
+import { mix } from "../base/hash.ts"
+import type { Strategy } from "../execution/execution.ts"
+import type { Choice } from "../scheduling/agenda.ts"
+import { FAULTS } from "../scheduling/options.ts"
 import { loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { runProperty } from "./property-runner.ts"

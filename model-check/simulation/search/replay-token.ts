@@ -23,13 +23,13 @@
  * @module
  */
 import { inspect } from "node:util"
-import type { Session } from "../execution.ts"
-import { COARSE, type Granularity } from "../granularity.ts"
-import { type FaultModel, settingsOf } from "../options.ts"
-import type { TimerPlan } from "../package-timers.ts"
-import type { SamplePlan } from "../sample.ts"
-import { invalid } from "../simulation-error.ts"
-import { AT_EPOCH, ORIGINS, type RecordedClocks, type Timeline, VIRTUAL_SQL } from "../timeline.ts"
+import { COARSE, type Granularity } from "../base/granularity.ts"
+import { invalid } from "../base/simulation-error.ts"
+import type { Session } from "../execution/execution.ts"
+import { type FaultModel, settingsOf } from "../scheduling/options.ts"
+import type { TimerPlan } from "../scheduling/package-timers.ts"
+import type { SamplePlan } from "../scheduling/sample.ts"
+import { AT_EPOCH, ORIGINS, type RecordedClocks, type Timeline, VIRTUAL_SQL } from "../scheduling/timeline.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
 /** A parsed replay token. */

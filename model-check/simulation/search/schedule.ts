@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { Ending } from "../ending.ts"
-import { Execution, type Session, type Strategy } from "../execution.ts"
-import { COARSE, type Granularity } from "../granularity.ts"
-import { type Probe, reviewed } from "../leap.ts"
-import { runExecution } from "../phases.ts"
-import type { Sample } from "../sample.ts"
-import { SimulationError } from "../simulation-error.ts"
-import { atPlace } from "../source-place.ts"
+import type { Ending } from "../base/ending.ts"
+import { COARSE, type Granularity } from "../base/granularity.ts"
+import { SimulationError } from "../base/simulation-error.ts"
+import { atPlace } from "../base/source-place.ts"
+import { Execution, type Session, type Strategy } from "../execution/execution.ts"
+import { type Probe, reviewed } from "../execution/leap.ts"
+import { runExecution } from "../execution/phases.ts"
+import type { Sample } from "../scheduling/sample.ts"
 
 /** At this step, take this choice instead of the first. */
 type Deviation = readonly [step: number, choice: number]

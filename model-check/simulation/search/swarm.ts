@@ -5,9 +5,9 @@
  *
  * @module
  */
-import type { Session, Strategy } from "../execution.ts"
-import { mix } from "../hash.ts"
-import { type Admits, COOPERATIVE, type Generate, Sample, type SamplePlan } from "../sample.ts"
+import { mix } from "../base/hash.ts"
+import type { Session, Strategy } from "../execution/execution.ts"
+import { type Admits, COOPERATIVE, type Generate, Sample, type SamplePlan } from "../scheduling/sample.ts"
 import { generatorOf, loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
 import { execute, type Run } from "./schedule.ts"

@@ -9,7 +9,7 @@ import { once } from "node:events"
 import { writeSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Client } from "pg"
-import { outside } from "../../../model-check/simulation/actor.ts"
+import { outside } from "../../../model-check/simulation/base/actor.ts"
 import { type ServerOptions, simulate } from "../../../model-check/simulation/index.ts"
 
 /** Resolves once an execution has sent a request to PostgreSQL or Redis, after a minute of virtual time, and passed. */

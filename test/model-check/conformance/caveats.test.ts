@@ -1,9 +1,9 @@
 import { Mutex } from "async-mutex"
 import { expect, it, onTestFinished, vi } from "vitest"
 import { assertLock, checkLock, checkOutbox } from "../../../model-check/conformance/index.ts"
-import { runKit } from "../../../model-check/conformance/kit.ts"
-import { settingsOf } from "../../../model-check/conformance/options.ts"
-import { attempt } from "../../../model-check/conformance/outcome.ts"
+import { runKit } from "../../../model-check/conformance/kit/kit.ts"
+import { settingsOf } from "../../../model-check/conformance/kit/options.ts"
+import { attempt } from "../../../model-check/conformance/kit/outcome.ts"
 import { slow } from "../../support/slow.ts"
 import { Documents } from "./subjects/documents.ts"
 

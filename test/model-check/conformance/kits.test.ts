@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { excerptOf } from "../../../model-check/conformance/diagram-excerpt.ts"
 import {
   assertLock,
   checkBalancer,
@@ -9,10 +8,11 @@ import {
   checkOptimisticLock,
   type LockSubject,
 } from "../../../model-check/conformance/index.ts"
-import { runKit } from "../../../model-check/conformance/kit.ts"
-import { settingsOf } from "../../../model-check/conformance/options.ts"
-import { runClientKit } from "../../../model-check/conformance/store-clients.ts"
-import { StoreConnector } from "../../../model-check/conformance/store-connector.ts"
+import { excerptOf } from "../../../model-check/conformance/kit/diagram-excerpt.ts"
+import { runKit } from "../../../model-check/conformance/kit/kit.ts"
+import { settingsOf } from "../../../model-check/conformance/kit/options.ts"
+import { runClientKit } from "../../../model-check/conformance/kit/store-clients.ts"
+import { StoreConnector } from "../../../model-check/conformance/kit/store-connector.ts"
 import { slow } from "../../support/slow.ts"
 import { ring } from "./subjects/balancers.ts"
 import { Documents } from "./subjects/documents.ts"

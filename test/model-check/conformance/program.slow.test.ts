@@ -12,8 +12,12 @@ import {
   type NodeKitOptions,
   withProgram,
 } from "../../../model-check/conformance/index.ts"
-import { commandsIn, entriesOf } from "../../../model-check/conformance/program-commands.ts"
-import { MAX_LINE_BYTES, overNamedPipes, overThread } from "../../../model-check/conformance/program-transport.ts"
+import { commandsIn, entriesOf } from "../../../model-check/conformance/program/program-commands.ts"
+import {
+  MAX_LINE_BYTES,
+  overNamedPipes,
+  overThread,
+} from "../../../model-check/conformance/program/program-transport.ts"
 import { simulate } from "../../../model-check/simulation/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all } from "../../support/replay.ts"
@@ -269,7 +273,7 @@ describe.each(Object.entries({ overNamedPipes, overThread }))("%s", (_, transpor
 })
 
 it("ends a program whose parent is killed", async () => {
-  const module = new URL("../../../model-check/conformance/program-transport.ts", import.meta.url)
+  const module = new URL("../../../model-check/conformance/program/program-transport.ts", import.meta.url)
   const launch = JSON.stringify({ command: LAUNCHER, folder: temporaryFolder(), stderr: 2, milliseconds: 60_000 })
   const source = `import { transport } from "${module}"; console.log((await transport(${launch})).exchange("").text)`
   const parent = spawn(process.execPath, ["--input-type=module", "-e", source])

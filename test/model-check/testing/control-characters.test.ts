@@ -1,8 +1,8 @@
 import { expect, it } from "vitest"
 import { checkLock } from "../../../model-check/conformance/index.ts"
 import { NotAsExpected } from "../../../model-check/report/outcome/not-as-expected.ts"
+import { invalid } from "../../../model-check/simulation/base/simulation-error.ts"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
-import { invalid } from "../../../model-check/simulation/simulation-error.ts"
 
 const CLEAR = "\u001b[2J\r"
 

@@ -1,0 +1,281 @@
+/**
+ * Runs the searches of a kit, and turns them into a verdict and a report.
+ *
+ * @module
+ */
+import { writeFailurePage } from "../../report/reporters/failure-page.ts"
+import { tracePage } from "../../report/reporters/page.ts"
+import { legible } from "../../report/text/string.ts"
+import { shown } from "../../simulation/base/payload.ts"
+import { invalid } from "../../simulation/base/simulation-error.ts"
+import { currentExecution } from "../../simulation/execution/execution.ts"
+import {
+  type Scenario,
+  SimulationError,
+  type SimulationOptions,
+  type SimulationResult,
+  type SimulationWarning,
+  type World,
+} from "../../simulation/index.ts"
+import { count } from "../../simulation/reporting/report.ts"
+import { isReferenceError } from "../../simulation/reporting/warnings.ts"
+import { explore } from "../../simulation/simulate.ts"
+import { Caveats } from "./caveats.ts"
+import { excerptOf } from "./diagram-excerpt.ts"
+import { Incidents } from "./incidents.ts"
+import type { KitFault, KitSettings } from "./options.ts"
+import { ProgramExit } from "./program-dialogue.ts"
+import type { KitResult } from "./result.ts"
+import type { StoreConnector } from "./store-connector.ts"
+
+/** The definition of a kit: its properties and its coverage requirements. */
+export interface Kit<Case extends string> {
+  /** The name of its function, such as `checkLock`. */
+  readonly name: string
+  /** A one-sentence description of each property that applies to the subject. */
+  readonly properties: { readonly [property: string]: string }
+  /** The methods that were called, if some are optional: the report shows that a misnamed one was not. */
+  readonly methods?: Iterable<string>
+  /** The faults that some execution must have, unless they are in `without`. */
+  readonly faults: ReadonlyArray<KitFault>
+  /** The cases that some execution must reach. Each text continues "in no execution did …". */
+  readonly cases: { readonly [Name in Case]?: string }
+  /** The limits that can hide a bug of this subject, each as a sentence. A report without a violation lists them. */
+  readonly limits?: ReadonlyArray<string>
+  /** The limits that all subjects have. Only the result lists them. */
+  readonly fixedLimits?: ReadonlyArray<string>
+  /** The assumptions on which the searches have relied, and which an option of the kit lifts. */
+  readonly assumptions?: () => ReadonlyArray<string>
+  /** Present if the subject has a store. */
+  readonly connector?: StoreConnector
+  /** The protocol that solves the problem, by its path in `src`, such as `lock/fenced-lease`. */
+  readonly reference: string
+}
+
+/** A scenario that reports the cases that it reaches. A `SimulationError` that it throws anywhere ends the check. */
+export type KitScenario<Case extends string> = (world: World, reach: (reached: Case) => void) => ReturnType<Scenario>
+
+/** One of several workloads of a kit: its part of a replay token, and its description. */
+export interface WorkloadLabel {
+  readonly id: string
+  readonly title: string
+}
+
+const UNCAUGHT = "No factory, timer or callback throws, and every rejection is handled."
+const NO_EXIT = "The program never exits."
+
+/** The first line of a violation's report. `requirement` is the sentence that describes the property. */
+const headlineOf = (kit: string, property: string, requirement: string): string =>
+  `${kit}: ${property} is violated. It requires that ${requirement[0].toLowerCase()}${requirement.slice(1)}`
+
+/** A client that polls until `timeout` takes many steps. One that polls without sleeping keeps time from advancing. */
+export const SEARCH_LIMITS = {
+  maxSteps: 200_000,
+  maxStepsPerInstant: 2_000,
+  maxSeconds: Infinity,
+  maxExecutions: Infinity,
+  maxLines: 36,
+}
+
+const warningLines = (warnings: ReadonlyArray<SimulationWarning>): ReadonlyArray<string> =>
+  warnings.map(({ message }) => `  warning: ${message}`)
+
+const listed = (heading: string, sentences: ReadonlyArray<string>): ReadonlyArray<string> =>
+  sentences.length === 0 ? [] : [`  ${heading}:`, ...sentences.map((sentence) => `    ${sentence}`)]
+
+/** One run of a kit. It accumulates the coverage of its searches. */
+export class KitRun<Case extends string> {
+  executions = 0
+  readonly #kit: Kit<Case>
+  readonly #settings: KitSettings
+  readonly #reached = new Set<string>()
+  readonly #faults = new Map<string, number>()
+  readonly #caveats = new Caveats()
+  readonly #incidents = new Incidents()
+  #steps = 0
+  #cut: { readonly reason: string; readonly replay: string; readonly story?: ReadonlyArray<string> } | undefined
+
+  constructor(kit: Kit<Case>, settings: KitSettings) {
+    this.#kit = kit
+    this.#settings = settings
+  }
+
+  /** @throws {@link SimulationError} if the implementation cannot be checked. */
+  async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
+    const reach = (reached: Case): void => void this.#reached.add(reached)
+    const { connector } = this.#kit
+    const watched: Scenario = (world) => {
+      if (connector !== undefined) this.#incidents.started(currentExecution())
+      return scenario(world, reach)
+    }
+    const { excused, result } = await explore(watched, { ...SEARCH_LIMITS, ...options }, undefined, connector?.timeline)
+    this.#incidents.ended()
+    const { cut, executions, faults, reason, steps, violation } = result
+    if (violation?.error instanceof SimulationError) throw violation.error
+    this.executions += executions
+    this.#steps += steps
+    this.#caveats.add(result)
+    for (const [fault, times] of Object.entries(faults)) this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
+    if (excused !== undefined) {
+      this.#cut ??= { reason: reason!, replay: this.#token(result, id), story: [...result.schedule!, excused.message] }
+    } else if (cut > 0 && violation === undefined) {
+      this.#cut ??= { reason: reason!, replay: this.#token(result, id) }
+    }
+    return result
+  }
+
+  /**
+   * Runs the execution of a token, which has the form `<kit>/<workload>/<token of the simulation>`.
+   *
+   * @param find - the workload with an id, if there is one.
+   */
+  async replay(
+    token: string,
+    find: (id: string) => { readonly scenario: KitScenario<Case>; readonly label?: WorkloadLabel } | undefined,
+    options: SimulationOptions = {},
+  ): Promise<KitResult> {
+    const { name } = this.#kit
+    const [, kit, id = "", replay = ""] = /^(\w+)\/([\w-]*)\/(.+)$/.exec(token) ?? []
+    const workload = kit === name ? find(id) : undefined
+    if (workload === undefined) throw invalid(`replay is ${shown(token)}; it must be a token that ${name} printed`)
+    const result = await this.search(workload.scenario, { ...options, replay })
+    return result.violation === undefined
+      ? { verdict: "incomplete", executions: 1, report: `${name} is ${result.report}` }
+      : this.violated(result, workload.label)
+  }
+
+  /** The result for a search that has found a violation. */
+  violated(result: SimulationResult, workload?: WorkloadLabel): KitResult {
+    const { name, properties, reference } = this.#kit
+    const { error, kind, message, property = kind === "deadlock" ? "progress" : "noUncaughtError" } = result.violation!
+    const replay = this.#token(result, workload?.id ?? "")
+    const headline = headlineOf(
+      name,
+      property,
+      error instanceof ProgramExit ? NO_EXIT : properties[property] ?? UNCAUGHT,
+    )
+    const story = [headline, ...workload ? [`Workload: ${workload.title}`] : [], ...result.schedule!, message].join(
+      "\n",
+    )
+    // The warnings of earlier searches have no bearing on this execution.
+    const caveats = new Caveats()
+    caveats.add(result)
+    const { warnings } = caveats
+    const report = [
+      story,
+      ...warningLines(warnings),
+      ...writeFailurePage(name, story, () => tracePage(name, story, excerptOf(result.diagram!), headline)),
+      `  rerun: { replay: "${replay}" }`,
+      `  reference: touchstone/src/${reference}.ts`,
+    ].join("\n")
+    const { executions } = this
+    return {
+      verdict: "violated",
+      property,
+      executions,
+      replay,
+      report: legible(report),
+      ...warnings.length > 0 && { warnings },
+    }
+  }
+
+  /**
+   * The result if no search has found a violation.
+   *
+   * @param success - the verdict, unless something was cut off or not reached.
+   * @param workloads - a description of the workloads searched.
+   */
+  finish(success: "holds" | "passed", workloads: string): KitResult {
+    const { cases, faults, fixedLimits = [], limits: particular = [], methods, name, properties } = this.#kit
+    const { effort, seed, without } = this.#settings
+    const { executions } = this
+    const { assumed } = this.#caveats
+    const { errors } = this.#incidents
+    const warnings = [...this.#caveats.warnings, ...this.#incidents.warnings]
+    const limits = [...particular, ...fixedLimits, ...this.#caveats.limits]
+    const own = this.#kit.assumptions?.() ?? []
+    const assumptions = [...own, ...assumed.map(({ message }) => message)]
+    // Of the simulation's assumptions, a kit's user can lift only those about a fake store.
+    const liftable = assumed.filter(({ kind }) => kind === "ordered" || kind === "atomicCall")
+    const omitted = limits.length - particular.length + assumed.length - liftable.length
+    // A `TypeError` may reject bad input, but no program throws a `ReferenceError` on purpose.
+    if (warnings.some(({ error }) => isReferenceError(error))) {
+      const property = "noUncaughtError"
+      const report = [headlineOf(name, property, "No method throws a ReferenceError."), ...warningLines(warnings)]
+      return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }
+    }
+    const cut = this.#cut
+    const gaps = [
+      ...cut ? [`${cut.reason}; rerun it with { replay: "${cut.replay}" }`] : [],
+      ...Object.entries(cases).flatMap(([key, text]) => this.#reached.has(key) ? [] : [`in no execution did ${text}`]),
+      ...faults.filter((fault) => !without.includes(fault) && !this.#faults.get(fault)).map((fault) =>
+        `no execution had the fault "${fault}"; communicate only through what the kit passes in, or raise effort`
+      ),
+    ]
+    const verdict = gaps.length > 0 ? "incomplete" : success
+    const injected = Array.from(this.#faults, ([fault, times]) => `${times.toLocaleString("en-US")} ${fault}`)
+    const reduced = effort < 1 && verdict !== "holds" ? `, effort reduced to ${effort}` : ""
+    const report = [
+      `${name} ${verdict === "incomplete" ? "is incomplete" : verdict}: no violation in ${
+        count(executions, "execution")
+      } (${count(this.#steps, "step")}, seed ${seed}${reduced})`,
+      ...gaps.map((gap) => `  but ${gap}`),
+      ...cut?.story ?? [],
+      ...warningLines(warnings),
+      ...listed(
+        "errors without any fault",
+        errors.map((one) => `${one.message} (${count(one.executions, "execution")})`),
+      ),
+      `  properties: ${Object.keys(properties).join(", ")}`,
+      ...methods ? [`  methods: ${[...methods].join(", ")}`] : [],
+      `  faults: ${injected.join(", ") || "none"}${without.length > 0 ? `; without ${without.join(", ")}` : ""}`,
+      `  workloads: ${workloads}`,
+      ...listed("limits", particular),
+      ...listed("assumptions", [...own, ...liftable.map(({ message }) => message)]),
+      ...omitted > 0 ? [`  general limits: ${omitted}, in the result's limits and assumptions`] : [],
+    ].join("\n")
+    return {
+      verdict,
+      executions,
+      report: legible(report),
+      ...cut && { replay: cut.replay },
+      ...warnings.length > 0 && { warnings },
+      ...errors.length > 0 && { errors },
+      ...limits.length > 0 && { limits },
+      ...assumptions.length > 0 && { assumptions },
+    }
+  }
+
+  #token({ replay }: SimulationResult, id: string): string {
+    return `${this.#kit.name}/${id}/${replay}`
+  }
+}
+
+/**
+ * Runs a kit that is a single random search.
+ *
+ * @param options - the simulation's options, with the seed and the budget.
+ * @param workloads - a description of the generated workloads.
+ * @param ordinarySteps - longer executions run to their end only in a second search, if the first finds no violation.
+ *   Otherwise one storm of messages could use up the budget.
+ */
+export const runKit = async <Case extends string>(
+  kit: Kit<Case>,
+  settings: KitSettings,
+  { options, ordinarySteps = SEARCH_LIMITS.maxSteps, scenario, workloads }: {
+    readonly scenario: KitScenario<Case>
+    readonly options: SimulationOptions
+    readonly ordinarySteps?: number
+    readonly workloads: string
+  },
+): Promise<KitResult> => {
+  let run = new KitRun(kit, settings)
+  if (settings.replay !== undefined) return run.replay(settings.replay, () => ({ scenario }), options)
+  let result = await run.search(scenario, { maxSteps: ordinarySteps, ...options })
+  // The second search starts afresh, so that the executions which the first cut off do not make it incomplete.
+  if (result.violation === undefined && result.cut > 0 && ordinarySteps < SEARCH_LIMITS.maxSteps) {
+    run = new KitRun(kit, settings)
+    result = await run.search(scenario, options)
+  }
+  return result.violation === undefined ? run.finish("passed", workloads) : run.violated(result)
+}

@@ -1,0 +1,66 @@
+/**
+ * The options that all kits share.
+ *
+ * @module
+ */
+import { isLegacyToken } from "../../simulation/search/replay-token.ts"
+import { checkOneOf, checkShape } from "./validation.ts"
+
+/**
+ * A kind of fault: a message is `lost` or `late`, a process has a `pause` or a `crash`, or the network a `partition`.
+ *
+ * @category Options and results
+ */
+export type KitFault = "lost" | "late" | "pause" | "crash" | "partition"
+
+const FAULTS: ReadonlyArray<KitFault> = ["lost", "late", "pause", "crash", "partition"]
+
+/** The faults of the kits whose subjects have a store and no lease. Replay tokens depend on their order. */
+export const STORE_FAULTS = ["lost", "crash", "late"] as const
+
+/** The longest delay of a message in those kits, in virtual milliseconds. */
+export const MAX_DELAY = 30_000
+
+/**
+ * How a kit searches.
+ *
+ * @category Options and results
+ */
+export interface KitOptions {
+  /** The seed of random workloads and schedules. The default is 1. */
+  readonly seed?: number
+  /** Multiplies the budget, which counts steps, so that a verdict does not depend on the machine. The default is 1. */
+  readonly effort?: number
+  /** The virtual milliseconds that `progress` allows. The default is 60,000. */
+  readonly timeout?: number
+  /** The faults that the implementation need not tolerate. */
+  readonly without?: ReadonlyArray<KitFault>
+  /** Runs only the execution of this token, which a report printed. Keep `timeout` and `without` as they were. */
+  readonly replay?: string
+}
+
+/** The options with their defaults. */
+export interface KitSettings extends Required<Omit<KitOptions, "replay">> {
+  readonly replay: string | undefined
+  /** Whether `replay` is a token of 0.7.0 or earlier, which needs the workloads and the steps of that release. */
+  readonly isLegacy: boolean
+}
+
+/**
+ * @param further - the types of the options that only this kit has.
+ * @throws {@link SimulationError} for an unknown or invalid option.
+ */
+export const settingsOf = (kit: string, options: KitOptions = {}, further: object = {}): KitSettings => {
+  checkShape(`the options of ${kit}`, options, {
+    seed: "integer?",
+    effort: "positive?",
+    timeout: "positive?",
+    without: "list?",
+    replay: "string?",
+    ...further,
+  })
+  const { effort = 1, replay, seed = 1, timeout = 60_000, without = [] } = options
+  for (const fault of without) checkOneOf("a fault in without", fault, FAULTS)
+  const isLegacy = replay !== undefined && isLegacyToken(replay.slice(replay.lastIndexOf("/") + 1))
+  return { seed, effort, timeout, without, replay, isLegacy }
+}

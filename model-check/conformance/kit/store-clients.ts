@@ -1,0 +1,207 @@
+/**
+ * The search of the kits whose subjects are clients of a store that never crashes.
+ *
+ * Small fixed workloads are searched exhaustively as far as the budget allows, and then randomly. After them fast-check
+ * generates further workloads, and shrinks one that fails. An execution has at most two faults.
+ *
+ * @module
+ */
+import type * as FastCheck from "fast-check"
+import type { SimulationOptions, SimulationResult, World } from "../../simulation/index.ts"
+import { loadFastCheck } from "../../simulation/search/fast-check.ts"
+import { runProperty } from "../../simulation/search/property-runner.ts"
+import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "./kit.ts"
+import type { KitFault, KitSettings } from "./options.ts"
+import type { KitResult } from "./result.ts"
+import type { Sharing, StoreConnector } from "./store-connector.ts"
+import { StoreControls } from "./store-controls.ts"
+import { decodeWorkload, encodeWorkload } from "./workload-id.ts"
+
+/** The faults that may hit the clients in one execution. */
+export type Faults = KitFault | ReadonlyArray<KitFault> | undefined
+
+/** With both, a call can fail while its request is late, so that the request arrives after the caller has moved on. */
+export const ZOMBIE_REQUEST: Faults = ["late", "lost"]
+
+/** The clients' plan, as JSON, and their faults. */
+export interface Workload<Plan> {
+  readonly plan: Plan
+  readonly fault?: Faults
+  /** Its share of the budget, by default 1. With 0 only its plain schedule runs, which suits a long execution. */
+  readonly weight?: number
+}
+
+/** A kit for clients of a store. Its scenarios reach `success` when an operation works as it does on a new store. */
+interface ClientKit<Case extends string, Plan> extends Kit<Case> {
+  readonly connector: StoreConnector
+  /** The simplest first. Replay tokens refer to them by position, so add new ones at the end. */
+  readonly fixed: ReadonlyArray<Workload<Plan>>
+  readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
+  readonly describe: (plan: Plan) => string
+  readonly scenario: (plan: Plan) => KitScenario<Case | "success">
+  /** The longest delay or pause, in virtual milliseconds. */
+  readonly maxDelay: number
+  /** Present if `progress` may depend on the store's clock. A `plan` passes only if that clock is virtual. */
+  readonly expiry?: { readonly plan?: Plan } | undefined
+}
+
+/**
+ * The steps for each fixed workload, on average. A shallow pass comes first, so that a simple bug is found quickly.
+ * Beyond `MAX_SHARES` workloads the total stays the same.
+ */
+const PASSES = [["exhaustive", 1_200], ["exhaustive", 4_800], ["random", 2_000]] as const
+const MAX_SHARES = 16
+
+/** The steps for all generated workloads, for each of them, and for shrinking one. */
+const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
+
+/** The share of the budget on a real server, where a step costs several times as much as in memory. */
+const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
+
+const IN_PROCESS = "The lock never calls its store, and the kit's clients are separate programs. An in-process lock " +
+  "belongs in store, as in { store: () => new Mutex(), remote: { callbacks: false }, client: (mutex) => " +
+  "({ withLock: (section) => mutex.runExclusive(section) }) }."
+
+/** The limit of a kit whose subject may have `sharedClient`. */
+export const sharingLimit = (sharing: Sharing | undefined): string =>
+  sharing === "client"
+    ? "Callers share a client only in executions without faults."
+    : "Each caller has a client of its own; if callers share one, add sharedClient: true."
+
+/** The name of the client at a position in a plan. */
+export const clientName = (index: number): string => String.fromCodePoint(0x61 + index)
+
+/** Adds the client that runs last, alone and without faults. The execution ends with it, even if timers remain. */
+export const addProbe = (world: World, body: (name: string) => Promise<void>): void =>
+  world.process("probe", () => body("probe").then(world.stop), { probe: true })
+
+/**
+ * Adds a process for each caller, or one for all if they share something.
+ *
+ * @param create - creates the client with an id.
+ */
+export const addCallers = <Client>(
+  world: World,
+  sharing: Sharing | undefined,
+  create: (id: string) => Client,
+  callers: ReadonlyArray<(id: string, client: Client) => Promise<void>>,
+): void => {
+  const run = (index: number, client = create(clientName(index))): Promise<void> =>
+    callers[index](clientName(index), client)
+  if (sharing === undefined) {
+    for (const index of callers.keys()) world.process(clientName(index), () => run(index))
+  } else {
+    world.process("app", () => {
+      const shared = sharing === "client" ? create("app") : undefined
+      return Promise.all(callers.map((_, index) => run(index, shared)))
+    })
+  }
+}
+
+/** The start of a plan's description. */
+export const describeSharing = (sharing: Sharing | undefined): string =>
+  sharing === undefined ? "" : `the callers share one ${sharing}; `
+
+const faultsOf = ({ fault = [] }: Workload<unknown>): ReadonlyArray<KitFault> => [fault].flat()
+
+const labelOf = <Plan>(kit: ClientKit<string, Plan>, workload: Workload<Plan>): WorkloadLabel => ({
+  id: kit.fixed.includes(workload) ? String(kit.fixed.indexOf(workload)) : encodeWorkload(workload),
+  title: kit.describe(workload.plan),
+})
+
+const searchWorkloads = async <Plan>(
+  kit: ClientKit<string, Plan>,
+  run: KitRun<string>,
+  { effort, seed, without }: KitSettings,
+): Promise<KitResult> => {
+  const fc = await loadFastCheck(kit.name)
+  const search = (workload: Workload<Plan>, steps: number, options: SimulationOptions): Promise<SimulationResult> => {
+    const budgets: { [Fault in KitFault]?: number } = {}
+    for (const fault of faultsOf(workload)) budgets[fault] = (budgets[fault] ?? 0) + 1
+    return run.search(kit.scenario(workload.plan), {
+      ...options,
+      faults: { maxDelay: kit.maxDelay, ...budgets },
+      maxTotalSteps: Math.max(1, Math.ceil(steps)),
+    }, labelOf(kit, workload).id)
+  }
+  const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
+  const fixed = kit.fixed.filter((workload) => faultsOf(workload).every(isTolerated))
+
+  const open = new Set(fixed)
+  for (const [pass, [kind, budget]] of PASSES.entries()) {
+    let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
+    let weights = open.values().reduce((sum, { weight = 1 }) => sum + weight, 0)
+    for (const workload of open) {
+      const { weight = 1 } = workload
+      if (weight === 0 && pass > 0) continue
+      // Unused budget passes to later workloads. One long execution may overrun its share, at no cost to them.
+      const share = weight && left * weight / weights
+      weights -= weight
+      const result = await search(workload, share, { search: kind, ...kind === "random" && { seed } })
+      if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
+      if (result.verdict === "holds") open.delete(workload)
+      left -= Math.min(share, result.steps)
+    }
+  }
+
+  const faults = [undefined, ...kit.faults, ZOMBIE_REQUEST].filter((fault = []) => [fault].flat().every(isTolerated))
+  const workloads = fc.record({ plan: kit.generated(fc), fault: fc.constantFrom(...faults) })
+  let failure: { readonly result: SimulationResult; readonly label: WorkloadLabel } | undefined
+  let { executions } = run
+  let generated = 0
+  let left = effort * GENERATED.total
+  await runProperty(fc, fc.noBias(workloads), seed, async (workload) => {
+    if (left <= 0) return "stop"
+    if (failure === undefined) generated++
+    const result = await search(workload, GENERATED.each, { search: "random", seed: seed ^ generated })
+    left -= Math.max(result.steps, GENERATED.each)
+    if (result.violation === undefined) return "passed"
+    if (failure === undefined) [executions, left] = [run.executions, GENERATED.shrinking]
+    failure = { result, label: labelOf(kit, workload) }
+    return "failed"
+  })
+  if (failure !== undefined) return { ...run.violated(failure.result, failure.label), executions }
+  return run.finish(
+    open.size === 0 ? "holds" : "passed",
+    `${fixed.length} fixed (${fixed.length - open.size} in all schedules), and a sample of ${generated} generated`,
+  )
+}
+
+const replayWorkload = <Plan>(kit: ClientKit<string, Plan>, run: KitRun<string>, token: string): Promise<KitResult> =>
+  run.replay(token, (id) => {
+    const workload = /^\d+$/.test(id) ? kit.fixed[Number(id)] : decodeWorkload<Workload<Plan>>(id)
+    return workload?.plan ? { scenario: kit.scenario(workload.plan), label: labelOf(kit, workload) } : undefined
+  })
+
+const runWithControls = async <Case extends string, Plan>(
+  kit: ClientKit<Case, Plan>,
+  settings: KitSettings,
+): Promise<KitResult> => {
+  const { expiry, name } = kit
+  const controls = new StoreControls(name, kit.connector, kit.scenario(kit.fixed[0].plan))
+  await controls.prepare()
+  const { hasKnownClient, hasPostgres } = kit.connector
+  const share = hasKnownClient ? REAL_SERVER_EFFORT[hasPostgres ? "postgres" : "redis"] : 1
+  const limits = [...kit.limits ?? [], ...controls.limits]
+  const fixedLimits = [
+    ...kit.fixedLimits ?? [],
+    "An execution has at most one fault, or a late message and a lost one. The store never crashes, and clocks never drift.",
+    ...hasKnownClient ? [`On this server, the budget is ${100 * share} % of that in memory.`] : [],
+  ]
+  const run = new KitRun<string>({ ...kit, limits, fixedLimits }, settings)
+  const search = settings.replay === undefined
+    ? searchWorkloads(kit, run, { ...settings, effort: settings.effort * share })
+    : replayWorkload(kit, run, settings.replay)
+  const result = await controls.reviewed(
+    search,
+    ["progress"],
+    expiry && { control: expiry.plan && kit.scenario(expiry.plan) },
+  )
+  if (result.property !== "mutualExclusion" || controls.isStoreUsed) return result
+  // The violation stands, since the lock may be meant to exclude other programs.
+  return { ...result, report: `${result.report}\n${IN_PROCESS}` }
+}
+
+/** Runs a kit for clients of a store. */
+export const runClientKit: typeof runWithControls = (kit, settings) =>
+  runWithControls(kit, settings).finally(() => kit.connector.timeline.close())

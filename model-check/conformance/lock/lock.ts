@@ -1,0 +1,214 @@
+/**
+ * The kit for distributed locks, leases (Gray and Cheriton, 1989) and fencing tokens (Kleppmann, 2016).
+ *
+ * @module
+ */
+import { invalid } from "../../simulation/base/simulation-error.ts"
+import { count } from "../../simulation/reporting/report.ts"
+import { type KitOptions, settingsOf } from "../kit/options.ts"
+import { asserted, type KitResult } from "../kit/result.ts"
+import { runClientKit, sharingLimit } from "../kit/store-clients.ts"
+import { type CreatedStore, StoreConnector } from "../kit/store-connector.ts"
+import { checkShape } from "../kit/validation.ts"
+import { electionScenario } from "./lock-election.ts"
+import type { LockTerms } from "./lock-monitor.ts"
+import { lockScenario } from "./lock-scenario.ts"
+import {
+  type AnyLockSubject,
+  type CreatedClient,
+  featuresOf,
+  type LockFeatures,
+  type LockSubject,
+  needsRelease,
+} from "./lock-subject.ts"
+import {
+  describePlan,
+  fixedWorkloads,
+  generatedPlans,
+  IDLE,
+  type LockPlan,
+  LONG_HOLD,
+  LONG_WAIT,
+  longestWait,
+  MAX_DELAY,
+  MAX_ELECTION_DELAY,
+  OUTAGE,
+  RESIGNATION,
+} from "./lock-workloads.ts"
+
+const MAX_PERMITS = 10
+
+const OVERSTAY = "Rivals arrive at a few fixed times, so an isHeld that outlasts its lease by a few per cent can pass."
+
+const ONE_LOCK =
+  "There is one lock, and no client acquires it while holding it. Fairness and starvation are not checked."
+
+const TO_CHECK = {
+  withLock: "test it too, with a client that has no tryAcquire or acquire",
+  isHeld: "add detectsLoss: true if it tells a holder that the lock is lost",
+  shared: "add sharedMode: true if it is the lock for readers",
+}
+
+const checkSubject = (subject: AnyLockSubject): void => {
+  checkShape("the subject of checkLock", subject, {
+    store: "function",
+    client: "function",
+    lease: "positive?",
+    renews: "boolean?",
+    token: "function?",
+    permits: "integer?",
+    detectsLoss: "boolean?",
+    sharedMode: "boolean?",
+    sharedClient: "boolean?",
+    remote: "object?",
+  })
+  const { lease, permits = 1, renews, sharedMode, token } = subject
+  if (renews && lease === undefined) throw invalid("renews in the subject of checkLock needs a lease; add its duration")
+  if (permits < 1 || permits > MAX_PERMITS) {
+    throw invalid(`permits in the subject of checkLock is ${permits}; test with 1 to ${MAX_PERMITS}`)
+  }
+  if (permits > 1 && token) {
+    throw invalid("token in the subject of checkLock needs a single holder; remove it or permits")
+  }
+  if (permits > 1 && sharedMode) throw invalid("checkLock cannot check permits and sharedMode together; remove one")
+}
+
+const checkElection = (subject: AnyLockSubject): void => {
+  const candidate = "a client of checkLock with only isHeld is a candidate"
+  if (subject.lease === undefined) throw invalid(`${candidate}; add the duration of its lease`)
+  const option = (["token", "sharedMode", "sharedClient"] as const).find((key) => subject[key])
+  if (option !== undefined) throw invalid(`${candidate}; remove ${option} from the subject, or add acquire and release`)
+}
+
+const limitsOf = (features: LockFeatures, { maxDelay, milliseconds }: LockTerms): ReadonlyArray<string> => {
+  const { detectsLoss, hasToken, isLeased, mayPartition, methods, sharing, unused } = features
+  const ms = (time: number): string => `${time.toLocaleString("en-US")} ms`
+  const delay = `A delay or pause lasts at most ${ms(maxDelay)}`
+  const partition = mayPartition
+    ? `One holder is partitioned from the store, for ${ms(milliseconds(OUTAGE.duration))} and without other faults.`
+    : "No holder is partitioned from the store."
+  if (methods[0] === "isHeld") {
+    return [
+      `${delay}, and candidates are watched for ${ms(milliseconds(LONG_WAIT))}.`,
+      `A leader that resigns after more than ${ms(milliseconds(RESIGNATION))} is not checked under faults.`,
+      partition,
+      OVERSTAY,
+    ]
+  }
+  return [
+    ...unused.map((member) => `The client's ${member} is not checked; ${TO_CHECK[member]}.`),
+    `${delay}, and a client waits about ${ms(milliseconds(longestWait(features)))} for other holders.`,
+    !isLeased
+      ? `Without a lease, no client crashes, no message is lost, and a hold lasts at most ${
+        ms(milliseconds(LONG_HOLD))
+      }.`
+      : `Faults are timed for a lease that the store ends after ${ms(milliseconds(100))}; a longer TTL hides races.`,
+    isLeased && (detectsLoss ? partition : "A holder need not notice the end of its lease (detectsLoss)."),
+    isLeased && detectsLoss && OVERSTAY,
+    hasToken && `The lock is unused for at most ${IDLE.days} days or ${IDLE.steps} steps between two tokens.`,
+    sharingLimit(sharing),
+  ].filter((limit) => limit !== false)
+}
+
+const referenceOf = ({ hasSharedMode, hasToken, methods, permits }: LockFeatures): string => {
+  if (methods[0] === "isHeld") return "lock/leader-election"
+  if (hasSharedMode) return "lock/reader-writer-lock"
+  if (permits > 1) return "lock/semaphore"
+  return hasToken ? "lock/fenced-lease" : "lock/pessimistic-lock"
+}
+
+/**
+ * Checks a lock, semaphore, reader–writer lock or leader election for `mutualExclusion`, `fencing` and `progress`, while
+ * clients contend, pause, crash and overrun their leases, and messages are late or lost.
+ *
+ * @throws {@link touchstone/simulation!SimulationError | SimulationError} if the subject or the options are invalid.
+ *
+ * @example
+ * ```ts
+ * import { checkLock } from "touchstone/conformance"
+ *
+ * const { property } = await checkLock({
+ *   store: () => {
+ *     let isTaken = false
+ *     return { get: async () => isTaken, set: async (value: boolean) => isTaken = value }
+ *   },
+ *   client: (flag) => ({ tryAcquire: async () => !await flag.get() && flag.set(true), release: () => flag.set(false) }),
+ * })
+ * property // => "mutualExclusion"
+ * ```
+ *
+ * @category Locks
+ */
+export const checkLock = async <Store extends object | string, Handle = any>(
+  subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
+  options?: KitOptions,
+): Promise<KitResult> => {
+  checkSubject(subject)
+  const settings = settingsOf("checkLock", options)
+  const connector = new StoreConnector(subject.remote, settings.isLegacy)
+  const features = await featuresOf(subject, connector, settings)
+  const { canExtend, detectsLoss, hasSharedMode, isLeased, methods, permits, renews } = features
+  if (methods[0] === "isHeld") checkElection(subject)
+  const milliseconds = (percent: number): number => Math.max(1, Math.round(percent * (subject.lease ?? 1_000) / 100))
+  const maxDelay = milliseconds(methods[0] === "isHeld" ? MAX_ELECTION_DELAY : MAX_DELAY)
+  const terms: LockTerms = {
+    lease: subject.lease ?? Infinity,
+    renews,
+    permits,
+    maxDelay,
+    milliseconds,
+    timeout: settings.timeout,
+    isLegacy: settings.isLegacy,
+  }
+  const others = { extend: canExtend, isHeld: detectsLoss, release: needsRelease(methods), shared: hasSharedMode }
+  return runClientKit<"contention", LockPlan>({
+    name: "checkLock",
+    properties: {
+      mutualExclusion: hasSharedMode
+        ? "A client that holds the lock exclusively is its only holder."
+        : `${permits > 1 ? `At most ${count(permits, "client")}` : "No two clients"} hold the lock at the same time.`,
+      ...subject.token && { fencing: "The token of each holder exceeds those of all earlier holders." },
+      progress: "Every call ends, and a lock that was released or abandoned can be acquired.",
+    },
+    methods: new Set([...methods, ...Object.entries(others).flatMap(([method, isUsed]) => isUsed ? [method] : [])]),
+    faults: isLeased ? ["pause", "late", "crash", "lost"] : ["pause", "late"],
+    cases: { contention: "two clients contend for the lock" },
+    limits: limitsOf(features, terms),
+    fixedLimits: methods[0] === "isHeld" ? [] : [ONE_LOCK],
+    reference: referenceOf(features),
+    connector,
+    fixed: fixedWorkloads(features),
+    generated: (fc) => generatedPlans(fc, features),
+    describe: (plan) => describePlan(plan, milliseconds),
+    scenario: (plan) =>
+      plan.method === "isHeld"
+        ? electionScenario(subject, connector, terms, plan)
+        : lockScenario(subject, connector, terms, plan, plan.method),
+    maxDelay,
+    expiry: isLeased ? { plan: { method: methods[0], isAbandoned: true, scripts: [[200, [0]]] } } : undefined,
+  }, settings)
+}
+
+/**
+ * {@link checkLock} as a test: throws the report unless the verdict is `holds` or `passed`.
+ *
+ * @example
+ * ```ts
+ * import { assertLock } from "touchstone/conformance"
+ *
+ * const { verdict } = await assertLock({
+ *   store: () => {
+ *     let isTaken = false
+ *     return { testAndSet: async () => !isTaken && (isTaken = true), clear: async () => isTaken = false }
+ *   },
+ *   client: (flag) => ({ tryAcquire: () => flag.testAndSet(), release: () => flag.clear() }),
+ * }, { effort: 0.1 })
+ * verdict // => "passed"
+ * ```
+ *
+ * @category Locks
+ */
+export const assertLock = <Store extends object | string, Handle = any>(
+  subject: LockSubject<Store, Handle, CreatedStore<Store>, CreatedClient<Handle>>,
+  options?: KitOptions,
+): Promise<KitResult> => asserted(checkLock(subject, options))

@@ -1,0 +1,39 @@
+/**
+ * Scripted faults of a store's client. The search loses single messages. It would rarely lose every renewal of a lease,
+ * or follow a lost renewal or a crash with the second fault that a bug needs.
+ *
+ * @module
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import { currentActor } from "../../simulation/base/actor.ts"
+import { currentExecution } from "../../simulation/execution/execution.ts"
+import type { World } from "../../simulation/index.ts"
+import { hasCrashed } from "../kit/watchdog.ts"
+
+/** After a delay, loses all requests of the current process for some milliseconds. */
+export const outage = async (world: World, delay: number, duration: number): Promise<void> => {
+  const actor = currentActor()!
+  await sleep(delay)
+  currentExecution().injected("partition", actor.name)
+  world.note(`FAULT ${actor.name} is partitioned from the store`)
+  actor.requestsToLose = Infinity
+  await sleep(duration)
+  actor.requestsToLose = 0
+  world.note(`${actor.name} reaches the store again`)
+}
+
+/** Loses the next request of the current process. */
+export const loseNextRequest = (world: World): void => {
+  const actor = currentActor()!
+  currentExecution().injected("lost", actor.name)
+  world.note(`FAULT the next request of ${actor.name} is lost`)
+  actor.requestsToLose = 1
+}
+
+/** Adds the client `owner`, which crashes as soon as `acquire` resolves. Only a node can be crashed on demand. */
+export const addCrashingOwner = (world: World, acquire: (id: string) => Promise<unknown>): void => {
+  const owner = world.node("owner", (): object => {
+    if (!hasCrashed(world, "owner")) void acquire("owner").then(() => owner.crash())
+    return {}
+  })
+}

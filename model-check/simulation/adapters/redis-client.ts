@@ -1,0 +1,146 @@
+/**
+ * `world.redis`: intercepts the commands of an ioredis or node-redis client, so that the client and any library above it
+ * run unmodified, on a real server and in virtual time.
+ *
+ * @module
+ */
+import { type Actor, outside } from "../base/actor.ts"
+import { invalid } from "../base/simulation-error.ts"
+import { addressOf } from "../control/addresses.ts"
+import { Interception } from "../control/interception.ts"
+import { backendOf, clockObserver } from "../redis/attachment.ts"
+import { involvesTime, nameOf, usesRealClock } from "../redis/commands.ts"
+import type { Command, Driver, Wire } from "../redis/driver.ts"
+import { isEval, isEvalSha, Scripts } from "../redis/scripts.ts"
+import { SpareWires } from "../redis/spare-wires.ts"
+import type { Network } from "../remote/connection.ts"
+import type { Controller } from "../remote/controller.ts"
+import { ioredis } from "./ioredis.ts"
+import { nodeRedis, nodeRedis4 } from "./node-redis.ts"
+import { ClientPort, type Target } from "./redis-port.ts"
+
+/**
+ * How the commands of a Redis client appear in a simulation.
+ *
+ * @category Scenarios
+ */
+export interface RedisOptions {
+  /** The name of the server in reports. The default is `"redis"`. */
+  readonly name?: string
+  /**
+   * Allows arguments and replies to differ between executions, as the values of a counter that is not reset do. Control
+   * flow must not depend on the difference.
+   */
+  readonly volatile?: boolean
+  /** All processes use one connection, as concurrent requests in one program do, and so share one WATCH. */
+  readonly shared?: boolean
+  /** After a lost message, ioredis sends the command again if its options say so. By default the command fails. */
+  readonly resend?: boolean
+}
+
+const DRIVERS: ReadonlyArray<Driver> = [ioredis, nodeRedis, nodeRedis4]
+
+const identify = (value: unknown): { readonly driver: Driver; readonly client: object } | undefined => {
+  for (const driver of typeof value === "object" && value !== null ? DRIVERS : []) {
+    const client = driver.clientOf(value as object)
+    if (client !== undefined) return { driver, client }
+  }
+  return undefined
+}
+
+/** Whether a value is a client of ioredis or node-redis. It may be one that `world.redis` rejects, such as a cluster. */
+export const isRedisClient = (value: unknown): value is object => identify(value) !== undefined
+
+/** The execution that controls each client. */
+const owners = new WeakMap<object, { readonly network: Network; readonly interception: Interception }>()
+
+const connections = new WeakMap<object, { readonly wire: Wire; readonly spares: SpareWires }>()
+
+/** Makes the commands of a client calls of a remote, until the execution ends. Returns the server of a new client. */
+export const interceptRedis = (
+  network: Controller,
+  remoteNamed: (name: string) => Actor,
+  value: unknown,
+  { name = "redis", resend = false, shared = false, volatile = false }: RedisOptions,
+): { readonly address: string; readonly remote: Actor } | undefined => {
+  const { client, driver } = identify(value) ?? {}
+  if (client === undefined || driver === undefined) {
+    throw invalid("world.redis needs a client of ioredis, or of redis 4 or later; put any other behind world.remote")
+  }
+  const owner = owners.get(client)
+  if (owner?.network === network) return undefined
+  if (owner?.network.isOver === false) {
+    throw invalid("two simulations use the same Redis client concurrently; run them sequentially")
+  }
+  // Its teardown has stalled.
+  owner?.interception.restore()
+  const obstacle = driver.obstacle(client)
+  if (obstacle !== undefined) throw invalid(`world.redis: ${obstacle}`)
+
+  if (!connections.has(client)) {
+    const wire = outside(() => driver.wireOf(client))
+    connections.set(client, { wire, spares: new SpareWires(wire) })
+  }
+  const { spares, wire } = connections.get(client)!
+  const remote = remoteNamed(name)
+  remote.isReal = true
+  const backend = backendOf(network, remote)
+  const target: Target = {
+    network,
+    remote,
+    options: { volatile },
+    driver,
+    backend,
+    server: backend.serverOf(wire),
+    spares,
+    isShared: shared,
+    resends: resend,
+    observerFor: (actor) => clockObserver(network, name, actor),
+    // A duplicate has no real connection, so it is never restored.
+    adopt: (duplicate) => {
+      const own = driver.clientOf(duplicate)
+      const interception = new Interception()
+      owners.set(own, { network, interception })
+      driver.intercept(own, interception, new ClientPort(target, own), client)
+    },
+  }
+  const interception = new Interception()
+  const port = new ClientPort(target, client)
+  owners.set(client, { network, interception })
+  driver.intercept(client, interception, port, client)
+  backend.cleanups.push(() => {
+    interception.restore()
+    owners.delete(client)
+    if (port.isClosedByScenario) outside(() => wire.close())
+  })
+  const { options = {} } = Object(client)
+  const { host, port: number = 6379 } = options.socket ?? options
+  return { address: addressOf(host, number), remote }
+}
+
+/** A script whose source is not known may do anything. */
+const MENTIONS_TIME = /expire|ttl|setex|["'](ex|px|exat|pxat|time)["']/i
+
+const usesClock = (command: Command): boolean =>
+  isEval(command)
+    ? MENTIONS_TIME.test(String(command.args[1]))
+    : isEvalSha(command) || usesRealClock(command) ||
+      (involvesTime(command) && !/^(RENAME|COPY|MOVE)/.test(nameOf(command)))
+
+/** Warns when a real Redis client behind `world.remote` uses the clock of its server. */
+export const watchRealClock = (network: Network, name: string, value: object): void => {
+  const { client, driver } = identify(value) ?? {}
+  if (client === undefined || driver === undefined || owners.has(client)) return
+  const interception = new Interception()
+  const scripts = new Scripts()
+  driver.observe(client, interception, (command) => {
+    if (!usesClock(scripts.resolve(command, () => driver.scriptsOf(client)))) return
+    network.warn({
+      kind: "realClock",
+      target: name,
+      message: `${name} uses the real clock of its server, so no key expires in virtual time; pass the client to ` +
+        "world.redis instead of world.remote",
+    })
+  })
+  network.teardown(() => interception.restore())
+}

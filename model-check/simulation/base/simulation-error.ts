@@ -1,0 +1,45 @@
+/**
+ * The error of a simulation that can give no verdict.
+ *
+ * @module
+ */
+import { Data } from "effect"
+import { legible } from "../../report/text/string.ts"
+import { isError } from "./reflection.ts"
+
+/**
+ * A scenario cannot be simulated. The message names the place and says what to do.
+ *
+ * @category Errors
+ */
+export class SimulationError extends Data.TaggedError("SimulationError")<{
+  /**
+   * - `invalid`: the options or the scenario use the API incorrectly;
+   * - `escaped`: a process does I/O, or waits for something, that the simulation does not control;
+   * - `unrepeatable`: the same choices led to a different execution;
+   * - `stalled`: a real server, the setup or the final check did not finish within `stallSeconds`.
+   */
+  readonly reason: "invalid" | "escaped" | "unrepeatable" | "stalled"
+  readonly message: string
+}> {
+  constructor({ message, reason }: Pick<SimulationError, "message" | "reason">) {
+    super({ reason, message: legible(message) })
+  }
+}
+
+/** The error for a wrong option, or for a scenario that would hide schedules. */
+export const invalid = (message: string): SimulationError => new SimulationError({ reason: "invalid", message })
+
+/** Rejects unknown keys, since a misspelled option would silently have no effect. */
+export const checkKeys = (what: string, given: unknown, known: ReadonlyArray<string>): void => {
+  if (typeof given !== "object" || given === null || Array.isArray(given)) {
+    throw invalid(`${what} must be an object with any of: ${known.join(", ")}`)
+  }
+  for (const key in given) {
+    if (!known.includes(key)) throw invalid(`unknown key ${key} in ${what}; expected one of: ${known.join(", ")}`)
+  }
+}
+
+/** Whether an assertion of `node:assert`, chai, vitest or jest threw this. */
+export const isAssertion = (error: unknown): boolean =>
+  isError(error) && (error.name === "AssertionError" || "matcherResult" in error)

@@ -1,0 +1,121 @@
+/**
+ * The line of the user's code from which the simulation was called.
+ *
+ * @module
+ */
+import fs from "node:fs"
+import { relative } from "node:path"
+import { fileURLToPath } from "node:url"
+import { isInPackage, nativePath, parseStack } from "../../../src/model/stack-frames.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
+
+/** The folder of the simulation, and of the kits and matchers that drive it. */
+const OWN_FOLDER = fileURLToPath(new URL("../..", import.meta.url))
+
+const ROOT = fileURLToPath(new URL("../../../src/", import.meta.url))
+
+/** The frames between the caller of a global function and the capture of its stack. */
+const SUBSTITUTES = ["../control", "source-place"].map((name) => fileURLToPath(new URL(name, import.meta.url)))
+
+/** Enough frames to get through the simulation and a library to the user's code. */
+const FRAMES = 40
+/** Enough to get through the simulation. */
+const NEAR_FRAMES = 12
+
+/** The current stack, deep enough to reach the user's code. V8 formats it only when it is read, which is slow. */
+export const captureLazily = (): { readonly stack?: string } => {
+  const limit = Error.stackTraceLimit
+  Error.stackTraceLimit = FRAMES
+  const error = new Error()
+  Error.stackTraceLimit = limit
+  return error
+}
+
+/** The current stack as text. */
+export const captureStack = (): string => captureLazily().stack ?? ""
+
+/** vitest transforms the files of a test, and applies its source maps only to the stacks that it prints itself. */
+const sourceMapped = (stack: string): string => {
+  const { __vitest_worker__: worker } = globalThis as {
+    readonly __vitest_worker__?: { readonly onFilterStackTrace?: (stack: string) => string }
+  }
+  return worker?.onFilterStackTrace?.(stack) || stack
+}
+
+/** Whether each source file exists. A report looks at many thousands of frames. */
+const existing = new Map<string, boolean>()
+
+/** The original, since a simulation substitutes the functions of `node:fs`. */
+const { existsSync } = fs
+
+/** The source map of a package may name its authors' file, which seems to lie in the user's project. TypeORM's do. */
+const isMissingSource = (path: string): boolean =>
+  path.endsWith(".ts") && !getOrInsert(existing, path, () => existsSync(path))
+
+/** `file:line` of each frame in the user's own code or, if there is none, in a package; innermost first. */
+export const placesIn = (stack: string): Array<string> => {
+  const frames = parseStack(sourceMapped(stack)).filter(({ path }) =>
+    !path.startsWith(OWN_FOLDER) && !isMissingSource(path)
+  )
+  const own = frames.filter((frame) => !isInPackage(frame))
+  return (own.length > 0 ? own : frames).map(({ line, path }) => `${relative(process.cwd(), path)}:${line}`)
+}
+
+/** Whether a stack has a frame in the user's own code. */
+export const isInProject = (stack: string): boolean => placesIn(stack)[0]?.includes("node_modules") === false
+
+/** A line of an installed package. */
+export interface PackageSite {
+  readonly name: string
+  readonly place: string
+}
+
+/** A pool sets a timer for each request, and formatting a stack would take as long as the request. */
+const callSites = (): ReadonlyArray<NodeJS.CallSite> => {
+  const { prepareStackTrace, stackTraceLimit } = Error
+  Error.stackTraceLimit = NEAR_FRAMES
+  Error.prepareStackTrace = (_, sites) => sites
+  const sites: unknown = new Error().stack
+  Object.assign(Error, { prepareStackTrace, stackTraceLimit })
+  return sites as ReadonlyArray<NodeJS.CallSite>
+}
+
+/** The package of a file: empty if it has none, and `null` if the file only passes a call on. */
+const packageOf = (file: string): string | null => {
+  const path = nativePath(file)
+  if (file.startsWith("node:") || SUBSTITUTES.some((own) => path.startsWith(own))) return null
+  if (path.startsWith(OWN_FOLDER)) return ""
+  return /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path.replaceAll("\\", "/"))?.[1] ?? ""
+}
+
+const packages = new Map<string, string | null>()
+
+/** The caller of a substituted function, if it is in a package other than this one. */
+export const callingPackage = (): PackageSite | undefined => {
+  for (const site of callSites()) {
+    const file = site.getFileName()
+    const name = file ? getOrInsert(packages, file, () => packageOf(file)) : null
+    if (name !== null) return name === "" ? undefined : { name, place: `${file}:${site.getPosition()}` }
+  }
+  return undefined
+}
+
+/** The innermost place of the user's own code that has called the running code, without an `await` in between. */
+export const callingProject = (): string | undefined => {
+  for (const site of callSites()) {
+    const file = site.getFileName()
+    if (!file || site.isAsync() || getOrInsert(packages, file, () => packageOf(file)) !== "") continue
+    if (![OWN_FOLDER, ROOT].some((own) => nativePath(file).startsWith(own))) return `${file}:${site.getPosition()}`
+  }
+  return undefined
+}
+
+/** The innermost of these places. */
+export const placeIn = (stack: string | undefined): string | undefined =>
+  stack === undefined ? undefined : placesIn(stack)[0]
+
+/** ` at file:line`, or nothing if the stack has no such frame. */
+export const atPlace = (stack: string | undefined): string => {
+  const place = placeIn(stack)
+  return place === undefined ? "" : ` at ${place}`
+}

@@ -1,0 +1,277 @@
+/**
+ * Detects the coverage gaps of a search: the assumptions that excluded a schedule, and scenarios without any
+ * concurrency.
+ *
+ * @module
+ */
+import { type Actor, currentActor, type PendingEvent } from "../base/actor.ts"
+import type { Sharing } from "../base/sharing.ts"
+import type { SimulatedFault } from "../base/simulated-fault.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
+import { isInForeignFiber } from "../control/fibers.ts"
+import { isApplication } from "../remote/origins.ts"
+import type { Agenda } from "../scheduling/agenda.ts"
+import type { Settings } from "../scheduling/options.ts"
+import type { Population } from "../world/world.ts"
+
+/**
+ * An assumption that has excluded schedules from a search.
+ *
+ * @category Running simulations
+ */
+export interface SimulationAssumption {
+  /**
+   * - `ordered`: concurrent calls of one process stay in order;
+   * - `punctual`: no message is late, or no process pauses;
+   * - `maxDelay`: a delay ended, although the program may have a longer timeout or lease;
+   * - `atomicCall`: a call of a real server is one step, although it makes several round trips;
+   * - `uncalled`: a remote was never called;
+   * - `randomness`: random numbers are the same in every execution;
+   * - `isolated`: processes, or the requests of a `stateless` handler, share no memory;
+   * - `pooled`: processes or requests that share connections affect each other only through the data on the servers;
+   * - `other`: an assumption about one kind of remote, server or node.
+   */
+  readonly kind:
+    | "ordered"
+    | "punctual"
+    | "maxDelay"
+    | "atomicCall"
+    | "uncalled"
+    | "randomness"
+    | "isolated"
+    | "pooled"
+    | "other"
+  /** The assumption, and the way to lift it. */
+  readonly message: string
+}
+
+const WRAP_THE_CLIENT = "The code must use the client that world.remote returns, not the original: " +
+  `const db = world.remote("db", client).`
+
+const CHECK_THE_ADDRESS = "The code must connect to the address that world.server is given."
+
+const FIXED_NUMBERS = "Random numbers, and ids of a few random bytes, are the same in every execution; to explore " +
+  `others, use world.choose or { search: "swarm" }.`
+
+const ISOLATION = "The processes share no memory with each other or with a fake, as { isolated: true } declares."
+
+const POOLED = "Requests that share connections affect each other only through the data on the servers. A race on a " +
+  "variable, on a setting of a connection, for the last connection of a pool, or on the order of readings of now() may " +
+  "be missed; a search without { isolated: true } lifts this."
+
+const OUTSIDE_VIRTUAL_TIME = "Virtual time does not reach a Date.now that a module saved when it was loaded, or a " +
+  "promise from outside the simulation that races a timer."
+
+const USE_A_DRIVER = "world.server, world.postgres and world.redis lift this."
+
+/** Watches all executions of a simulation. */
+export class Assumptions {
+  readonly #settings: Settings
+  readonly #sharing: Sharing
+  readonly #sentences = new Set<string>()
+  /** Names of remotes. */
+  readonly #declared = new Set<string>()
+  readonly #called = new Set<string>()
+  readonly #ordered = new Set<string>()
+  /** The remotes of `world.remote`. The calls of any other real server keep the order that its protocol guarantees. */
+  readonly #proxied = new Set<string>()
+  readonly #atomic = new Set<string>()
+  /** Names of handlers: those that have made calls without `stateless`, and those that have `restart`. */
+  readonly #calling = new Set<string>()
+  readonly #stateful = new Set<string>()
+  readonly #stateless = new Set<string>()
+  #hasSeveralProcesses = false
+  #hasSchedulingPoints = false
+  #hasNullCheck = false
+  #hasServer = false
+  #hasTimers = false
+  /** Whether a message arrived while a timer was pending. */
+  #hasBeatenTimer = false
+  /** The shortest delay that had to end, although a longer one might have made a difference. */
+  #delayLimit = Infinity
+  #hasRandomNumbers = false
+  /** Whether explored code has read the clock, and so may have a lease without a timer. */
+  #hasReadClock = false
+  #hasTimePassed = false
+
+  constructor(settings: Settings, sharing: Sharing) {
+    this.#sharing = sharing
+    this.#settings = settings
+  }
+
+  /** Whether the scenario has remotes, and nothing ever called one. */
+  get isDisconnected(): boolean {
+    return this.#declared.size > 0 && this.#called.size === 0
+  }
+
+  /** The handlers that might be declared stateless. Until then, the reduction must try all orders of their calls. */
+  get undeclaredHandlers(): ReadonlyArray<string> {
+    return [...this.#calling.difference(this.#stateful)]
+  }
+
+  /** Why the search says nothing about races, if so. */
+  get warning(): SimulationWarning | undefined {
+    if (this.#hasSchedulingPoints && !this.isDisconnected) return undefined
+    const cause = this.isDisconnected
+      ? `no process ever called ${[...this.#declared].join(" or ")}.`
+      : "nothing interleaved: each process ran in a single step. Put each service behind world.remote."
+    return { kind: "noInterleaving", message: `${cause} ${this.#hasServer ? CHECK_THE_ADDRESS : WRAP_THE_CLIENT}` }
+  }
+
+  /** Why the final check may have passed by mistake, as `row && row.paid` does without a row. */
+  get checkWarning(): SimulationWarning | undefined {
+    return this.#hasNullCheck
+      ? { kind: "nullCheck", message: "the final check returns null, which passes. To fail, return false or throw." }
+      : undefined
+  }
+
+  /** The gaps that the simulation cannot detect, as far as they could matter to this search. */
+  get limits(): ReadonlyArray<string> {
+    return this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : []
+  }
+
+  get list(): ReadonlyArray<SimulationAssumption> {
+    const each = (
+      kind: SimulationAssumption["kind"],
+      subjects: Iterable<string>,
+      sentence: (subject: string) => string,
+    ): Array<SimulationAssumption> => Array.from(subjects, (subject) => ({ kind, message: sentence(subject) }))
+    const { faults: { crash }, isolated } = this.#settings
+    const { mode } = this.#sharing
+    const isSeparate = isolated && mode === "separate"
+    return [
+      ...each(
+        "ordered",
+        this.#ordered,
+        (name) =>
+          `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote lifts this.`,
+      ),
+      ...each("punctual", this.#timing(), String),
+      ...each(
+        "maxDelay",
+        this.#delayLimit === Infinity ? [] : [this.#delayLimit.toLocaleString("en-US")],
+        (limit) =>
+          `A delay or pause may be limited to ${limit} ms, so a longer timeout or lease does not expire meanwhile; a ` +
+          "larger faults.maxDelay lifts this.",
+      ),
+      ...each(
+        "atomicCall",
+        this.#atomic,
+        (name) =>
+          `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
+          "that it uses behind world.remote.",
+      ),
+      ...each(
+        "uncalled",
+        this.isDisconnected ? [] : this.#declared.difference(this.#called),
+        (name) =>
+          this.#hasServer && !this.#proxied.has(name)
+            ? `${name} is never called.`
+            : `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
+      ),
+      ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
+      ...each("isolated", isSeparate ? [ISOLATION] : [], String),
+      ...each("pooled", mode === "pooled" ? [POOLED] : [], String),
+      ...each(
+        "isolated",
+        isSeparate || crash > 0 ? this.#stateless.intersection(this.#called) : [],
+        (name) => `The requests of ${name} share no memory, and a crash erases none, as { stateless: true } declares.`,
+      ),
+      ...each("other", this.#sentences, String),
+    ]
+  }
+
+  add(sentence: string): void {
+    this.#sentences.add(sentence)
+  }
+
+  checkReturnedNull(): void {
+    this.#hasNullCheck = true
+  }
+
+  drewNumber(): void {
+    this.#hasRandomNumbers = true
+  }
+
+  /** Notes a timer or call of an actor that should be standing still, but that another has woken through a promise. */
+  caused({ actor, kind, message }: PendingEvent, stepping: Actor | undefined): void {
+    if (!(actor.isPaused || actor.status === "crashed") || actor === stepping || actor !== currentActor()) return
+    if (kind !== "timer" && !(kind === "request" && message.lose !== undefined)) return
+    this.add(
+      `${actor.name} still runs while it is ${actor.isPaused ? "paused" : "crashed"}, if another process resolves a ` +
+        "promise that it awaits; to lift this, let them communicate through a remote.",
+    )
+  }
+
+  delayEnded(length: number): void {
+    this.#delayLimit = Math.min(this.#delayLimit, length)
+  }
+
+  started({ caveats, processes, proxied, remotes, scenario, services }: Population): void {
+    this.#hasServer ||= scenario.environment.hasServer
+    for (const caveat of caveats) this.add(caveat)
+    this.#hasSeveralProcesses ||= processes.length > 1
+    for (const name of [...remotes.keys(), ...services.keys()]) this.#declared.add(name)
+    for (const [name, { traits }] of services) {
+      if (traits.restarts) this.#stateful.add(name)
+      if (traits.stateless) this.#stateless.add(name)
+    }
+    for (const { name } of proxied) this.#proxied.add(name)
+  }
+
+  /** Notes an execution's use of the clock, and where its real servers have differed from simulated ones. */
+  ended({ proxied }: Population, { isClockRead, now }: Agenda, faults: ReadonlyArray<SimulatedFault>): void {
+    this.#hasReadClock ||= isClockRead
+    this.#hasTimePassed ||= now > 0
+    for (const { isReal, name } of proxied) {
+      if (!isReal) continue
+      if (now > 0 || isClockRead) {
+        this.add(
+          `A real server behind ${name} keeps its own clock, so nothing expires in virtual time; ${USE_A_DRIVER}`,
+        )
+      }
+      if (faults.some(({ kind }) => kind === "crash" || kind === "lost")) {
+        this.add(`A fault does not close the real connection of ${name}, so its session survives; ${USE_A_DRIVER}`)
+      }
+    }
+  }
+
+  scheduled({ actor, kind, lane, message }: PendingEvent): void {
+    this.#hasTimers ||= kind === "timer"
+    if (isApplication(actor) && actor === currentActor() && isInForeignFiber()) {
+      this.add(`The fibers of ${actor.service ?? actor.name} switch only where they wait; simulationLayer lifts this.`)
+    }
+    if (message === undefined) return
+    this.#called.add(message.remote.service ?? message.remote.name)
+    if (actor.kind === "remote" && actor.service !== undefined) this.#calling.add(actor.service)
+    // The link to a node is ordered only if an option says so. The lane of a handler holds the parts of one message.
+    if (message.remote.kind === "process") return
+    const { isReal, name, service } = message.remote
+    if (lane !== undefined && lane.length > 1 && service === undefined && (!isReal || this.#proxied.has(name))) {
+      this.#ordered.add(name)
+    }
+  }
+
+  ran({ kind, message }: PendingEvent, pending: ReadonlyArray<PendingEvent>): void {
+    this.#hasSchedulingPoints ||= kind !== "start" && kind !== "resume"
+    this.#hasBeatenTimer ||= this.#hasTimers && message !== undefined && pending.some(({ timer }) => timer)
+  }
+
+  /** Notes that a remote does I/O again within one step, after it has waited for some. */
+  repeatedIo({ name }: Actor, pending: ReadonlyArray<PendingEvent>): void {
+    if (this.#hasSeveralProcesses || pending.length > 0) this.#atomic.add(name)
+  }
+
+  #timing(): ReadonlyArray<string> {
+    const { faults: { late, pause }, search } = this.#settings
+    // A lone process can race only with its own timers.
+    const hasTimeouts = this.#hasSeveralProcesses ? this.#hasTimers : this.#hasBeatenTimer
+    if (search === "swarm" || !(hasTimeouts || (this.#hasReadClock && this.#called.size > 0))) return []
+    if (this.#called.size > 0) {
+      return late > 0
+        ? []
+        : ["Messages arrive before any sleep, timeout or lease ends; { faults: { late: 1 } } lifts this."]
+    }
+    return pause > 0 ? [] : ["Timers fire on time, so sleeps order the processes; { faults: { pause: 1 } } lifts this."]
+  }
+}

@@ -1,0 +1,420 @@
+/**
+ * The state of one execution of a scenario, and the operations through which its world and its actors change it.
+ * `phases.ts` runs it, and `scheduler.ts` takes its steps.
+ *
+ * @module
+ */
+import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "../base/actor.ts"
+import type { Delay } from "../base/delay.ts"
+import type { SimulatedViolation } from "../base/ending.ts"
+import type { EventLoop } from "../base/event-loop.ts"
+import type { Granularity } from "../base/granularity.ts"
+import { mix, type SequenceHash } from "../base/hash.ts"
+import type { Sharing } from "../base/sharing.ts"
+import type { SimulatedFault } from "../base/simulated-fault.ts"
+import type { SimulationError } from "../base/simulation-error.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
+import { atPlace, captureLazily, captureStack, isInProject, type PackageSite } from "../base/source-place.ts"
+import { declaredIn } from "../control/addresses.ts"
+import { expectStragglers } from "../control/stragglers.ts"
+import type { OpenCall, OpenConnection } from "../remote/connection.ts"
+import type { Controller } from "../remote/controller.ts"
+import { Trace } from "../reporting/trace.ts"
+import type { Failure, Warnings } from "../reporting/warnings.ts"
+import { Agenda, type Choice, type Hazard } from "../scheduling/agenda.ts"
+import { NO_FAULTS } from "../scheduling/fault-profile.ts"
+import { Monitors } from "../scheduling/monitors.ts"
+import { FAULTS, type Settings } from "../scheduling/options.ts"
+import type { PackageTimer, PackageTimers } from "../scheduling/package-timers.ts"
+import type { Sample } from "../scheduling/sample.ts"
+import type { TableUse } from "../scheduling/tables.ts"
+import type { Timeline } from "../scheduling/timeline.ts"
+import type { Scenario } from "../world/scenario.ts"
+import { Population } from "../world/world.ts"
+import type { Assumptions } from "./assumptions.ts"
+import { thrown } from "./diagnosis.ts"
+import { RealTime } from "./real-time.ts"
+import { addStep } from "./state-key.ts"
+import { Watchdog } from "./watchdog.ts"
+
+/** The state shared by all executions of a simulation. */
+export interface Session {
+  readonly scenario: Scenario
+  readonly settings: Settings
+  readonly loop: EventLoop
+  readonly assumptions: Assumptions
+  readonly warnings: Warnings
+  readonly packageTimers: PackageTimers
+  readonly timeline: Timeline
+  readonly sharing: Sharing
+  /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
+  error?: SimulationError
+}
+
+/** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
+export type Strategy = (choices: ReadonlyArray<Choice>, execution: Execution) => number | undefined
+
+const ignore = (): void => {}
+
+/** One run of a scenario. */
+export class Execution implements Controller {
+  readonly agenda: Agenda
+  readonly population: Population
+  readonly openCalls = new Set<OpenCall>()
+  readonly trace: Trace | undefined
+  readonly monitors = new Monitors()
+  readonly sample: Sample | undefined
+  readonly faults: Array<SimulatedFault> = []
+  readonly seed: number
+  /** The number of choices made so far. */
+  step = 0
+  /** A hash of all events so far. Executions with the same choices must agree on it. */
+  signature = 0
+  /** The events that the last step scheduled and did not cancel. */
+  fresh: Array<PendingEvent> = []
+  tableUses: Array<ReadonlyArray<TableUse> | undefined> = []
+  isScheduling = false
+  isOver = false
+  /** Whether explored code has run fibers. */
+  hasFibers = false
+  /** The remotes whose tasks ran as part of another step. */
+  readonly unexploredRemotes = new Set<Actor>()
+  readonly session: Session
+  readonly strategy: Strategy
+  readonly realTime: RealTime
+  readonly watchdog: Watchdog
+  /** Replies of real servers, which arrive in no repeatable order. */
+  readonly arrivals: Array<PendingEvent> = []
+  /** The choice of the current step. */
+  current: Choice | undefined
+  /** The first violation. */
+  violation: SimulatedViolation | undefined
+  readonly teardowns: Array<() => unknown> = []
+  isTearingDown = false
+  /** The timers of packages that were pending at the final check. */
+  unfired: ReadonlyArray<PackageTimer> = []
+  /** The time at which nothing but such timers first kept the execution alive. */
+  settledAt: number | undefined
+  /** Those of them that have work beyond the end of the execution. */
+  distant: ReadonlyArray<PackageTimer> = []
+  /** The number of short timeouts that packages have set, by place. */
+  readonly shortTimeouts = new Map<string, number>()
+  isLookingAhead = false
+  distantRound: { readonly tablesRead: Set<string> } | undefined
+  /** Whether the scenario has ended the execution early. */
+  isStopped = false
+  /** Whether the strategy gave up in the middle of a step. */
+  isAbandoned = false
+  readonly #granularity: Granularity
+
+  constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
+    this.#granularity = granularity
+    this.sample = sample
+    this.seed = sample?.plan.seed ?? 0
+    sample?.use(sample.stream("profile").pick(session.settings.profiles))
+    this.session = session
+    this.strategy = strategy
+    this.watchdog = new Watchdog(this, session.settings.maxStepsPerInstant)
+    this.agenda = new Agenda(session.settings, granularity.delaysAnyEvent)
+    this.population = new Population(this, (actor) => this.#returned(actor))
+    this.realTime = new RealTime(
+      session.loop,
+      this.agenda,
+      session.settings,
+      () => this.hasFailed && !this.isTearingDown,
+    )
+    this.trace = isTraced ? new Trace(this) : undefined
+  }
+
+  get now(): number {
+    return this.agenda.now
+  }
+
+  get scenario(): Actor {
+    return this.population.scenario
+  }
+
+  get timeline(): Timeline {
+    return this.session.timeline
+  }
+
+  get isTraced(): boolean {
+    return this.trace !== undefined
+  }
+
+  get isIsolated(): boolean {
+    return this.session.settings.isolated && this.session.sharing.mode !== "unreduced"
+  }
+
+  get isPooled(): boolean {
+    return this.session.sharing.mode === "pooled"
+  }
+
+  get hasServer(): boolean {
+    return declaredIn.has(this)
+  }
+
+  get hasEscaped(): boolean {
+    return this.session.error?.reason === "escaped"
+  }
+
+  get isLegacy(): boolean {
+    return this.session.settings.isLegacy
+  }
+
+  get canInterrupt(): boolean {
+    return this.agenda.events.length > 0 || this.agenda.budgets.lost > 0
+  }
+
+  get hasFailed(): boolean {
+    return this.isAbandoned || this.violation !== undefined || this.session.error !== undefined
+  }
+
+  stack(): string | undefined {
+    if (this.trace === undefined && !this.watchdog.needsStacks) return undefined
+    const stack = captureStack()
+    if (!this.hasServer || isInProject(stack)) return stack
+    // Most clients write from a later tick, where only the pending `await` still shows the user's line.
+    return this.trace?.awaitOf(currentActor() ?? this.scenario) ?? ""
+  }
+
+  explores(actor: Actor): boolean {
+    if (actor.kind === "process") return this.isScheduling || this.isTearingDown || this.isOver
+    if (!this.isScheduling || actor.isReal) return false
+    if (actor.kind === "remote") {
+      if (this.#granularity.fakes.includes(actor.id)) return true
+      this.unexploredRemotes.add(actor)
+      return false
+    }
+    // The setup may have started a background task. But the sockets that it opened call back in its context too.
+    return this.current?.actor === actor || !this.population.hasRealServer
+  }
+
+  fibersOf(actor: Actor): Granularity["fibers"] | undefined {
+    if (!this.explores(actor)) return undefined
+    this.hasFibers = true
+    return this.#granularity.fibers
+  }
+
+  schedule(event: PendingEvent): void {
+    if (event.kind !== "reply" && event.kind !== "start") this.watchdog.running(currentActor(), this.current)
+    if (this.faults.length > 0 && !this.isOver) this.session.assumptions.caused(event, this.current?.actor)
+    // The network itself may still act for a crashed process: it duplicates a request, or closes a connection.
+    const outlivesSender = event.kind === "request" && event.message.lose === undefined
+    if (this.isOver || (event.actor.status === "crashed" && !outlivesSender)) return
+    this.agenda.add(event)
+    this.fresh.push(event)
+    if (this.isScheduling) this.session.assumptions.scheduled(event)
+    this.population.cluster.scheduled(event)
+    this.trace?.scheduled(event)
+  }
+
+  cancel(event: PendingEvent): void {
+    this.agenda.remove(event)
+    const index = this.fresh.lastIndexOf(event)
+    if (index >= 0) this.fresh.splice(index, 1)
+  }
+
+  reply(event: PendingMessage): void {
+    if (!event.message.remote.isReal) return this.schedule(event)
+    this.arrivals.push(event)
+    this.wake()
+  }
+
+  defer(actor: Actor, callback: () => void): void {
+    this.realTime.defer(actor, callback)
+  }
+
+  atEndOfStep(actor: Actor, callback: () => void): void {
+    this.realTime.atEndOfStep(actor, callback)
+  }
+
+  holdStep(): () => void {
+    return this.realTime.hold()
+  }
+
+  wake(): void {
+    this.session.loop.wake()
+  }
+
+  assume(sentence: string): void {
+    if (this.isScheduling) this.session.assumptions.add(sentence)
+  }
+
+  warn(warning: SimulationWarning): void {
+    this.session.warnings.add(warning)
+  }
+
+  reached(service: string, address: string): void {
+    this.session.warnings.reached(service, address)
+  }
+
+  answered(callee: string, failure?: Failure): void {
+    if (this.isScheduling) this.session.warnings.answered(callee, failure)
+  }
+
+  expose({ onBreak, remote, ...connection }: OpenConnection): () => void {
+    if (this.agenda.budgets.lost === 0 || connection.actor.isReliable || this.isLegacy) return ignore
+    const message = { remote, ordinal: 0, label: () => "reset", lose: onBreak }
+    const hazard: Hazard = { ...connection, kind: "connection", isBackground: true, message, run: ignore }
+    this.agenda.add(hazard)
+    this.trace?.scheduled(hazard)
+    return () => this.agenda.remove(hazard)
+  }
+
+  touchShared(): void {
+    if (this.isIsolated && this.isScheduling) this.touch(this.population.shared)
+  }
+
+  noteSharing(isBusy: boolean): void {
+    if (!this.isIsolated) return
+    const { settings, sharing } = this.session
+    const hasFaults = FAULTS.some((fault) => settings.faults[fault] > 0)
+    sharing.note(hasFaults ? "faults" : isBusy ? "busy" : undefined)
+  }
+
+  readClock(actor: Actor): number {
+    this.watchdog.readClock(actor)
+    this.population.cluster.usedClock(actor)
+    this.agenda.isClockRead ||= this.isScheduling
+    this.agenda.mayHaveLease = true
+    return this.agenda.now
+  }
+
+  noteShortTimeout(site: PackageSite): boolean {
+    this.shortTimeouts.set(site.place, (this.shortTimeouts.get(site.place) ?? 0) + 1)
+    // A replay knows no heartbeats at first, and must have the same choices while the processes run.
+    return this.isScheduling && this.population.haveEnded && this.session.packageTimers.isHeartbeat(site)
+  }
+
+  readStart(): number {
+    return this.timeline.readStart()
+  }
+
+  readElapsed(): number {
+    this.agenda.mayHaveLease = true
+    this.session.assumptions.delayEnded(this.agenda.shortestDelay)
+    return this.agenda.now
+  }
+
+  drewNumber(): void {
+    if (this.sample === undefined) this.session.assumptions.drewNumber()
+  }
+
+  threw(actor: Actor, error: unknown, how = "throws"): void {
+    if (this.isOver) return this.watchdog.running(actor, this.current)
+    if (actor.status === "crashed") return
+    this.violation ??= { kind: "error", message: `${actor.name} ${how}${thrown(this, error)}`, error }
+  }
+
+  didIo(actor: Actor, what: string, advice?: string): void {
+    if (actor.kind === "scenario" && this.step > 0 && !this.isTearingDown) this.timeline.usage.checksOutside = true
+    // A handler may respond before its I/O completes.
+    if (actor.service !== undefined) expectStragglers()
+    if (actor.kind === "remote") {
+      if (!actor.isReal) {
+        const origin = captureLazily()
+        actor.firstIo = () => `${what}${atPlace(origin.stack)}`
+        if (actor.service !== undefined) this.session.warnings.didIo(actor.service, actor.firstIo)
+      }
+      actor.isReal = true
+      this.deferTasks((owner) => owner === actor)
+      if (this.realTime.hasWaited) this.session.assumptions.repeatedIo(actor, this.agenda.events)
+    }
+    if (actor.kind === "process" || this.explores(actor)) {
+      this.watchdog.escaped(
+        actor,
+        what,
+        advice ?? "Put the client behind world.remote, so that its calls are scheduled.",
+      )
+    } else this.realTime.hasIo = true
+  }
+
+  permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined {
+    this.didIo(actor, what, advice)
+    if (actor.kind === "process" || this.explores(actor)) return this.session.error
+    if (actor.service === undefined || !this.isScheduling) return undefined
+    const conflict = this.realTime.conflictOf(actor, this.openCalls)
+    if (conflict !== undefined) this.abort(conflict)
+    return this.session.error
+  }
+
+  abort(error: SimulationError): SimulationError {
+    this.session.error ??= error
+    return error
+  }
+
+  teardown(cleanup: () => unknown): void {
+    this.teardowns.push(cleanup)
+  }
+
+  pick(count: number): number {
+    if (count === 1 || this.hasFailed || this.isOver || this.isLookingAhead) return 0
+    this.signature = mix(this.signature, -count)
+    const index = this.strategy(Array.from({ length: count }, () => ({ action: "choose" })), this)
+    if (index === undefined) this.isAbandoned = true
+    else this.step++
+    return index ?? 0
+  }
+
+  injected(kind: SimulatedFault["kind"], target: string): void {
+    this.faults.push({ kind, target, time: this.now })
+  }
+
+  crash(actor: Actor): void {
+    for (const pending of this.agenda.events.slice()) {
+      if (pending.actor === actor && pending.kind !== "request") this.agenda.remove(pending)
+    }
+    this.population.crash(actor)
+  }
+
+  pause(actor: Actor, held: Delay): void {
+    actor.isPaused = true
+    this.schedule({
+      kind: "resume",
+      actor,
+      serial: actor.nextSerial(),
+      held,
+      run: () => actor.isPaused = false,
+      describe: () => `${actor.name} resumes`,
+    })
+  }
+
+  endFaults(): void {
+    if (this.faults.length > 0) this.trace?.note(undefined, "the faults end")
+    for (const fault of FAULTS) this.agenda.budgets[fault] = 0
+    if (this.sample !== undefined) this.sample.rates = NO_FAULTS
+    this.population.cluster.recover()
+  }
+
+  fail(property: string, message: string): void {
+    this.violation ??= { kind: "property", property, message }
+  }
+
+  stop(): void {
+    this.isStopped = true
+  }
+
+  /** Makes the pending tasks of some actors part of the current step, and returns whether there were any. */
+  deferTasks(applies: (actor: Actor) => boolean): boolean {
+    const tasks = this.agenda.events.filter(({ actor, kind }) => kind === "task" && applies(actor))
+    for (const task of tasks) {
+      this.cancel(task)
+      this.defer(task.actor, task.run)
+    }
+    return tasks.length > 0
+  }
+
+  /** Adds the current step to a happens-before hash. */
+  touch(history: SequenceHash): void {
+    if (this.current !== undefined) addStep(history, this.current, this.now)
+  }
+
+  #returned(actor: Actor): void {
+    this.watchdog.running(actor, this.current)
+    if (actor.status === "running") actor.status = "returned"
+  }
+}
+
+/** The execution whose code is running. */
+export const currentExecution = (): Execution => currentActor()!.environment as Execution

@@ -1,0 +1,150 @@
+/**
+ * Fires the timers of packages that an execution has not waited for, to tell their work from their idle rounds. See
+ * `package-timers.ts`.
+ *
+ * Each timer is followed alone, from the time at which the execution ended: first as it would run, and then once a year.
+ * A job is done after a few of those years, whereas heartbeats, maintenance and cron jobs recur in all of them.
+ *
+ * @module
+ */
+import { HORIZON, isExpiry, isPackageTimer, MAX_TIMERS, type PackageTimer } from "../scheduling/package-timers.ts"
+import type { Execution } from "./execution.ts"
+import { byDueTime, fire, lookingAhead, type Round } from "./round.ts"
+
+/** A little over a year, in milliseconds. */
+export const YEAR = 400 * 86_400_000
+
+/** For how many years a timer is followed, and how many of the last count as idle. Queues retry up to 25 times. */
+const YEARS = { all: 36, idle: 8 }
+
+/** A chain of timers is abandoned after this many in a row have had no effect. */
+const QUIET_TIMERS = 4
+
+/** A timer that an execution has left, and the rounds that have followed from it. */
+interface Chain {
+  readonly first: PackageTimer
+  readonly near: ReadonlyArray<Round>
+  /** The timer that continues it, if it has not ended. */
+  readonly next: PackageTimer | undefined
+}
+
+interface Work {
+  /** The timers of the chains that end, up to the last with an effect. */
+  readonly finite: Array<PackageTimer>
+  /** The rounds of each endless timer that were not idle. */
+  readonly polled: Map<PackageTimer, ReadonlyArray<Round>>
+}
+
+const hasEffects = ({ effects }: Round): boolean => effects.size > 0
+
+const workOf = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): Array<Round> =>
+  rounds.filter(({ effects }) => session.packageTimers.workIn(first, effects).size > 0)
+
+const addIdle = ({ session }: Execution, { first, near }: Chain, effects: Iterable<string>): void => {
+  for (const timer of [first, ...near.filter(hasEffects).map((round) => round.timer)]) {
+    session.packageTimers.addIdle(timer, new Set(effects))
+  }
+}
+
+/** @param isBrief - stops after the first round, if that is known to be idle. */
+const follow = async (
+  execution: Execution,
+  first: PackageTimer,
+  start: number,
+  { horizon = Infinity, isBrief = false },
+): Promise<Chain> => {
+  const { agenda, session: { packageTimers } } = execution
+  const near: Array<Round> = []
+  const pending = (): Array<PackageTimer> =>
+    [first, ...near.flatMap(({ timers }) => timers)].filter((timer) => agenda.events.includes(timer))
+  agenda.now = start
+  for (let next; !execution.hasFailed && (next = pending().toSorted(byDueTime).at(0));) {
+    near.push(await fire(execution, next, agenda.now, horizon))
+    // Keys without a subscriber say nothing about those that expire later.
+    const isQuiet = !isExpiry(first) && near.length - near.findLastIndex(hasEffects) > QUIET_TIMERS
+    if (near.length >= MAX_TIMERS || isQuiet) break
+    if (isBrief && packageTimers.isEndless(first) && workOf(execution, first, near).length === 0) break
+  }
+  const active = [first, ...near.filter(hasEffects).map(({ timer }) => timer)]
+  const loop = pending().find((timer) =>
+    active.some(({ housekeeper }) => housekeeper.place === timer.housekeeper.place)
+  )
+  return { first, near, next: loop ?? (near.length >= MAX_TIMERS ? pending()[0] : undefined) }
+}
+
+/** Follows an endless chain through the years, learns its idle effects, and returns those rounds. */
+const followFar = async (execution: Execution, chain: Chain, start: number): Promise<Array<Round>> => {
+  const { first, near, next } = chain
+  // Some effects are idle only in the present, as the renewal of a lease is.
+  const late = near.slice(MAX_TIMERS / 2).filter(hasEffects).map(({ effects }) => effects)
+  const steady = late.reduce((all, one) => all.intersection(one), late[0] ?? new Set())
+  if (near.some(hasEffects)) addIdle(execution, chain, steady)
+  const far: Array<Round> = []
+  for (let timer = next; timer && execution.agenda.events.includes(timer) && !execution.hasFailed;) {
+    far.push(await fire(execution, timer, start + YEAR * (far.length + 1), start + HORIZON))
+    if (far.length === YEARS.all) {
+      addIdle(execution, chain, far.slice(-YEARS.idle).flatMap(({ effects }) => [...effects]))
+    }
+    if (far.length === YEARS.all || workOf(execution, first, [...near, ...far]).length === 0) break
+    timer = far.at(-1)!.timers[0]
+  }
+  return far
+}
+
+/** Follows all timers that an execution has left, and names those that it ignores. */
+const findWork = async (execution: Execution): Promise<Work> => {
+  const { now, session: { packageTimers }, unfired } = execution
+  const chains: Array<Chain> = []
+  for (const timer of unfired.filter((one) => packageTimers.mayLeap || !isExpiry(one)).toSorted(byDueTime)) {
+    chains.push(await follow(execution, timer, now, { horizon: now + HORIZON, isBrief: true }))
+  }
+  const work: Work = { finite: [], polled: new Map() }
+  // Pollers come first, since the maintenance of a queue deletes old jobs.
+  for (const chain of chains.toSorted((one, other) => one.first.timer.delay - other.first.timer.delay)) {
+    const { first, near, next } = chain
+    const { name } = first.housekeeper
+    if (next === undefined && !packageTimers.isEndless(first)) {
+      work.finite.push(...near.slice(0, near.findLastIndex(hasEffects) + 1).map(({ timer }) => timer))
+    } else {
+      const rounds = workOf(execution, first, [...near, ...await followFar(execution, chain, now)])
+      if (rounds.length > 0) work.polled.set(first, rounds)
+    }
+    if (packageTimers.isEndless(first)) {
+      execution.assume(
+        `Executions end although a periodic timer of ${name} causes requests or runs your code, since it repeats ` +
+          "that forever, as a heartbeat or a cron job does.",
+      )
+    } else if (near.length > 0 && !near.some(hasEffects)) {
+      execution.assume(`Executions end before the timers of ${name} that cause no request.`)
+    }
+  }
+  return work
+}
+
+/**
+ * Restarts the search if the execution has ended before work that it can wait for. Otherwise returns the timers that have
+ * work further away.
+ */
+export const lookAhead = async (execution: Execution): Promise<Array<PackageTimer>> => {
+  const { session, settledAt } = execution
+  const { packageTimers, timeline } = session
+  const { finite, polled } = await lookingAhead(execution, () => findWork(execution))
+  if (session.error !== undefined) return []
+  timeline.repeatsJitter ||= polled.size > 0
+  const times = [...polled.values()].flat().map(({ time }) => Math.ceil(time - settledAt!))
+  const wait = Math.max(...times.filter((time) => time <= HORIZON))
+  if (wait > (packageTimers.plan.wait ?? -1)) packageTimers.restartWith(finite, wait)
+  if (finite.length > 0) packageTimers.restartWith(finite)
+  return [...polled.keys()]
+}
+
+/** Fires all remaining timers, idle or not. */
+export const fireAll = (execution: Execution): Promise<void> =>
+  lookingAhead(execution, async () => {
+    const { agenda, unfired } = execution
+    for (const timer of unfired.toSorted(byDueTime)) await follow(execution, timer, agenda.now, {})
+    // A timer may have made work for one that was followed before it, as a relay does for a worker.
+    for (const timer of agenda.events.filter(isPackageTimer)) {
+      await follow(execution, timer, agenda.now, { isBrief: true })
+    }
+  })

@@ -1,0 +1,192 @@
+/**
+ * The phases of an execution: the setup, the scheduled steps, the final check and the teardown.
+ *
+ * @module
+ */
+import type { Ending } from "../base/ending.ts"
+import { shown } from "../base/payload.ts"
+import { invalid } from "../base/simulation-error.ts"
+import { atPlace } from "../base/source-place.ts"
+import { linesIn } from "../control/addresses.ts"
+import { expectStragglers } from "../control/stragglers.ts"
+import { isPackageTimer } from "../scheduling/package-timers.ts"
+import { performed } from "../world/world.ts"
+import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
+import type { Execution } from "./execution.ts"
+import type { Idleness } from "./idleness.ts"
+import type { Probe } from "./leap.ts"
+import { lookAhead } from "./look-ahead.ts"
+import { Scheduler, type Stop } from "./scheduler.ts"
+
+/** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
+const GRACE = 100
+
+const AFTER_LEAP = "\nThe check ran after a leap of the clock to delayed work; world.stop() checks before that work."
+
+const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {
+  const outcome = await execution.realTime.unscheduled(
+    "the final check",
+    execution.population.scenario,
+    async () => performed(execution, "the final check", await check()),
+  )
+  if (outcome === undefined) return
+  const advice = execution.agenda.hasLeapt ? AFTER_LEAP : ""
+  if ("error" in outcome) {
+    const { error } = outcome
+    execution.violation ??= {
+      kind: "check",
+      message: `the final check fails${thrown(execution, error)}${advice}`,
+      error,
+    }
+  } else if (outcome.value === false) {
+    execution.violation ??= { kind: "check", message: `the final check returns false${advice}` }
+  } else if (outcome.value === null) execution.session.assumptions.checkReturnedNull()
+}
+
+/** @param idleness - present if unreferenced timers kept firing. */
+const reportDeadlock = async (execution: Execution, idleness: Idleness | undefined): Promise<void> => {
+  const { agenda, arrivals, openCalls, session, watchdog } = execution
+  const waiting = waitingIn(execution)
+  expectStragglers()
+  // A real server may break a deadlock after a timeout, but it was one all the same.
+  if (execution.isTraced && ![...openCalls].some(({ connection }) => connection.remote.isReal)) {
+    for (let waited = 0; waited < GRACE;) waited += await session.loop.sleep(GRACE)
+    const woken = waiting.find(({ actor }) =>
+      actor.hasEnded || [...agenda.events, ...arrivals].some((event) =>
+        event.actor === actor && !event.isBackground && !event.housekeeper
+      )
+    ) ?? (execution.hasFailed ? waiting[0] : undefined)
+    if (woken !== undefined) {
+      watchdog.escaped(
+        woken.actor,
+        "waits for something outside the simulation",
+        "Await it in the setup, or put it behind world.remote.",
+        woken.stack ?? "",
+      )
+    }
+  }
+  const lines = waiting.map(({ stack, text }) => `\n  ${text}${atPlace(stack)}`)
+  if (idleness !== undefined) {
+    execution.trace?.steps.splice(idleness.lines)
+    lines.push(`\nOnly unreferenced timers are left, and they changed nothing by ${execution.now} ms (maxSteps).`)
+  }
+  execution.violation ??= { kind: "deadlock", message: `deadlock${lines.join("")}` }
+}
+
+/** Validates what the setup has built, schedules its processes, and returns its final check. */
+const finishSetup = ({ agenda, population, session }: Execution, check: unknown): (() => unknown) | undefined => {
+  if (check !== undefined && typeof check !== "function") {
+    throw invalid(`the scenario returns ${shown(check)}; return nothing, or a function that checks the outcome`)
+  }
+  population.start()
+  session.assumptions.started(population)
+  if (agenda.budgets.duplicate > 0 && population.cluster.hosts.size === 0) {
+    throw invalid("faults.duplicate applies only to calls of nodes, and the scenario has none")
+  }
+  return check as (() => unknown) | undefined
+}
+
+/**
+ * Returns the reason if the oracle cannot decide a history. A prefix of a linearizable history is linearizable, so one
+ * that was cut off can be checked too.
+ */
+const checkHistories = (execution: Execution): string | undefined => {
+  for (const recording of execution.hasFailed ? [] : execution.population.recordings) {
+    const problem = recording.problem()
+    if (problem?.isUndecided) return problem.explanation
+    if (problem !== undefined) execution.violation ??= { kind: "history", message: problem.explanation }
+  }
+  return undefined
+}
+
+/** Runs all phases before the teardown. */
+const runPhases = async (execution: Execution, probe: Probe | undefined): Promise<Ending> => {
+  const { agenda, openCalls, population, realTime, session } = execution
+  const { assumptions, loop, scenario } = session
+  for (const reset of session.timeline.resets) await reset()
+  session.timeline.setupStarted()
+  session.timeline.repeatsJitter ||= session.packageTimers.recordedPlan !== undefined
+  const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
+  session.timeline.setupEnded()
+  if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
+  if (execution.hasFailed) return { type: "abandoned" }
+  const check = finishSetup(execution, setup?.value)
+  execution.isScheduling = true
+  population.cluster.boot()
+  const scheduler = new Scheduler(execution)
+  let stop: Stop
+  while ((stop = await loop.repeat(() => scheduler.next())) === "server") await realTime.servers(openCalls)
+  const isStuck = stop === "deadlock" || stop === "idle"
+  const staleness = isStuck ? whyStale(execution) ?? whyStarved(execution, true) : undefined
+  if (isStuck && staleness === undefined) {
+    await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
+  }
+  if (stop === "abandoned") return { type: "abandoned" }
+  if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
+  if (stop === "finished" && !execution.isStopped) {
+    execution.unfired = agenda.events.filter(isPackageTimer)
+    for (const line of linesIn(execution)) line.checkForLeak()
+  }
+  assumptions.ended(population, agenda, execution.faults)
+  execution.isScheduling = false
+
+  await probe?.(execution)
+  if (execution.isAbandoned) return { type: "abandoned" }
+  if (stop === "finished" && check !== undefined) await runCheck(execution, check)
+  const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
+  const mayLearn = probe === undefined && !session.packageTimers.isFixed
+  if (mayLearn && execution.unfired.length > 0) execution.distant = await lookAhead(execution)
+  return reason === undefined ? { type: "passed" } : { type: "cut", reason }
+}
+
+/** Runs all cleanups, and returns their errors. */
+const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
+  const { population, realTime, scenario, teardowns } = execution
+  const errors: Array<unknown> = []
+  execution.isScheduling = false
+  execution.isTearingDown = true
+  // A fake that outlives the execution must not be left in the middle of a call. If it spins, it is abandoned.
+  if (execution.deferTasks(({ kind }) => kind === "remote")) {
+    await realTime.unscheduled("a remote", scenario, () => {}).catch(() => {})
+  }
+  // A real pool's `end` waits for the connections that crashed or unfinished processes hold.
+  const mayHang = execution.hasServer
+  for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
+    const cleanup = next
+    const outcome = await realTime
+      .unscheduled("a teardown", scenario, async () => performed(execution, "a teardown", await cleanup()), mayHang)
+      .catch((error: unknown) => ({ error }))
+    if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
+  }
+  return errors
+}
+
+/**
+ * Runs a scenario once.
+ *
+ * @param probe - runs before the final check, in an execution that only repeats another.
+ * @throws {@link SimulationError}, or any error of the setup or a teardown.
+ */
+export const runExecution = async (execution: Execution, probe?: Probe): Promise<Ending> => {
+  try {
+    const ending = await runPhases(execution, probe).catch(async (error) => {
+      await tearDown(execution)
+      // A teardown may know why the setup has stalled.
+      throw error?.reason === "stalled" ? execution.session.error ?? error : error
+    })
+    const { violation } = execution
+    const starvation = violation && whyStarved(execution, false)
+    const errors = await tearDown(execution)
+    if (execution.timeline.needsRestart) execution.abort(invalid("the search must restart with other clocks"))
+    if (execution.session.error !== undefined) throw execution.session.error
+    // A teardown may fail because of the violation, and must not hide it.
+    if (violation === undefined && errors.length > 0) throw errors[0]
+    if (execution.isAbandoned) return { type: "abandoned" }
+    if (starvation !== undefined) return { type: "cut", reason: starvation }
+    return violation === undefined ? ending : { type: "violated", violation }
+  } finally {
+    execution.isOver = true
+    execution.isScheduling = false
+    execution.trace?.stop()
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Fires one timer of a package after the last step of an execution, and records what it causes. That happens in one
+ * schedule and without faults, so it gives no verdict.
+ *
+ * @module
+ */
+import { promiseHooks } from "node:v8"
+import { currentActor, type PendingEvent, receiverOf } from "../base/actor.ts"
+import { callingProject } from "../base/source-place.ts"
+import { type Effects, isExpiry, isPackageTimer, MAX_TIMERS, type PackageTimer } from "../scheduling/package-timers.ts"
+import type { Execution } from "./execution.ts"
+
+/** A round with more steps is endless. */
+const MAX_STEPS = 1_000
+
+/** A timer of a package, and all that follows from it up to the next such timers. */
+export interface Round {
+  readonly timer: PackageTimer
+  readonly time: number
+  readonly effects: Effects
+  /** The timers of packages that it has set. The first continues its loop, if any does. */
+  readonly timers: ReadonlyArray<PackageTimer>
+}
+
+/** The end of a connection is never delivered here, since it would free a lock that has leaked. */
+const isClosing = ({ kind, message }: PendingEvent): boolean =>
+  kind === "request" && message.label() === "close" && message.lose === undefined
+
+const isEnabled = (event: PendingEvent): boolean =>
+  !event.isBackground && !isPackageTimer(event) && !isClosing(event) &&
+  (event.lane === undefined || event.lane[0] === event)
+
+/** Orders events by the time at which they are due. Those that are no timers come first. */
+export const byDueTime = (one: PendingEvent, other: PendingEvent): number =>
+  (one.timer?.due ?? 0) - (other.timer?.due ?? 0)
+
+/** @param isGuarded - whether real I/O of the scenario is refused. The timer of the test's own pool closes real sockets. */
+const makeCurrent = (execution: Execution, event: PendingEvent, isGuarded: boolean): void => {
+  const { actor } = event
+  execution.current = actor.kind !== "scenario" || isGuarded ? { action: "run", actor, event } : undefined
+}
+
+const take = async (execution: Execution, event: PendingEvent): Promise<void> => {
+  const { agenda, arrivals, openCalls, realTime, watchdog } = execution
+  agenda.now = Math.max(agenda.now, event.timer?.due ?? 0)
+  agenda.remove(event)
+  realTime.stepped()
+  watchdog.stepped()
+  receiverOf(event).dispatch(event.run)
+  await realTime.servers(openCalls)
+  for (const reply of arrivals.splice(0)) execution.schedule(reply)
+}
+
+/**
+ * Fires a timer at a time, or when it is due if that is later. The clock may move back for it.
+ *
+ * @param horizon - the time after which a round must not sweep the user's tables or delete files.
+ */
+export const fire = async (
+  execution: Execution,
+  timer: PackageTimer,
+  earliest: number,
+  horizon: number,
+): Promise<Round> => {
+  const { agenda, session } = execution
+  // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
+  const isAhead = earliest > timer.timer.due
+  let next: PendingEvent | undefined = timer
+  const time = agenda.now = Math.max(earliest, timer.timer.due)
+  execution.distantRound = time > horizon ? { tablesRead: new Set() } : undefined
+  const others = new Set(agenda.events)
+  const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
+  const effects = new Set<string>()
+  const [places, findings] = [new Set<string>(), new Set<string>()]
+  const taken = { requests: 0, timers: 0, steps: 0 }
+  // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
+  const stop = promiseHooks.onInit(() => {
+    const place = currentActor() && callingProject()
+    if (place === undefined) return
+    places.add(place)
+    if (isAhead && next !== undefined) makeCurrent(execution, next, true)
+  })
+  try {
+    for (; next && !execution.hasFailed; next = caused().find(isEnabled)) {
+      if (++taken.steps > MAX_STEPS || (next.kind === "timer" && ++taken.timers > MAX_TIMERS)) break
+      makeCurrent(execution, next, isAhead && places.size > 0)
+      await take(execution, next)
+      if (isAhead && session.error?.reason === "escaped") {
+        effects.add("real I/O")
+        delete session.error
+      }
+      if (next.kind === "request") effects.add(`request ${++taken.requests}`)
+      if (isExpiry(timer) && next !== timer) effects.add("keyspace event")
+      if (next.hasData) findings.add(`data ${findings.size + 1}`)
+      if (execution.violation !== undefined) effects.add("error")
+      execution.violation = undefined
+    }
+  } finally {
+    stop()
+    execution.distantRound = undefined
+  }
+  // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
+  if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
+  for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
+  const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
+  const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
+  return { timer, time, effects, timers }
+}
+
+/** Runs code that fires timers. The execution keeps its time, its trace and its violation. */
+export const lookingAhead = async <A>(execution: Execution, body: () => Promise<A>): Promise<A> => {
+  const { agenda, current, now, trace, violation } = execution
+  const lines = trace?.steps.length ?? 0
+  const earlier = new Set(agenda.events)
+  execution.violation = undefined
+  execution.isScheduling = execution.isLookingAhead = true
+  const result = await body()
+  for (const event of agenda.events.filter((one) => !earlier.has(one))) agenda.remove(event)
+  execution.isScheduling = execution.isLookingAhead = false
+  execution.violation = violation
+  execution.current = current
+  agenda.now = now
+  trace?.steps.splice(lines)
+  return result
+}

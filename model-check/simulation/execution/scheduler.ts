@@ -1,0 +1,159 @@
+/**
+ * Takes the steps of an execution in the order that its strategy chooses.
+ *
+ * A step is one event, together with all the ticks and microtasks that follow from it.
+ *
+ * @module
+ */
+import { keepsAlive, type PendingEvent, receiverOf } from "../base/actor.ts"
+import { mix } from "../base/hash.ts"
+import type { Choice } from "../scheduling/agenda.ts"
+import { NO_FAULTS } from "../scheduling/fault-profile.ts"
+import { isPackageTimer, loopOf } from "../scheduling/package-timers.ts"
+import { thrown } from "./diagnosis.ts"
+import type { Execution } from "./execution.ts"
+import { Idleness } from "./idleness.ts"
+
+const LEAPS =
+  "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
+
+/** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
+export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
+
+/** The scheduler of one execution. */
+export class Scheduler {
+  readonly idleness = new Idleness()
+  readonly #execution: Execution
+  /** How many leaps of the plan it has passed. */
+  #leaps = 0
+
+  constructor(execution: Execution) {
+    this.#execution = execution
+  }
+
+  readonly #monitor = (): void => {
+    const execution = this.#execution
+    const breach = execution.monitors.evaluate()
+    if (breach === undefined) return
+    const message = `the invariant ${"error" in breach ? `fails${thrown(execution, breach.error)}` : "returns false"}`
+    execution.violation ??= { kind: "property", message, ...breach }
+  }
+
+  /**
+   * Takes the next step, or returns the reason to stop. It runs in a turn of its own, after the last step has drained.
+   */
+  next(): Stop | undefined {
+    const execution = this.#execution
+    const { agenda, population, realTime, sample } = execution
+    if (execution.hasFailed) return "abandoned"
+    if (realTime.runDeferred()) return undefined
+    if (realTime.awaitsServer(execution.openCalls)) return "server"
+    if (execution.arrivals.length > 0) {
+      const order = (one: PendingEvent, other: PendingEvent): number =>
+        one.actor.order - other.actor.order || one.serial - other.serial
+      for (const reply of execution.arrivals.splice(0).toSorted(order)) execution.schedule(reply)
+    }
+    population.cluster.stepped()
+    if (!execution.monitors.isEmpty) execution.scenario.enter(this.#monitor)
+    if (execution.hasFailed) return "abandoned"
+    if (execution.isStopped) return "finished"
+    // Both may restart nodes, whose microtasks must drain before the next step.
+    if (population.startProbes()) return undefined
+    const { haveEnded } = population
+    // Under endless faults, some heartbeat would always be in flight.
+    if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
+    const { comparesValues } = execution.timeline
+    for (const { actor, content = 0, housekeeper, kind } of execution.fresh) {
+      // The test's own pool sets its timers in some setups only.
+      if (housekeeper !== undefined && execution.step === 0) continue
+      execution.signature = mix(mix(execution.signature, actor.id + kind.length), comparesValues ? content : 0)
+    }
+
+    // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
+    if (!haveEnded || agenda.events.some(keepsAlive)) return this.#choose()
+    const { packageTimers } = execution.session
+    const settledAt = execution.settledAt ??= agenda.now
+    if (agenda.events.some((event) => packageTimers.isAwaited(event, settledAt))) return this.#choose()
+    return this.#leap() ? this.#choose() : "finished"
+  }
+
+  /** Prepares the next leap of the plan that wakes a timer, and returns whether there is one. */
+  #leap(): boolean {
+    const { agenda, session: { packageTimers: { plan } }, trace } = this.#execution
+    while (this.#leaps < plan.leaps.length) {
+      const [length, loop] = plan.leaps[this.#leaps++]
+      const woken = agenda.events.filter(isPackageTimer)
+        .filter((event) => loopOf(event) === loop && event.timer.due <= agenda.now + length)
+      if (woken.length === 0) continue
+      agenda.leap(length, woken)
+      trace?.note(undefined, `the clock leaps by ${length.toLocaleString("en-US")} ms, past idle polls and heartbeats`)
+      this.#execution.assume(LEAPS)
+      return true
+    }
+    return false
+  }
+
+  /** Lets the strategy choose a step, and takes it. */
+  #choose(): Stop | undefined {
+    const execution = this.#execution
+    const { agenda, population, realTime } = execution
+    let choices = agenda.choices(population.crashable)
+    // With latencies, the clock advances before most steps. A swarm has nothing to choose there, and saves the turn.
+    while (execution.sample !== undefined && choices[0]?.action === "advance") {
+      this.#take(choices[0])
+      choices = agenda.choices(population.crashable)
+    }
+    if (choices.length === 0) return "deadlock"
+    this.idleness.observe(execution.step, agenda, execution.trace)
+    if (execution.step >= execution.session.settings.maxSteps) {
+      return this.idleness.isDeadlock(execution.step, agenda) ? "idle" : "cut"
+    }
+    execution.signature = mix(execution.signature, choices.length)
+    const index = execution.strategy(choices, execution)
+    if (index === undefined) return "abandoned"
+    execution.step++
+    execution.fresh = []
+    execution.tableUses = []
+    execution.watchdog.stepped()
+    realTime.stepped()
+    this.#take(choices[index])
+    return undefined
+  }
+
+  #take(choice: Choice): void {
+    const execution = this.#execution
+    const { agenda } = execution
+    execution.current = choice
+    if (choice.action === "advance") {
+      execution.session.assumptions.delayEnded(agenda.advance(choice.time))
+      execution.watchdog.clockAdvanced()
+    }
+    if (choice.actor === undefined) return
+    execution.watchdog.took(choice)
+    const { action, actor, event } = choice
+    const receiver = event === undefined ? actor : receiverOf(event)
+    execution.trace?.add(agenda.now, choice)
+    if (execution.isIsolated) execution.touch(receiver.history)
+    // Dropping a message and prolonging a delay are consequences of an earlier fault or abort, and cost no budget.
+    if (action !== "run" && action !== "drop" && action !== "prolong") {
+      agenda.budgets[action]--
+      execution.injected(action, actor.service ?? actor.name)
+    }
+
+    if (event === undefined) {
+      if (action === "pause") return execution.pause(actor, agenda.delay())
+      execution.crash(actor)
+      if (actor.service === undefined) execution.population.cluster.crashed(actor)
+    } else if (action === "late") event.held = agenda.delay()
+    else if (action === "prolong") agenda.prolong(event)
+    else if (action === "drop" && event.kind === "request") {
+      // On an ordered connection, the later requests of a crashed process were not sent either.
+      const lane = actor.status === "crashed" ? event.lane : undefined
+      for (const unsent of lane?.slice() ?? [event]) agenda.remove(unsent)
+    } else {
+      agenda.take(event)
+      execution.session.assumptions.ran(event, agenda.events)
+      receiver.dispatch(action === "run" ? event.run : event.message!.lose!)
+    }
+  }
+}

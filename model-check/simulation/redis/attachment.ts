@@ -1,0 +1,50 @@
+/**
+ * Attaches Redis to an execution, for `world.server` and `world.redis` alike: its teardown, and its use of the clock.
+ *
+ * @module
+ */
+import type { Actor } from "../base/actor.ts"
+import type { Network } from "../remote/connection.ts"
+import type { Controller } from "../remote/controller.ts"
+import { Backend } from "./backend.ts"
+import type { ClockObserver } from "./server.ts"
+
+const backends = new WeakMap<Network, Backend>()
+
+/** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
+export const backendOf = (network: Network, remote: Actor): Backend => {
+  if (backends.has(network)) return backends.get(network)!
+  const backend = new Backend(network)
+  backends.set(network, backend)
+  network.teardown(() => {
+    for (const digest of backend.scripts.missing) {
+      network.warn({
+        kind: "alwaysFails",
+        target: `${remote.name} EVALSHA`,
+        message: `EVALSHA ${digest} fails with NOSCRIPT even if the server has the script, because virtual time ` +
+          "needs its source; load it in the scenario, after world.redis or world.server",
+      })
+    }
+    network.didIo(remote, "releases its keys")
+    return backend.close().finally(() => backend.cleanups.forEach((cleanup) => cleanup()))
+  })
+  return backend
+}
+
+/** Reports how the commands of an actor use the clock of a server. */
+export const clockObserver = (network: Controller, name: string, actor: Actor): ClockObserver => {
+  const warn = (message: string): void => network.warn({ kind: "realClock", target: name, message })
+  return {
+    usedClock: () => {
+      network.readClock(actor)
+      // Even a TTL that the setup has set must be able to end during a delay.
+      network.agenda.isClockRead = true
+    },
+    usedRealClock: (command) => warn(`${command} uses the real clock of ${name}, not virtual time`),
+    usedForeignKey: (key) =>
+      warn(
+        `the key ${key} of ${name} expires on the real clock, since this execution has not set its TTL; delete or ` +
+          "set the key in the setup, through a simulated client",
+      ),
+  }
+}

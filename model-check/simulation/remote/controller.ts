@@ -1,0 +1,45 @@
+/**
+ * The interface of an execution to its world and its nodes.
+ *
+ * @module
+ */
+import type { Actor } from "../base/actor.ts"
+import type { Delay } from "../base/delay.ts"
+import type { SimulatedViolation } from "../base/ending.ts"
+import type { SimulatedFault } from "../base/simulated-fault.ts"
+import { invalid } from "../base/simulation-error.ts"
+import type { Trace } from "../reporting/trace.ts"
+import type { Agenda } from "../scheduling/agenda.ts"
+import type { Monitors } from "../scheduling/monitors.ts"
+import type { Sample } from "../scheduling/sample.ts"
+import type { Network } from "./connection.ts"
+
+/** An execution, with the operations that steer it. */
+export interface Controller extends Network {
+  readonly agenda: Agenda
+  readonly monitors: Monitors
+  readonly scenario: Actor
+  /** The first violation. */
+  readonly violation: SimulatedViolation | undefined
+  readonly trace: Trace | undefined
+  /** Present in a swarm search. */
+  readonly sample: Sample | undefined
+  readonly faults: ReadonlyArray<SimulatedFault>
+  /** Lets the search choose a number below `count`, in the middle of a step. */
+  pick(count: number): number
+  /** Virtual time for the scenario, which may measure a lease with it, or check a deadline. */
+  readElapsed(): number
+  /** Adds a fault to the log. */
+  injected(kind: SimulatedFault["kind"], target: string): void
+  crash(actor: Actor): void
+  pause(actor: Actor, interval: Delay): void
+  endFaults(): void
+  fail(property: string, message: string): void
+  stop(): void
+}
+
+/** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
+export const checkNotIsolated = (controller: Controller, feature: string): void => {
+  if (!controller.isIsolated) return
+  throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
+}

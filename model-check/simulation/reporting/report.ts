@@ -1,0 +1,83 @@
+/**
+ * Renders a traced execution as a list of steps, and as a space-time diagram.
+ *
+ * @module
+ */
+import type { Message, SpaceTime } from "../../report/diagram/space-time.ts"
+import type { LaneStatus } from "../../suite-definition/narration.ts"
+import type { Actor } from "../base/actor.ts"
+import type { TracedStep } from "./trace.ts"
+
+/** A longer schedule lists only its faults, and this many steps at each end. */
+const SHOWN = 40
+
+/** A number with its noun, in the singular or the plural. */
+export const count = (number: number, noun: string): string =>
+  `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`
+
+/** The line of one of these steps. */
+export const lineOf = ({ place, text, time }: TracedStep, steps: ReadonlyArray<TracedStep>, repeats = ""): string => {
+  const width = String(steps.at(-1)!.time).length
+  return `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`
+}
+
+/** One line for each step. Consecutive steps with the same text, as those of fibers are, share a line. */
+export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<string> => {
+  const groups: Array<{ readonly step: TracedStep; times: number }> = []
+  for (const step of steps) {
+    const last = groups.at(-1)
+    if (last?.step.text === step.text && last.step.time === step.time && last.step.place === step.place) last.times++
+    else groups.push({ step, times: 1 })
+  }
+  let omitted = 0
+  return groups.flatMap(({ step, times }, index) => {
+    if (index >= SHOWN && index < groups.length - SHOWN && step.role !== "fault") {
+      omitted += times
+      return []
+    }
+    const gap = omitted === 0 ? [] : [`  … ${count(omitted, "step")}`]
+    omitted = 0
+    return [...gap, lineOf(step, steps, times === 1 ? "" : ` (${times} times)`)]
+  })
+}
+
+/** The space-time diagram of a traced execution. */
+export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
+  const actors = steps.flatMap(({ choice: { actor, event } }) =>
+    event?.message ? [event.actor, event.message.remote] : actor ?? []
+  )
+  const keyOf = ({ kind, name }: Actor): string => `${kind} ${name}`
+  const lanes = [...new Map(actors.toSorted((one, other) => one.order - other.order).map((one) => [keyOf(one), one]))]
+  const laneOf = (actor: Actor | undefined): number => lanes.findIndex(([key]) => actor && key === keyOf(actor))
+  const looks = lanes.map((): LaneStatus => "free")
+  const messages: Array<Message> = []
+  const rows = steps.map(({ choice: { action, actor, event }, place, role, text, time }, row) => {
+    let lane = laneOf(actor)
+    if (event?.message !== undefined && action !== "late" && action !== "prolong") {
+      const remote = laneOf(event.message.remote)
+      const [from, to] = event.kind === "request" ? [lane, remote] : [remote, lane]
+      const how = action === "run" && [undefined, "late", "duplicate"].includes(event.fate) ? "arrives" : "lost"
+      messages.push({
+        from,
+        to,
+        how,
+        sentAt: Math.max(0, event.scheduledAt!),
+        endsAt: row,
+        label: event.message.label(),
+      })
+      if (how === "arrives") lane = to
+    }
+    if (action === "crash" || action === "pause") looks[lane] = action === "crash" ? "down" : "waits"
+    if (action === "restart" || (action === "run" && (event.kind === "start" || event.kind === "resume"))) {
+      looks[lane] = "free"
+    }
+    return {
+      says: `${time} ms: ${text}`,
+      changes: place === undefined ? [] : [place],
+      lanes: lane < 0 ? [] : [lane],
+      isFault: role === "fault",
+      looks: looks.slice(),
+    }
+  })
+  return { lanes: lanes.map(([, { name }]) => name), rows, messages, state: { columns: [], rows: [] } }
+}

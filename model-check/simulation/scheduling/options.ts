@@ -1,0 +1,182 @@
+/**
+ * The options of a simulation, and their validation.
+ *
+ * @module
+ */
+import { inspect } from "node:util"
+import { checkKeys, invalid } from "../base/simulation-error.ts"
+import { checkProfile, type FaultProfile, faultProfiles } from "./fault-profile.ts"
+
+/**
+ * How many faults of each kind one execution may have. There are none by default.
+ *
+ * @category Running simulations
+ */
+export interface FaultBudgets {
+  /** A request or reply is delayed, while timers fire. */
+  readonly late?: number
+  /**
+   * A connection breaks, and its call fails with an error whose `code` is `"ECONNRESET"`. The call may have taken effect,
+   * or may still be running. A request that is also `late` may still arrive.
+   */
+  readonly lost?: number
+  /** A process, node or fetch handler receives nothing and none of its timers fire, for a while. */
+  readonly pause?: number
+  /** A process stops, or a node or fetch handler restarts. Each of its requests in flight may or may not arrive. */
+  readonly crash?: number
+  /** A request to a node arrives a second time. */
+  readonly duplicate?: number
+  /**
+   * The longest delay or pause, in virtual milliseconds. By default it is 60,000, or longer if the program has a longer
+   * timeout or reads the clock: then it outlasts that timeout, and leases of up to an hour.
+   */
+  readonly maxDelay?: number
+}
+
+/**
+ * How to search. Reaching any limit makes the verdict `incomplete`.
+ *
+ * @category Running simulations
+ */
+export interface SimulationOptions {
+  readonly faults?: FaultBudgets
+  /** Explores only the schedules with at most this many deviations from the plain schedule. */
+  readonly maxDeviations?: number
+  /** The default is no limit, or 1,000 for a search that samples and has no `maxTotalSteps`. */
+  readonly maxExecutions?: number
+  /** Real time for the whole search. The default is 60. */
+  readonly maxSeconds?: number
+  /** Cuts off an execution after this many steps. The default is 5,000. */
+  readonly maxSteps?: number
+  /** Starts no further execution after this many steps in all. Unlike `maxSeconds`, it is the same on any machine. */
+  readonly maxTotalSteps?: number
+  /** More steps at one virtual instant are an error, which names the loop that never sleeps. The default is no limit. */
+  readonly maxStepsPerInstant?: number
+  /**
+   * Shortens the reported schedule to this many lines, by folding heartbeats and then leaving out minor steps. By default,
+   * a report that would exceed 40 lines keeps the statements on which requests conflict, if there are any.
+   */
+  readonly maxLines?: number
+  /** Real time that one call of a real server, the setup or the final check may take. The default is 20. */
+  readonly stallSeconds?: number
+  /**
+   * Declares that the processes share no memory, and interact only through remotes. The search then skips schedules
+   * that only reorder independent steps. A variable that the test itself updates from several processes is shared
+   * memory too.
+   */
+  readonly isolated?: boolean
+  /**
+   * `"random"` samples schedules with PCT. `"swarm"`, for nodes, samples latencies, random values and faults at the
+   * rates of `profiles`. Both need the package `fast-check`, and never give `holds`.
+   */
+  readonly search?: "exhaustive" | "random" | "swarm"
+  /** Each execution of a swarm search draws one of these. The default is all {@link faultProfiles}. */
+  readonly profiles?: ReadonlyArray<FaultProfile>
+  /** The seed of a random or swarm search. The default is 1. */
+  readonly seed?: number
+  /** Runs only the schedule of this token, which a report printed. The token includes the fault budgets. */
+  readonly replay?: string
+}
+
+/** The settings that determine the choices of an execution, and that a replay token therefore carries. */
+export interface FaultModel {
+  readonly faults: Required<FaultBudgets>
+  /** Whether a delay may last beyond `maxDelay`, which the user did not set. */
+  readonly prolongsDelays: boolean
+  /** Whether only the faults of 0.7.0 exist. */
+  readonly isLegacy: boolean
+}
+
+/** The options with their defaults. */
+export interface Settings extends Required<Omit<SimulationOptions, "faults" | "replay" | "maxLines">>, FaultModel {
+  readonly maxLines: number | undefined
+}
+
+/** The kinds of faults that have a budget. */
+export const FAULTS = ["late", "lost", "pause", "crash", "duplicate"] as const
+
+/** The names of all options, so that a misspelt one is rejected. */
+export const OPTIONS = [
+  "faults",
+  "maxDeviations",
+  "maxExecutions",
+  "maxSeconds",
+  "maxSteps",
+  "maxTotalSteps",
+  "maxStepsPerInstant",
+  "maxLines",
+  "stallSeconds",
+  "isolated",
+  "search",
+  "profiles",
+  "seed",
+  "replay",
+] as const
+
+const WITHOUT_EFFECT = {
+  exhaustive: ["seed", "profiles"],
+  random: ["maxDeviations", "isolated", "profiles"],
+  swarm: ["maxDeviations", "isolated", "faults"],
+} as const
+
+const check = <A>(name: string, value: A, isValid: boolean, expected: string): A => {
+  if (!isValid) throw invalid(`${name} is ${inspect(value)}; it must be ${expected}`)
+  return value
+}
+
+const integer = (name: string, value: number, min: number): number =>
+  check(name, value, Number.isSafeInteger(value) && value >= min, `an integer of at least ${min}`)
+
+const budgetsOf = (faults: FaultBudgets): Required<FaultBudgets> => {
+  const budget = (fault: keyof FaultBudgets, fallback = 0, min = 0): number =>
+    integer(`faults.${fault}`, faults[fault] ?? fallback, min)
+  return {
+    late: budget("late"),
+    lost: budget("lost"),
+    pause: budget("pause"),
+    crash: budget("crash"),
+    duplicate: budget("duplicate"),
+    maxDelay: budget("maxDelay", 60_000, 1),
+  }
+}
+
+/** @throws {@link SimulationError} for an unknown or invalid option. */
+export const settingsOf = (options: SimulationOptions): Settings => {
+  checkKeys("the options of a simulation", options, OPTIONS)
+  const { faults = {}, isolated = false, profiles = Object.values(faultProfiles), search = "exhaustive", seed = 1 } =
+    options
+  checkKeys("faults", faults, [...FAULTS, "maxDelay"])
+  check("search", search, Object.hasOwn(WITHOUT_EFFECT, search), `"exhaustive", "random" or "swarm"`)
+  for (const name of WITHOUT_EFFECT[search]) {
+    // The token of a swarm search implies that search, and needs its profiles.
+    if (name === "profiles" && options.replay !== undefined) continue
+    if (options[name] !== undefined) throw invalid(`${name} has no effect on the ${search} search; remove it`)
+  }
+  const isEndless = search !== "exhaustive" && options.maxTotalSteps === undefined
+  const limit = (name: keyof Settings & `max${string}`, min: number, fallback = Infinity): number => {
+    const value = options[name] ?? fallback
+    return value === Infinity ? value : integer(name, value, min)
+  }
+  const seconds = (name: "maxSeconds" | "stallSeconds", fallback: number): number => {
+    const value = options[name] ?? fallback
+    return check(name, value, typeof value === "number" && value > 0, "a positive number")
+  }
+  return {
+    faults: budgetsOf(faults),
+    prolongsDelays: faults.maxDelay === undefined,
+    isLegacy: false,
+    maxDeviations: limit("maxDeviations", 0),
+    maxExecutions: limit("maxExecutions", 1, isEndless ? 1_000 : Infinity),
+    maxSeconds: seconds("maxSeconds", 60),
+    maxSteps: integer("maxSteps", options.maxSteps ?? 5_000, 1),
+    maxTotalSteps: limit("maxTotalSteps", 1),
+    maxStepsPerInstant: limit("maxStepsPerInstant", 1),
+    maxLines: options.maxLines === undefined ? undefined : limit("maxLines", 5),
+    stallSeconds: seconds("stallSeconds", 20),
+    isolated: check("isolated", isolated, typeof isolated === "boolean", "true or false"),
+    search,
+    profiles: check("profiles", profiles, Array.isArray(profiles) && profiles.length > 0, "a list that is not empty")
+      .map(checkProfile),
+    seed: check("seed", seed, Number.isSafeInteger(seed), "an integer"),
+  }
+}

@@ -1,0 +1,182 @@
+/**
+ * Decides which timers of packages an execution with a declared server waits for.
+ *
+ * Node waits for all of them. But a pool reaps its connections and a worker polls for as long as the program lives, and
+ * the final check must not run an hour late because of them. A debounced write, or the poll that will find a job, looks
+ * the same when its timer is set. The rule is: **what a timer does forever is idle, and whatever else it does is work.**
+ *
+ * `look-ahead.ts` applies that rule after each execution. If it finds work, the search restarts, and its executions
+ * continue until that work is done: in ordinary steps if it is near, and otherwise with a leap (`leap.ts`). The result
+ * names each package whose timers were ignored.
+ *
+ * @module
+ */
+import type { PendingEvent, PendingTimer } from "../base/actor.ts"
+import type { Ending } from "../base/ending.ts"
+import { mix, mixText } from "../base/hash.ts"
+import type { PackageSite } from "../base/source-place.ts"
+
+/** A chain of more timers than this is endless. */
+export const MAX_TIMERS = 25
+
+/** How long an execution may wait for endless timers without a leap, in milliseconds. */
+export const HORIZON = 10_000
+
+/** A timer that may only do a package's housekeeping. */
+export type PackageTimer = PendingTimer & { readonly housekeeper: PackageSite }
+
+/** Whether an event is such a timer, and would keep Node alive. */
+export const isPackageTimer = (event: PendingEvent): event is PackageTimer =>
+  event.housekeeper !== undefined && !event.isBackground && !event.actor.isDaemon
+
+/** The place of the timer with which Redis expires a key. */
+export const EXPIRY = "expiry"
+
+/** Whether it is that timer. Its only work is an event for a subscriber, which the look-ahead cannot miss. */
+export const isExpiry = ({ housekeeper }: PackageTimer): boolean => housekeeper.place === EXPIRY
+
+/** What a timer has caused: its requests, its errors, and the places of the user's code that have run. */
+export type Effects = ReadonlySet<string>
+
+/** Skips `length` milliseconds, after which the timers with that {@link loopOf} fire. */
+export type Leap = readonly [length: number, loop: number]
+
+/** How executions continue once only timers of packages are left. Places are hashes, which a replay token can hold. */
+export interface TimerPlan {
+  /** The longest delay of work at each place. A debouncer sets its timer again for the time that remains. */
+  readonly work: Map<number, number>
+  /** The timers that cause requests without end, even if other timers from their places are work. */
+  readonly endless: Set<number>
+  /** The places whose short timeouts have kept an execution alive until `maxSteps`. */
+  readonly heartbeats: Set<number>
+  /** For how many milliseconds all timers fire, before the first leap. */
+  wait: number | undefined
+  readonly leaps: Array<Leap>
+}
+
+/** Ends a search whose executions have ended too early. */
+class Restart extends Error {}
+
+/** It leaves the folder out, so that a token also fits on another machine. */
+const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, place.replace(/^.*[\\/]/, "")) >>> 0
+
+/** Equal for the timers of one loop. */
+export const keyOf = ({ housekeeper, timer }: PackageTimer): number => mix(hashOf(housekeeper), timer.delay) >>> 0
+
+/** Equal for the pollers that a leap wakes together. They may race, even if they run different code. */
+export const loopOf = ({ housekeeper, timer }: PackageTimer): number => mixText(timer.delay, housekeeper.name) >>> 0
+
+const isMixed = (endings: ReadonlySet<Ending["type"]>): boolean => endings.has("passed") && endings.has("violated")
+
+/** What the executions of a simulation have learnt about the timers of packages. */
+export class PackageTimers {
+  /** Whether a token has given the plan. */
+  readonly isFixed: boolean
+  /** A token without a plan comes from an execution that has neither leapt nor waited for an expiry. */
+  readonly mayLeap: boolean
+  readonly plan: TimerPlan
+  /** The packages with a timer that behaves differently after a leap, as the heartbeat of a lease does. */
+  readonly punctual = new Set<string>()
+  /** Whether the delayed work seems to be the recovery from a fault, since the plain schedule has none. */
+  isRecovery = false
+  /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
+  readonly #earlyEndings = new Map<string, Set<Ending["type"]>>()
+  /** The effects that each endless timer repeats. */
+  readonly #idle = new Map<number, Effects>()
+
+  /** @param replay - the token that is replayed, if any. */
+  constructor(replay?: { readonly timers?: TimerPlan | undefined }) {
+    this.isFixed = replay?.timers !== undefined
+    this.mayLeap = replay === undefined
+    this.plan = replay?.timers ??
+      { work: new Map(), endless: new Set(), heartbeats: new Set(), wait: undefined, leaps: [] }
+  }
+
+  /** Whether executions that must agree have failed and passed without their delayed work. */
+  get isSuspect(): boolean {
+    return this.#earlyEndings.values().some(isMixed)
+  }
+
+  /** Whether executions wait for the keyspace event `expired`. */
+  get awaitsExpiry(): boolean {
+    return this.plan.work.has(hashOf({ place: EXPIRY }))
+  }
+
+  /** The plan, if a replay could not learn it from its one schedule. */
+  get recordedPlan(): TimerPlan | undefined {
+    const { endless, leaps, wait, work } = this.plan
+    const isNeeded = (this.isFixed || this.mayLeap) && (leaps.length > 0 || wait !== undefined || this.awaitsExpiry)
+    return isNeeded ? { ...this.plan, endless: work.size > 0 ? endless : new Set() } : undefined
+  }
+
+  /** @param settledAt - the time at which the execution would have ended without the timers of packages. */
+  isAwaited(event: PendingEvent, settledAt: number): boolean {
+    if (!isPackageTimer(event)) return false
+    const { wait = -Infinity, work } = this.plan
+    const { housekeeper, timer: { delay, due } } = event
+    return due <= settledAt + wait || (delay <= (work.get(hashOf(housekeeper)) ?? 0) && !this.isEndless(event))
+  }
+
+  isEndless(timer: PackageTimer): boolean {
+    return this.plan.endless.has(keyOf(timer))
+  }
+
+  /** The effects of a timer that are not known to be idle. */
+  workIn(timer: PackageTimer, effects: Effects): Effects {
+    return effects.difference(this.#idle.get(keyOf(timer)) ?? new Set())
+  }
+
+  addIdle(timer: PackageTimer, effects: Effects): void {
+    this.plan.endless.add(keyOf(timer))
+    this.#idle.set(keyOf(timer), effects.union(this.#idle.get(keyOf(timer)) ?? new Set()))
+  }
+
+  isHeartbeat(site: PackageSite): boolean {
+    return this.plan.heartbeats.has(hashOf(site))
+  }
+
+  /** Restarts the search if the short timeouts of an execution that was cut off, counted by place, show a new heartbeat. */
+  findHeartbeats(timeouts: ReadonlyMap<string, number>): void {
+    const { heartbeats } = this.plan
+    const known = heartbeats.size
+    for (const [place, count] of timeouts) if (count > MAX_TIMERS) heartbeats.add(hashOf({ place }))
+    if (heartbeats.size > known) throw new Restart()
+  }
+
+  /** Restarts the search, which then waits for timers like these, and for all that are due within `wait`. */
+  restartWith(timers: ReadonlyArray<PackageTimer>, wait = this.plan.wait): never {
+    const { work } = this.plan
+    for (const { housekeeper, timer: { delay } } of timers) {
+      work.set(hashOf(housekeeper), Math.max(delay, work.get(hashOf(housekeeper)) ?? 0))
+    }
+    this.plan.wait = wait
+    this.#earlyEndings.clear()
+    throw new Restart()
+  }
+
+  /** Records how an execution ends without its delayed work, and returns whether a comparable one disagrees. */
+  noteEarly(losses: string, { type }: Ending): boolean {
+    const group = this.isRecovery ? losses : ""
+    const endings = new Set(this.#earlyEndings.get(group)).add(type)
+    this.#earlyEndings.set(group, endings)
+    return isMixed(endings)
+  }
+
+  /** Runs an execution that neither leaps nor waits for an expiry. */
+  withoutDelayedWork<A>(run: () => Promise<A>): Promise<A> {
+    const { leaps, work } = this.plan
+    const all = { leaps: leaps.splice(0), work: new Map(work) }
+    work.delete(hashOf({ place: EXPIRY }))
+    return run().finally(() => Object.assign(this.plan, all))
+  }
+
+  /** Restarts the search, with one more leap. */
+  restartAfter(leap: Leap): never {
+    this.plan.leaps.push(leap)
+    throw new Restart()
+  }
+}
+
+/** Runs a search until it has found all timers that do work. */
+export const withRestarts = <A>(search: () => Promise<A>): Promise<A> =>
+  search().catch((error) => error instanceof Restart ? withRestarts(search) : Promise.reject(error))

@@ -1,0 +1,51 @@
+/**
+ * The footprints of statements. A table has one part for each process, which its reads use, and one for its row locks.
+ * A write uses them all. So reads commute, and the steps that use one part are still totally ordered.
+ *
+ * @module
+ */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import type { Footprint } from "../search/happens-before.ts"
+
+/** `lock` is a read that takes or tests row locks, or a write that is not committed yet. */
+interface PlainUse {
+  /** The id of a relation, or the name of other state that the reduction treats like one. */
+  readonly table: number | "postgres" | "redis" | "redis connections" | `${"session" | "borrower"} ${number}`
+  readonly how: "read" | "lock" | "write"
+}
+
+/**
+ * `borrow` may take a connection from a pool, and `lend` changes which one it would get. The two conflict with each
+ * other, but neither conflicts with itself.
+ */
+export type TableUse = PlainUse | "borrow" | "lend"
+
+const plainUses = (use: TableUse, process: number, processes: number): Array<PlainUse> => {
+  if (use === "borrow") return [{ table: `borrower ${process}`, how: "write" }]
+  if (use !== "lend") return [use]
+  return Array.from({ length: processes }, (_, other) => ({ table: `borrower ${other}`, how: "read" }))
+}
+
+/**
+ * The parts of the memory that pooled processes share, which follow those of the processes. Like a table, it has one
+ * for each process. Without a process, this returns all of them.
+ */
+export const memoryOf = (processes: number, process?: number): Footprint =>
+  (process === undefined ? (1n << BigInt(processes)) - 1n : 1n << BigInt(process)) << BigInt(processes + 1)
+
+/** The parts of all tables, which come last. */
+export const allTables = (processes: number): Footprint => -1n << BigInt(2 * (processes + 1))
+
+/** Numbers the tables of a search. */
+export class TableParts {
+  readonly #indices = new Map<PlainUse["table"], number>()
+
+  footprintOf(uses: ReadonlyArray<TableUse>, process: number, processes: number): Footprint {
+    const read = 2n << BigInt(process)
+    const parts = { read, lock: read | 1n, write: (2n << BigInt(processes)) - 1n }
+    return uses.flatMap((use) => plainUses(use, process, processes)).reduce((all, { how, table }) => {
+      const index = getOrInsert(this.#indices, table, () => this.#indices.size + 2)
+      return all | parts[how] << BigInt(index * (processes + 1))
+    }, 0n)
+  }
+}

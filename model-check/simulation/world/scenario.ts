@@ -1,0 +1,191 @@
+/**
+ * The scenario API, with which a test sets up processes and remotes in a world.
+ *
+ * @module
+ */
+import type { Effect } from "effect"
+import type { JudgedObject } from "../../oracle/histories/consistency.ts"
+import type { PostgresOptions } from "../adapters/postgres-pool.ts"
+import type { RedisOptions } from "../adapters/redis-client.ts"
+import type { SimulatedFault } from "../base/simulated-fault.ts"
+import type { Disk, NodeContext, SimulatedNode } from "../cluster/node.ts"
+import type { FetchOptions } from "../control/fetch.ts"
+import type { PostgresPool } from "../postgres/driver.ts"
+import type { RemoteOptions } from "../remote/connection.ts"
+import type { FetchHandler } from "../remote/http-handler.ts"
+import type { FaultProfile } from "../scheduling/fault-profile.ts"
+import type { ArbitraryLike } from "../scheduling/sample.ts"
+import type { ServerOptions } from "../seam/server.ts"
+import type { RecordedCall } from "./recording.ts"
+
+/**
+ * How a process behaves.
+ *
+ * @category Scenarios
+ */
+export interface ProcessOptions {
+  /** Whether the process runs again from the start after a crash. The default is `false`. */
+  readonly restart?: boolean
+  /**
+   * A background task, which need not return. The execution waits for its calls, but not for its timers. If it always
+   * has a call in progress, as a long poll does, end the execution with `world.stop()`.
+   */
+  readonly daemon?: boolean
+  /** No fault hits the process or its messages. Use it for the driver of a test. */
+  readonly reliable?: boolean
+  /**
+   * The process checks that the system has recovered. It starts when all other non-daemon processes have ended and
+   * their messages have arrived. The faults end then.
+   */
+  readonly probe?: boolean
+}
+
+/**
+ * One execution, as its scenario sees it.
+ *
+ * @category Scenarios
+ */
+export interface World {
+  /**
+   * Adds a process, which starts after the scenario has returned. If it throws or fails, that is a violation.
+   *
+   * @param body - a function, usually `async`; or an Effect, or a function that returns one.
+   */
+  readonly process: (
+    name: string,
+    body: (() => unknown) | Effect.Effect<unknown, unknown>,
+    options?: ProcessOptions,
+  ) => void
+  /**
+   * Puts an object or function behind a simulated network, and returns the client for it. The request and the reply of
+   * each call are scheduling points. During the setup and the final check, calls go straight to the target.
+   *
+   * - **Nested clients:** `db.users.find()`, static methods, and clients in an array, `Map` or `Set` are remote too.
+   * - **Builders:** `redis.multi().incr("n").exec()` travels as one request. Statements that fill a builder keep their
+   *   order. Since any method that is not `async` might return a builder, its promise accepts further method calls.
+   * - **Lazy queries:** A thenable runs each time that it is awaited, and not otherwise. After a lost request, awaiting
+   *   the same object fails again: build a new one to retry.
+   * - **Async iterators:** Each element is a call.
+   * - **Returned connections:** The result of `await pool.connect()` stays remote for its `async` methods and those in
+   *   `methods`. Other methods run synchronously, and it is an error if one returns a promise.
+   * - **Abort signals:** An aborted call rejects with the signal's reason, unless its method is running: that sees the
+   *   signal and decides. A request in flight may still arrive.
+   * - **Functions:** Transaction bodies, callbacks and listeners run as the process that passed them. If it crashes, a
+   *   running body fails for the remote. Methods of a class instance that you pass run as the remote.
+   * - **Events:** They reach listeners immediately, which the report says. To schedule their delivery, subscribe with a
+   *   call and `callbacks: true`.
+   * - **`AsyncLocalStorage`:** It flows into methods and back into callbacks, as without the proxy. It does not cross
+   *   `world.fetch`.
+   * - **Data:** It is copied in both directions, except buffers and instances with methods. If callers modify such an
+   *   instance, let your fake store and return copies: a shared object would hide a lost update.
+   *
+   * @param name - several connections to one server may share it.
+   */
+  readonly remote: <Target extends object>(name: string, target: Target, options?: RemoteOptions) => Target
+  /**
+   * Puts an HTTP application behind the global `fetch`, `node:http` and `node:https`. Requests are unordered and
+   * abortable, and a lost one fails as it does in Node. The handler can crash and pause. Its own calls are scheduled, and
+   * continue after the client gives up.
+   *
+   * @returns the same `fetch`, for a client that takes it as an option.
+   */
+  readonly fetch: (handler: FetchHandler, options?: FetchOptions) => typeof fetch
+  /**
+   * Schedules the statements of a `pg` Pool, which run on its real server, and returns the same pool. Each process gets
+   * connections of its own. A crash or the fault `lost` closes them, which rolls their transactions back. `now()` follows
+   * virtual time.
+   */
+  readonly postgres: <Pool extends PostgresPool>(pool: Pool, options?: PostgresOptions) => Pool
+  /**
+   * Schedules the commands of an ioredis or node-redis client, and returns the same client. They run on its real server
+   * (Redis 7 or later), where keys expire in virtual time. Each process gets a connection of its own.
+   */
+  readonly redis: <Client extends object>(client: Client, options?: RedisOptions) => Client
+  /**
+   * Declares the address of a real PostgreSQL or Redis server. Every socket that the execution opens to it from now on
+   * stays in memory, and each request on it is a scheduled call, whatever the client. Create the clients in the
+   * scenario, or load them with `load`.
+   *
+   * @param url - a `postgres://` or `redis://` URL, with the password if the server needs one. It is an error
+   *   if it is `undefined`, as an environment variable may be.
+   */
+  readonly server: (url: string | URL | undefined, options?: ServerOptions) => void
+  /**
+   * Evaluates a module afresh, with all modules of the project that it imports, and returns its exports. Each call starts
+   * a new program. The processes that use the same one crash together.
+   */
+  readonly load: <Exports = any>(url: string | URL) => Promise<Exports>
+  /**
+   * Runs the entry point of an HTTP application as the main module of a new program, whose packages are fresh too.
+   * Returns its server for `fetch`, once it has called `listen` and is idle; of several, the one on the port
+   * `process.env.PORT`, or else the first. No port is opened. Its periodic timers do not keep an execution alive.
+   */
+  readonly start: (url: string | URL) => Promise<FetchHandler>
+  /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
+  readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
+  /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */
+  readonly teardown: (cleanup: () => unknown) => void
+
+  /**
+   * Adds a node: a daemon whose methods can be called, and which restarts after a crash with only its disk.
+   *
+   * @param start - runs before the first step, and at each restart. It may set timers and call other nodes.
+   */
+  readonly node: <Methods extends object>(
+    name: string,
+    start: (context: { readonly disk: Disk }) => Methods,
+  ) => SimulatedNode<Methods>
+  /** Adds nodes that know each other. Their names are the prefix and their id. */
+  readonly cluster: <Methods extends object>(
+    prefix: string,
+    size: number,
+    start: (context: NodeContext<Methods>) => Methods,
+  ) => Array<SimulatedNode<Methods>>
+  /**
+   * Loses the messages that are sent between two groups of nodes from now on. It replaces an earlier partition.
+   *
+   * @param other - the default is all other nodes.
+   */
+  readonly partition: (
+    side: ReadonlyArray<SimulatedNode<unknown>>,
+    other?: ReadonlyArray<SimulatedNode<unknown>>,
+  ) => void
+  /** Ends the partition. */
+  readonly heal: () => void
+
+  /** The faults so far. */
+  readonly faults: ReadonlyArray<SimulatedFault>
+  /** Replaces the profile that this execution of a swarm search has drawn. */
+  readonly setFaults: (profile: FaultProfile) => void
+  /**
+   * Stops injecting faults, heals the partition, and restarts the nodes that the search has crashed. A delay or pause
+   * that has started runs its course.
+   */
+  readonly endFaults: () => void
+
+  /** Virtual milliseconds since the execution started. */
+  readonly now: number
+  /**
+   * Lets the search choose a value: the exhaustive search tries each, and the others sample. A swarm search also takes
+   * an arbitrary of fast-check, and shrinks its value.
+   */
+  readonly choose: <const A>(name: string, values: ReadonlyArray<A> | ArbitraryLike<A>) => A
+  /** Checks a condition after each step. If it returns `false` or throws, the named property is violated. */
+  readonly invariant: (property: string, holds: () => boolean | void) => void
+  /** Resolves once a condition has been true after a step. */
+  readonly until: (condition: () => boolean) => Promise<void>
+  /** Reports a violation, and ends the execution after this step. It does not throw, so no code can swallow it. */
+  readonly fail: (property: string, message: string) => void
+  /** Adds a line to the schedule. A function is called only for an execution that is reported. */
+  readonly note: (text: string | (() => string)) => void
+  /** Ends the execution after this step, whatever is pending. The final check still runs. */
+  readonly stop: () => void
+}
+
+/**
+ * Sets up one execution, and runs again for each: it must create all state afresh. It may return a check, which runs
+ * after all processes have ended and throws, or returns `false`, if the outcome is wrong.
+ *
+ * @category Scenarios
+ */
+export type Scenario = (world: World) => void | (() => unknown) | PromiseLike<void | (() => unknown)>

@@ -1,0 +1,82 @@
+/**
+ * The methods of a world that observe or steer a running execution.
+ *
+ * @module
+ */
+import { currentActor } from "../base/actor.ts"
+import { shown } from "../base/payload.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
+import { hasCrashedInStep } from "../cluster/host.ts"
+import { checkNotIsolated, type Controller } from "../remote/controller.ts"
+import { checkProfile } from "../scheduling/fault-profile.ts"
+import type { ArbitraryLike } from "../scheduling/sample.ts"
+import type { World } from "./scenario.ts"
+
+type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "setFaults" | "endFaults">
+
+/** Creates those methods. */
+export const steeringOf = (controller: Controller): Steering => {
+  const { monitors, sample } = controller
+  function expect(isValid: boolean, message: string): asserts isValid {
+    if (!isValid) throw controller.abort(invalid(message))
+  }
+  return {
+    choose: <A>(name: string, values: ReadonlyArray<A> | ArbitraryLike<A>): A => {
+      checkNotIsolated(controller, "world.choose")
+      expect(
+        typeof name === "string" && (Array.isArray(values) ? values.length > 0 : "generate" in Object(values)),
+        "world.choose needs a name, and then a list that is not empty, or an arbitrary",
+      )
+      const stream = sample?.stream(`choice ${name}`)
+      expect(Array.isArray(values) || stream !== undefined, `the arbitrary for ${name} needs { search: "swarm" }`)
+      const value = "generate" in values
+        ? sample!.valueFrom(stream!, values)
+        : values[stream?.below(values.length) ?? controller.pick(values.length)]
+      controller.trace?.chose(() => `${name} = ${shown(value)}`)
+      return value
+    },
+    invariant: (property, holds) => {
+      checkNotIsolated(controller, "world.invariant")
+      expect(typeof property === "string" && typeof holds === "function", "world.invariant needs a name and a function")
+      monitors.invariants.push({ property, holds })
+    },
+    until: (condition) => {
+      checkNotIsolated(controller, "world.until")
+      expect(typeof condition === "function", "world.until needs a function")
+      const actor = currentActor() ?? controller.scenario
+      return new Promise((run) => {
+        const wake = (): void =>
+          controller.schedule({ kind: "task", actor, serial: actor.nextSerial(), run, describe: () => "" })
+        monitors.waiters.push({ condition, wake })
+      })
+    },
+    fail: (property, message) => {
+      expect(typeof property === "string" && typeof message === "string", "world.fail needs a property and a message")
+      // A node that crashes in the middle of a step may still run a catch clause, or the rest of its microtasks.
+      if (!hasCrashedInStep(currentActor())) controller.fail(property, message)
+    },
+    note: (text) => {
+      // Only a traced execution calls the function, so its use of the clock must not change the choices.
+      const { isClockRead } = controller.agenda
+      controller.trace?.note(currentActor(), typeof text === "function" ? text() : String(text))
+      controller.agenda.isClockRead = isClockRead
+    },
+    stop: () => {
+      checkNotIsolated(controller, "world.stop")
+      expect(controller.isScheduling, "world.stop is called in the setup or the final check; call it from a process")
+      controller.stop()
+    },
+    setFaults: (profile) => {
+      expect(sample !== undefined, `world.setFaults needs { search: "swarm" }; other searches have the option faults`)
+      try {
+        sample.use(checkProfile(profile))
+      } catch (error) {
+        throw controller.abort(error as SimulationError)
+      }
+    },
+    endFaults: () => {
+      checkNotIsolated(controller, "world.endFaults")
+      controller.endFaults()
+    },
+  }
+}

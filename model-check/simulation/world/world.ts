@@ -1,0 +1,366 @@
+/**
+ * The processes, nodes, remotes and histories that a scenario sets up.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import { types } from "node:util"
+import { isSameValue } from "../../../src/model/values/encoding.ts"
+import { isJudgedObject } from "../../oracle/histories/consistency.ts"
+import { interceptPool } from "../adapters/postgres-pool.ts"
+import { interceptRedis, watchRealClock } from "../adapters/redis-client.ts"
+import { Actor } from "../base/actor.ts"
+import { SequenceHash } from "../base/hash.ts"
+import { shown } from "../base/payload.ts"
+import { pgliteCaveats } from "../base/pglite.ts"
+import { checkKeys, invalid, type SimulationError } from "../base/simulation-error.ts"
+import { Cluster } from "../cluster/cluster.ts"
+import type { NodeContext, SimulatedNode } from "../cluster/node.ts"
+import { serve } from "../control/fetch.ts"
+import { runFiber } from "../control/fibers.ts"
+import type { Role } from "../control/program.ts"
+import { VirtualTimer } from "../control/timers.ts"
+import { Client } from "../remote/client.ts"
+import type { Network } from "../remote/connection.ts"
+import { checkNotIsolated, type Controller } from "../remote/controller.ts"
+import { Service, type ServiceTraits } from "../remote/service.ts"
+import { loadProgram } from "../seam/load.ts"
+import { postgresRelays } from "../seam/postgres-relay.ts"
+import { redisRelays } from "../seam/redis-relay.ts"
+import { declareServer } from "../seam/server.ts"
+import { startProgram } from "../seam/start.ts"
+import { tapFinalCheck } from "../seam/tap.ts"
+import { Recording } from "./recording.ts"
+import type { ProcessOptions, World } from "./scenario.ts"
+import { steeringOf } from "./steering.ts"
+
+interface ProcessDefinition extends ProcessOptions {
+  readonly body: Parameters<World["process"]>[1]
+}
+
+const checkName = (what: string, name: unknown): void => {
+  if (typeof name !== "string" || name === "") throw invalid(`a ${what} needs a name first, but got ${shown(name)}`)
+}
+
+const checkTypes = (of: string, options: object, expected: { readonly [option: string]: string }): void => {
+  checkKeys(`the options of ${of}`, options, Object.keys(expected))
+  for (const [key, value] of Object.entries(options)) {
+    if (value !== undefined && (Array.isArray(value) ? "list" : typeof value) !== expected[key]) {
+      throw invalid(`${key} of ${of} is ${shown(value)}; it must be a ${expected[key]}`)
+    }
+  }
+}
+
+const PROCESS_OPTIONS = { restart: "boolean", daemon: "boolean", reliable: "boolean", probe: "boolean" }
+
+const REMOTE_OPTIONS = {
+  methods: "list",
+  callbacks: "boolean",
+  ordered: "boolean",
+  blocked: "function",
+  volatile: "boolean",
+}
+
+const FETCH_OPTIONS = {
+  origin: "string",
+  name: "string",
+  volatile: "boolean",
+  reliable: "boolean",
+  restart: "function",
+  stateless: "boolean",
+}
+
+const POSTGRES_OPTIONS = { name: "string", volatile: "boolean", virtualTime: "boolean", shared: "boolean" }
+
+/** Runs a value from user code if it is an Effect. A generator would never run, so it is an error. */
+export const performed = (network: Network, subject: string, result: unknown): unknown => {
+  if (types.isGeneratorObject(result)) {
+    throw network.abort(
+      invalid(`${subject} is a generator, which nothing would run; use an async function or Effect.gen`),
+    )
+  }
+  return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
+}
+
+/** The getters of a world. In an object literal, V8 would redefine them for each execution, which is slow. */
+class Readings {
+  readonly #network: Controller
+
+  constructor(network: Controller) {
+    this.#network = network
+  }
+
+  get now(): number {
+    return this.#network.readElapsed()
+  }
+
+  get faults(): World["faults"] {
+    checkNotIsolated(this.#network, "world.faults")
+    return this.#network.faults
+  }
+}
+
+/** Collects what a scenario adds to its world. */
+export class Population {
+  /** The current incarnation of each process. */
+  readonly processes: Array<Actor> = []
+  readonly remotes = new Map<string, Actor>()
+  /** The remotes of `world.remote`, which knows nothing of the server behind them. */
+  readonly proxied = new Set<Actor>()
+  readonly services = new Map<string, Service>()
+  /** The assumptions that follow from the setup alone. */
+  readonly caveats: Array<string> = []
+  readonly recordings: Array<Recording> = []
+  /**
+   * The history of everything but the processes. All remotes share it, because two of them may be clients of the same
+   * store.
+   */
+  readonly shared = new SequenceHash()
+  hasPrograms = false
+  readonly scenario: Actor
+  readonly cluster: Cluster
+  readonly teardowns: Array<() => unknown> = []
+  readonly world: World
+  readonly #network: Controller
+  /** The probes that have not been scheduled yet. */
+  readonly #probes: Array<Actor> = []
+  readonly #definitions: Array<ProcessDefinition> = []
+  readonly #returned: (actor: Actor) => void
+  #isSetUp = false
+
+  /** @param returned - is called when the body of a process has returned. */
+  constructor(network: Controller, returned: (actor: Actor) => void) {
+    this.#network = network
+    this.#returned = returned
+    this.scenario = new Actor(network, "scenario", "the scenario", { history: this.shared, order: 2 ** 20 })
+    this.cluster = new Cluster(network)
+    this.world = Object.assign(new Readings(network), this.#definers, steeringOf(network))
+  }
+
+  readonly #definers: Omit<World, keyof ReturnType<typeof steeringOf> | "now" | "faults"> = {
+    process: (name, body, options = {}) =>
+      this.#validated(() => {
+        this.#checkNew("process", name)
+        checkTypes(`process ${name}`, options, PROCESS_OPTIONS)
+        if (options.probe) checkNotIsolated(this.#network, "a probe")
+        if (typeof body !== "function" && !Effect.isEffect(body)) {
+          throw invalid(`process ${name} is ${shown(body)}; give a function, such as () => work(), or an Effect`)
+        }
+        const order = this.processes.length
+        this.#definitions.push({ body, ...options })
+        const traits = { history: new SequenceHash(), order, isDaemon: options.daemon, isReliable: options.reliable }
+        this.processes.push(new Actor(this.#network, "process", name, traits))
+      }),
+    remote: (name, target, options = {}) =>
+      this.#validated(() => {
+        checkName("remote", name)
+        checkTypes(`remote ${name}`, options, REMOTE_OPTIONS)
+        if (Object(target) !== target || target instanceof Promise) {
+          throw invalid(`remote ${name} is ${shown(target)}; give an object with methods, or a function`)
+        }
+        if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
+        const remote = this.#remoteNamed(name)
+        this.proxied.add(remote)
+        if (options.blocked !== undefined) remote.isReal = true
+        this.caveats.push(...pgliteCaveats(name, target))
+        watchRealClock(this.#network, name, target)
+        return new Client(this.#network, remote, options).proxy(target, name)
+      }),
+    fetch: (handler, options = {}) =>
+      this.#validated(() => {
+        checkTypes("fetch", options, FETCH_OPTIONS)
+        return serve(this.#network, (name, traits) => this.#serviceNamed(name, traits), handler, options)
+      }),
+    postgres: (pool, options = {}) =>
+      this.#validated(() => {
+        checkTypes("postgres", options, POSTGRES_OPTIONS)
+        const real = interceptPool(this.#network, (name) => this.#remoteNamed(name), pool, options)
+        if (real) tapFinalCheck(this.#network, real.address, postgresRelays(() => real.server))
+        return pool
+      }),
+    redis: (client, options = {}) =>
+      this.#validated(() => {
+        checkTypes("redis", options, { name: "string", volatile: "boolean", shared: "boolean", resend: "boolean" })
+        const real = interceptRedis(this.#network, (name) => this.#remoteNamed(name), client, options)
+        if (real) tapFinalCheck(this.#network, real.address, redisRelays(this.#network, real.remote, false))
+        return client
+      }),
+    server: (url, options = {}) =>
+      this.#validated(() => {
+        checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean", reset: "boolean" })
+        // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
+        for (const owner of this.#isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
+          this.caveats.push(`The timers that ${owner} has set before world.server never fire.`)
+        }
+        declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
+      }),
+    load: (url) => (this.hasPrograms = true, loadProgram(this.#network, (actor) => this.#roleOf(actor), url)),
+    start: (url) => (this.hasPrograms = true, startProgram(this.#network, (actor) => this.#roleOf(actor), url)),
+    record: (object) =>
+      this.#validated(() => {
+        if (typeof object !== "object" || !isJudgedObject(object)) {
+          throw invalid(`record needs an object such as mutex(), but got ${shown(object)}`)
+        }
+        const recording = new Recording(this.#network, object)
+        this.recordings.push(recording)
+        return recording.call
+      }),
+    teardown: (cleanup) =>
+      this.#validated(() => {
+        if (typeof cleanup !== "function") throw invalid(`teardown needs a function, but got ${shown(cleanup)}`)
+        this.teardowns.push(cleanup)
+      }),
+    node: (name, start) =>
+      this.#validated(() => {
+        this.#checkNew("node", name)
+        checkNotIsolated(this.#network, "a node")
+        if (typeof start !== "function") {
+          throw invalid(`node ${name} is ${shown(start)}; give a function that creates it`)
+        }
+        return this.cluster.add(name, start)
+      }),
+    cluster: <Methods extends object>(
+      prefix: string,
+      size: number,
+      start: (context: NodeContext<Methods>) => Methods,
+    ) =>
+      this.#validated(() => {
+        checkName("cluster", prefix)
+        if (!Number.isSafeInteger(size) || size < 1 || typeof start !== "function") {
+          throw invalid(`cluster ${prefix} needs a positive number of nodes, and a function that creates one`)
+        }
+        const member = (id: number): SimulatedNode<Methods> =>
+          this.world.node(`${prefix}${id}`, ({ disk }) => start({ id, disk, peers: nodes.map(({ remote }) => remote) }))
+        const nodes = Array.from({ length: size }, (_, id) => member(id))
+        for (const { name } of nodes) this.cluster.hosts.get(name)!.role = `${prefix}*`
+        return nodes.slice()
+      }),
+    partition: (side, other) =>
+      this.#validated(() => {
+        const { hosts, transport } = this.cluster
+        const namesOf = (nodes: typeof side): Array<string> => {
+          if (Array.isArray(nodes) && nodes.every((node) => hosts.has(node?.name))) return nodes.map(({ name }) => name)
+          throw invalid(`a side of a partition is ${shown(nodes)}; give a list of nodes`)
+        }
+        transport.partition(namesOf(side), other && namesOf(other))
+      }),
+    heal: () => this.cluster.transport.heal(),
+  }
+
+  /** Ends the setup, and schedules the start of every process. */
+  start(): void {
+    this.#isSetUp = true
+    if (this.processes.length === 0) throw invalid("the scenario has no process; add some with world.process")
+    if (this.processes.every(({ isDaemon }) => isDaemon)) {
+      throw invalid("every process is a daemon, so the execution would wait for none; add one that is not")
+    }
+    for (const actor of this.processes) {
+      if (this.#definitions[actor.order].probe) this.#probes.push(actor)
+      else this.#scheduleStart(actor)
+    }
+  }
+
+  /** Ends the faults and schedules the probes, if the other processes are done. Returns whether it did. */
+  startProbes(): boolean {
+    const probes = this.#probes
+    if (probes.length === 0) return false
+    if (!this.processes.every((actor) => actor.hasEnded || actor.isDaemon || probes.includes(actor))) return false
+    if (this.#network.agenda.events.some(({ actor, held, message }) => !actor.isDaemon && (message ?? held))) {
+      return false
+    }
+    this.#network.endFaults()
+    for (const actor of probes.splice(0)) this.#scheduleStart(actor)
+    return true
+  }
+
+  /** Whether all processes but daemons have returned or crashed. */
+  get haveEnded(): boolean {
+    return this.processes.every(({ hasEnded, isDaemon }) => hasEnded || isDaemon)
+  }
+
+  /** Whether a remote or handler has done real I/O. */
+  get hasRealServer(): boolean {
+    return this.remotes.values().some(({ isReal }) => isReal) ||
+      this.services.values().some(({ actor }) => actor.isReal)
+  }
+
+  /** The actors that the search may crash now. */
+  readonly crashable = (): ReadonlyArray<Actor> => {
+    const { events } = this.#network.agenda
+    return this.processes.filter((actor) =>
+      !actor.isReliable && (actor.status === "running" ||
+        (actor.status === "returned" &&
+          events.some((event) => event.actor === actor && !event.isBackground && !event.housekeeper)))
+    ).concat(this.cluster.running, ...this.services.values().map(({ crashable }) => crashable))
+  }
+
+  crash(actor: Actor): void {
+    actor.crash()
+    for (const recording of this.recordings) recording.crashed(actor)
+    if (actor.service !== undefined) return this.services.get(actor.service)!.crashed(actor)
+    // A node has no definition here, and its host restarts it.
+    if (this.#definitions[actor.order]?.restart) this.#scheduleStart(this.processes[actor.order] = actor.successor())
+  }
+
+  /** The place of a new remote or service. In the plain schedule they come last, in the order of their creation. */
+  get #nextPlace(): Pick<Actor, "history" | "order"> {
+    return { history: this.shared, order: this.scenario.order + 1 + this.remotes.size + this.services.size }
+  }
+
+  #roleOf(actor: Actor): ReturnType<Role> {
+    if (!this.processes.includes(actor)) return undefined
+    return actor.isReliable || actor.restarts > 0 || this.#definitions[actor.order].probe ? "must run" : "crashes"
+  }
+
+  #remoteNamed(name: string): Actor {
+    const remote = this.remotes.get(name) ?? new Actor(this.#network, "remote", name, this.#nextPlace)
+    this.remotes.set(name, remote)
+    return remote
+  }
+
+  #serviceNamed(name: string, traits: ServiceTraits): Service {
+    const service = this.services.get(name) ?? new Service(this.#network, name, this.#nextPlace, traits)
+    if (!isSameValue(service.traits, traits)) {
+      throw invalid(`two handlers are named ${name}, but differ in reliable, restart or stateless; rename one`)
+    }
+    this.services.set(name, service)
+    return service
+  }
+
+  #checkNew(what: "process" | "node", name: string): void {
+    checkName(what, name)
+    if (this.#isSetUp) throw invalid(`${what} ${name} is added too late; add it before the scenario returns`)
+    if (this.cluster.hosts.has(name)) throw invalid(`a node is already named ${name}`)
+    if (this.processes.some((other) => other.name === name)) throw invalid(`two processes are named ${name}`)
+  }
+
+  #scheduleStart(actor: Actor): void {
+    const network = this.#network
+    const { body } = this.#definitions[actor.order]
+    network.schedule({
+      kind: "start",
+      actor,
+      serial: actor.nextSerial(),
+      describe: () => `${actor.name} ${actor.restarts === 0 ? "starts" : "restarts"}`,
+      run: () => {
+        actor.status = "running"
+        const perform = (result: unknown): Promise<unknown> =>
+          Promise.resolve(performed(network, `process ${actor.name}`, result))
+        // An async function may return an Effect too.
+        const settle = (value: unknown): unknown =>
+          Effect.isEffect(value) ? perform(value).then(settle, fail) : this.#returned(actor)
+        const fail = (error: unknown): void => network.threw(actor, error)
+        void perform(Effect.isEffect(body) ? body : body()).then(settle, fail)
+      },
+    })
+  }
+
+  /** A mistake ends the simulation, even if it is made in a process, where it would look like a violation. */
+  #validated<A>(define: () => A): A {
+    try {
+      return define()
+    } catch (error) {
+      throw this.#network.abort(error as SimulationError)
+    }
+  }
+}

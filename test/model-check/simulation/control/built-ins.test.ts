@@ -1,0 +1,128 @@
+import { Effect, Fiber } from "effect"
+import assert from "node:assert"
+import { AsyncLocalStorage } from "node:async_hooks"
+import { execFileSync } from "node:child_process"
+import { scrypt } from "node:crypto"
+import fs from "node:fs"
+import { IncomingMessage, ServerResponse } from "node:http"
+import { Socket } from "node:net"
+import { Readable } from "node:stream"
+import { text } from "node:stream/consumers"
+import { promisify } from "node:util"
+import { brotliCompress, createGunzip, createGzip, gunzip } from "node:zlib"
+import { describe, expect, it } from "vitest"
+import { simulate, simulationLayer } from "../../../../model-check/simulation/index.ts"
+import { slow } from "../../../support/slow.ts"
+
+/** The distinct results of a single process. */
+const resultsOf = async (body: () => unknown): Promise<ReadonlyArray<unknown>> => {
+  const results = new Set<unknown>()
+  const { report } = await simulate((world) => world.process("a", async () => results.add(await body())))
+  expect(report).toMatch(/^holds/)
+  return [...results]
+}
+
+it.each<[string, (callback: () => void) => unknown]>([
+  ["a timer", (callback) => setTimeout(callback, 5)],
+  ["an interval", (callback) => setInterval(callback, 5).unref()],
+  ["an immediate", (callback) => setImmediate(callback)],
+  ["the listener of a timeout signal", (callback) => AbortSignal.timeout(5).addEventListener("abort", callback)],
+  ["the callback of scrypt", (callback) => scrypt("a", "b", 8, { N: 2 }, callback)],
+  ["a forked fiber", (callback) =>
+    Effect.forkChild(Effect.sync(callback)).pipe(
+      Effect.flatMap(Fiber.join),
+      Effect.provide(simulationLayer),
+      Effect.runPromise,
+    )],
+])("keeps an AsyncLocalStorage in %s", async (_, later) => {
+  const tenant = new AsyncLocalStorage<string>()
+  const read = () => new Promise((resolve) => tenant.run("acme", () => later(() => resolve(tenant.getStore()))))
+  expect(await resultsOf(read)).toEqual(["acme"])
+})
+
+describe.each<[string, () => Promise<unknown>]>([
+  ["Web Crypto", () => crypto.subtle.digest("SHA-256", Buffer.from("a"))],
+  ["Web Crypto that fails", async () => {
+    const key = await crypto.subtle.importKey("raw", Buffer.alloc(16), "AES-GCM", false, ["decrypt"])
+    return crypto.subtle.decrypt({ name: "AES-GCM", iv: Buffer.alloc(12) }, key, Buffer.alloc(32)).catch(String)
+  }],
+  ["a saved scrypt", promisify<string, string, number, object, Buffer>(scrypt).bind(null, "a", "b", 8, { N: 2 })],
+  ["Brotli", () => promisify(brotliCompress)("abc")],
+  ["zlib that fails", () => promisify(gunzip)("not compressed").catch(String)],
+  ["zlib streams", () => text(Readable.from(["a".repeat(20_000)]).pipe(createGzip()).pipe(createGunzip()))],
+])("%s", (_, compute) => {
+  it("gives its real result in the setup, a process and a remote, in no virtual time", async () => {
+    const expected = await compute()
+    const check = async (): Promise<void> =>
+      assert.deepStrictEqual([await compute(), performance.now()], [expected, 1_000])
+    const { report } = await simulate(async (world) => {
+      await check()
+      const remote = world.remote("worker", check)
+      world.process("a", () => check().then(() => remote()))
+    }, { maxDeviations: 1 })
+    expect(report).toMatch(/^holds|1 deviation have passed/)
+  })
+
+  it("is a scheduling point", async () => {
+    const { report } = await simulate((world) => {
+      let count = 0
+      for (const name of "ab") world.process(name, async () => count = count + await compute().then(() => 1))
+      return () => count === 2
+    })
+    expect(report).toMatch(/with 1 deviation[^]*b: a (crypto|zlib) operation completes/)
+  })
+})
+
+it("lets a process log to the descriptor of standard output, but not to another", async () => {
+  const log = (descriptor: number) => () =>
+    new Promise((resolve) => fs.write(descriptor, "", (_, written) => resolve(written)))
+  expect(await resultsOf(log(1))).toEqual([0])
+  await using file = await fs.promises.open(import.meta.filename)
+  await expect(resultsOf(log(file.fd))).rejects.toMatchObject({ reason: "escaped" })
+})
+
+describe("the virtual clock is read by", () => {
+  it("Intl.DateTimeFormat", async () => {
+    const year = new Intl.DateTimeFormat("en", { year: "numeric", timeZone: "UTC" })
+    const { format } = year
+    const read = () => `${year.format()} ${year.formatToParts()[0].value} ${year.format(0)}`
+    expect(await resultsOf(read)).toEqual(["2035 2035 1970"])
+    expect(year.format).toBe(format)
+  })
+
+  it.each([[{}, "Date: Mon, 01 Jan 2035 00:00:00 GMT"], [{ date: "today" }, "date: today"]])(
+    "a ServerResponse with the headers %o",
+    async (headers, expected) => {
+      const respond = () => new ServerResponse(new IncomingMessage(new Socket())).writeHead(200, headers)
+      expect(await resultsOf(() => String(Reflect.get(respond(), "_header").match(/^date.*/gim)))).toEqual([expected])
+    },
+  )
+
+  slow("Temporal.Now", () => {
+    const script = `
+      import { simulate } from "${new URL("../../../../model-check/simulation/index.ts", import.meta.url)}"
+      const reads = ["instant", "zonedDateTimeISO", "plainDateTimeISO", "plainDateISO", "plainTimeISO"]
+      const print = () => console.log(reads.map((read) => Temporal.Now[read]("UTC").toString()).join(" "))
+      await simulate((world) => world.process("a", () => setTimeout(print, 5_000)))`
+    const flags = "Temporal" in globalThis ? [] : ["--harmony-temporal"]
+    expect(execFileSync(process.execPath, [...flags, "--input-type=module", "-e", script], { encoding: "utf8" })).toBe(
+      "2035-01-01T00:00:05Z 2035-01-01T00:00:05+00:00[UTC] 2035-01-01T00:00:05 2035-01-01 00:00:05\n",
+    )
+  })
+})
+
+it("follows a process into the iterator and the mapper of Array.fromAsync", async () => {
+  const results = new Set<string>()
+  await simulate((world) => {
+    const double = world.remote("db", async (value: number) => 2 * value)
+    const doubled = async function*(): AsyncGenerator<number> {
+      for (const value of [1, 2]) yield await double(value)
+    }
+    world.process("a", async () => {
+      for (const items of [doubled(), [2, Promise.resolve(4)], { length: 2, 0: 2, 1: 4 }]) {
+        results.add(String(await Array.fromAsync(items as Array<number>, (item, index) => double(item + index))))
+      }
+    })
+  })
+  expect([...results]).toEqual(["4,10"])
+})

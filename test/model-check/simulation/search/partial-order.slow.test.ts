@@ -1,0 +1,174 @@
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { EventLoop } from "../../../../model-check/simulation/base/event-loop.ts"
+import { Sharing } from "../../../../model-check/simulation/base/sharing.ts"
+import { underControl } from "../../../../model-check/simulation/control/control.ts"
+import { Assumptions } from "../../../../model-check/simulation/execution/assumptions.ts"
+import { Warnings } from "../../../../model-check/simulation/reporting/warnings.ts"
+import type { Choice } from "../../../../model-check/simulation/scheduling/agenda.ts"
+import { settingsOf } from "../../../../model-check/simulation/scheduling/options.ts"
+import { PackageTimers } from "../../../../model-check/simulation/scheduling/package-timers.ts"
+import { Timeline } from "../../../../model-check/simulation/scheduling/timeline.ts"
+import { byDeviations } from "../../../../model-check/simulation/search/deviation-bounding.ts"
+import { byPartialOrder } from "../../../../model-check/simulation/search/partial-order.ts"
+import { Progress } from "../../../../model-check/simulation/search/progress.ts"
+import type { Enumeration } from "../../../../model-check/simulation/search/schedule.ts"
+import { reaching, sameCount } from "../../../support/reaching.ts"
+import { all } from "../../../support/replay.ts"
+import { type IsolatedProgram, isolatedPrograms, isolatedScenario } from "../isolated-program.ts"
+
+const faultOf = ({ action, actor, event }: Choice): string => {
+  if (event?.kind === "connection") return "broken connection"
+  return event === undefined && actor?.service !== undefined ? `${action} of a handler` : action
+}
+
+/** Runs one enumeration alone, since in `simulate` the other would hide its gaps. It continues after a deadlock. */
+const outcomesOf = (
+  program: IsolatedProgram,
+  enumerate: (progress: Progress) => Enumeration<unknown>,
+  isolated: boolean,
+  maxExecutions = Infinity,
+) => {
+  let logs: unknown
+  const scenario = isolatedScenario(program, (current) => logs = current)
+  const settings = settingsOf({ faults: program.faults, isolated })
+  const loop = new EventLoop()
+  const sharing = new Sharing()
+  const session = {
+    scenario,
+    settings,
+    loop,
+    assumptions: new Assumptions(settings, sharing),
+    warnings: new Warnings(),
+    packageTimers: new PackageTimers(),
+    timeline: new Timeline(),
+    sharing,
+  }
+  const progress = new Progress(session, undefined)
+  return underControl(loop, async () => {
+    const outcomes = new Set<string>()
+    const actions = new Set<string>()
+    let trials = enumerate(progress)
+    let alternatives = 0
+    let deadlocksWithBudget = false
+    for (let next = trials.next(); !next.done;) {
+      const { granularity, known, strategy } = next.value
+      let hasBudget = false
+      const run = await progress.execute(
+        (choices, execution) => {
+          hasBudget = execution.agenda.budgets.lost + execution.agenda.budgets.crash > 0
+          const index = strategy(choices, execution)
+          if (index !== undefined) actions.add(faultOf(choices[index]))
+          return index
+        },
+        undefined,
+        granularity,
+      )
+      // Each alternative at a new step costs the full search an execution, so a large program is rejected early.
+      alternatives += run.widths.slice(known).reduce((sum, width) => sum + width - 1, 0)
+      fc.pre(Math.max(alternatives, progress.executions) < maxExecutions)
+      if (run.ending.type !== "abandoned") outcomes.add(JSON.stringify([run.ending.type, logs]))
+      deadlocksWithBudget ||= run.ending.type === "violated" && run.ending.violation.kind === "deadlock" && hasBudget
+      if (granularity.fakes !== progress.fakes) {
+        trials = enumerate(progress)
+        outcomes.clear()
+      }
+      next = trials.next(run)
+    }
+    return { actions, deadlocksWithBudget, outcomes, progress }
+  })
+}
+
+type Process = IsolatedProgram["processes"][number]
+
+const example = (
+  faults: IsolatedProgram["faults"],
+  ...processes: Array<[Process["role"], ...Process["code"][number]]>
+): IsolatedProgram => ({
+  processes: processes.map(([role, ...instruction]) => ({ role, code: [instruction] })),
+  ordered: false,
+  faults,
+})
+
+it.each([
+  ["an unreferenced immediate", example({}, ["plain", "skip", "swap"], ["plain", "background", "swap"])],
+  [
+    "the timer of a daemon",
+    example({}, ["plain", "sleep", "swap"], ["daemon", "sleep", "swap"], ["plain", "skip", "swap"]),
+  ],
+  ["the crash of a daemon", example({ crash: 1 }, ["reliable", "skip", "swap"], ["daemon", "sleep", "swap"])],
+  [
+    "a loss with a larger footprint",
+    example({ lost: 1 }, ["plain", "call", "yields"], ["logsFailures", "call", "swap"]),
+  ],
+])("partial-order reduction covers a step that need not be taken: %s", async (_, program) => {
+  const { outcomes } = await outcomesOf(program, byDeviations, true)
+  expect((await outcomesOf(program, byPartialOrder, true)).outcomes).toEqual(outcomes)
+})
+
+it("the full search delays a reply to a process that then pauses before an earlier event", async () => {
+  const program: IsolatedProgram = {
+    processes: [{ role: "plain", code: [["background", "swap"], ["timeout", "swap"]] }],
+    ordered: false,
+    faults: { late: 1, pause: 1, maxDelay: 2 },
+  }
+  const { outcomes } = await outcomesOf(program, byPartialOrder, true)
+  expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
+})
+
+it("the full search pauses a handler before a request that comes first in the plain schedule", async () => {
+  const program: IsolatedProgram = {
+    processes: [
+      { role: "reliable", code: [["call", "sleeps"]] },
+      { role: "plain", code: [["sleep", "swap"], ["call", "swap"]] },
+    ],
+    ordered: true,
+    handler: "restart",
+    faults: { pause: 1, maxDelay: 2 },
+  }
+  const { outcomes } = await outcomesOf(program, byPartialOrder, true)
+  expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
+})
+
+// The long tier multiplies the counts by ten. A program with more executions is replaced by another.
+it.each([
+  { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
+  {
+    of: "state caching",
+    caches: true,
+    shapes: [[2, 2], [3, 2], [1, 1, 1], [2, 1, 1]],
+    count: 40,
+    limit: all ? 4_000 : 1_000,
+  },
+])("partial-order reduction finds the outcomes of $of", async ({ caches, count, limit, shapes }) => {
+  const seen = { late: 0, lost: 0, pause: 0, crash: 0, racy: 0, reduced: 0 }
+  const rare = { "broken connection": 0, "crash of a handler": 0, "pause of a handler": 0, prolong: 0 }
+  let [programs, beyondDeadlock] = [0, 0]
+  const minimums = {
+    ...sameCount(Object.keys(seen), count / 10),
+    // The few programs of the comparison with state caching need not have each rare fault.
+    ...sameCount(caches ? [] : Object.keys(rare), 1),
+    seldomBeyondDeadlock: 1,
+  }
+  await fc.assert(
+    fc.asyncProperty(isolatedPrograms(...shapes), async (program) => {
+      const full = await outcomesOf(program, byDeviations, caches, limit)
+      const { actions, deadlocksWithBudget, outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
+      const missing = [...full.outcomes.difference(outcomes)]
+      // No fault is offered in a deadlock, so there any other step decides whether a fault can follow. The reduction
+      // ignores that dependency, since `simulate` has ended with the deadlock.
+      if (deadlocksWithBudget && missing.splice(0).length > 0) beyondDeadlock++
+      expect({ missing, extra: [...outcomes.difference(full.outcomes)] }).toEqual({ missing: [], extra: [] })
+      for (const fault of ["late", "lost", "pause", "crash"] as const) seen[fault] += Number(fault in progress.faults)
+      for (const action of Object.keys(rare) as Array<keyof typeof rare>) rare[action] += Number(actions.has(action))
+      programs++
+      seen.racy += Number(outcomes.size > 2)
+      seen.reduced += Number(progress.executions < full.progress.executions / 2)
+    }),
+    reaching(
+      count,
+      minimums,
+      () => ({ ...seen, ...rare, seldomBeyondDeadlock: beyondDeadlock <= Math.ceil(programs / 100) }),
+    ),
+  )
+}, 1_800_000)

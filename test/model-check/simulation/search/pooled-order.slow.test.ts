@@ -1,0 +1,93 @@
+/**
+ * The reduction for processes that share a pool, with a database in memory that reports its own uses. That affords far
+ * more schedules than a real server, whose reports `test/conformance/applications/pooled-outcomes.test.ts` checks.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { expect, it } from "vitest"
+import { declaredIn } from "../../../../model-check/simulation/control/addresses.ts"
+import { currentExecution } from "../../../../model-check/simulation/execution/execution.ts"
+import { simulate } from "../../../../model-check/simulation/index.ts"
+import { reaching } from "../../../support/reaching.ts"
+
+type Statement = readonly [how: "read" | "write", table: number]
+
+/** Like that of `pg`, it runs the next waiter within the call that frees a connection. */
+class Pool {
+  hasWaited = false
+  #free: number
+  readonly #waiters: Array<() => void> = []
+
+  constructor(size: number) {
+    this.#free = size
+  }
+
+  acquire(use: () => void): void {
+    if (this.#free-- > 0) return use()
+    this.hasWaited = true
+    this.#waiters.push(use)
+  }
+
+  release(): void {
+    this.#free++
+    this.#waiters.shift()?.()
+  }
+}
+
+/** A process uses one connection for each list of statements. */
+const search = async (size: number, processes: Array<Array<Array<Statement>>>, isolated: boolean) => {
+  const outcomes = new Set<string>()
+  let hasWaited = false
+  const result = await simulate((world) => {
+    const execution = currentExecution()
+    const [pool, tables] = [new Pool(size), ["", ""]]
+    const run = world.remote("db", async (name: string, [how, table]: Statement) => {
+      if (execution.isPooled) execution.tableUses.push([{ how, table }])
+      return how === "read" ? tables[table] : tables[table] += name
+    }, { ordered: false })
+    declaredIn.set(execution, new Map())
+    execution.population.remotes.get("db")!.isReal = true
+    execution.noteSharing(false)
+    const logs = processes.map((blocks, index) => {
+      const [name, log] = ["abc"[index], [] as Array<string>]
+      const query = (statement: Statement): Promise<string> =>
+        new Promise((resolve) => pool.acquire(() => run(name, statement).then((row) => (pool.release(), resolve(row)))))
+      world.process(name, async () => {
+        for (const statements of blocks) {
+          if (statements.length === 1) log.push(await query(statements[0]))
+          else {
+            await new Promise<void>((resolve) => pool.acquire(resolve))
+            for (const statement of statements) log.push(await run(name, statement))
+            pool.release()
+          }
+        }
+      })
+      return log
+    })
+    return () => {
+      outcomes.add(JSON.stringify(logs))
+      hasWaited ||= pool.hasWaited
+    }
+  }, { isolated, maxExecutions: 1_000, maxSeconds: 500 })
+  expect(result.violation).toBeUndefined()
+  return { ...result, hasWaited, outcomes }
+}
+
+const statement = fc.tuple(fc.constantFrom("read", "write"), fc.nat(1))
+const blocks = fc.array(fc.array(statement, { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 3 })
+const program = fc.array(blocks, { minLength: 2, maxLength: 3 }).filter((processes) => processes.flat(2).length <= 6)
+
+it("finds every outcome of processes that share a pool of any size", async () => {
+  const seen = { one: 0, exhausted: 0, ample: 0 }
+  await fc.assert(
+    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
+      const [full, reduced] = [await search(size, processes, false), await search(size, processes, true)]
+      fc.pre(reduced.verdict === "holds")
+      // Even a search that is cut short has outcomes that the reduction must find.
+      expect(full.outcomes.difference(reduced.outcomes)).toEqual(new Set())
+      if (full.outcomes.size > 1) seen[size === 1 ? "one" : full.hasWaited ? "exhausted" : "ample"]++
+    }),
+    reaching(25, { one: 3, exhausted: 2, ample: 3 }, () => seen),
+  )
+})
