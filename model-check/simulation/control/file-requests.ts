@@ -9,9 +9,9 @@ import fs from "node:fs"
 import { types } from "node:util"
 import { type Actor, outside } from "../base/actor.ts"
 import { captureStack } from "../base/source-place.ts"
+import { programOf } from "../remote/program.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
-import { programOf } from "./program.ts"
 
 const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSREQCALLBACK", "FSREQPROMISE"])
 

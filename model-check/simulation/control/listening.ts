@@ -9,8 +9,8 @@ import { Server as HttpsServer } from "node:https"
 import { Server } from "node:net"
 import { invalid } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
+import { programOf } from "../remote/program.ts"
 import type { Interception } from "./interception.ts"
-import { programOf } from "./program.ts"
 
 /** The port that a server gets if it asks for any. */
 const ANY_PORT = 49_152

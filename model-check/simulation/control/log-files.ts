@@ -5,7 +5,7 @@
  */
 import { constants } from "node:fs"
 import type { Actor } from "../base/actor.ts"
-import { programOf } from "./program.ts"
+import { programOf } from "../remote/program.ts"
 
 /** Such as `error.log`, `app.log.1` or `logs/today.txt`. A logger creates that folder too. */
 const LOG_PATH = /\.log(?:[.-][^\\/]*)?$|(?:^|[\\/])logs?(?:[\\/][^\\/]*)?$/

@@ -7,8 +7,8 @@ import { type Actor, owningActor } from "../base/actor.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
 import { isApplication } from "../remote/origins.ts"
+import { currentProgram } from "../remote/program.ts"
 import { type Interception, realProcess } from "./interception.ts"
-import { currentProgram } from "./program.ts"
 
 /** A test of a shutdown replaces the function itself. */
 const isMock = (original: Function): boolean =>

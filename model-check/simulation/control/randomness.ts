@@ -6,8 +6,8 @@
 import nodeCrypto from "node:crypto"
 import type { Actor } from "../base/actor.ts"
 import { callingPackage } from "../base/source-place.ts"
+import { programOf } from "../remote/program.ts"
 import type { Interception } from "./interception.ts"
-import { programOf } from "./program.ts"
 
 /** Unlike an id, such a number typically decides something: a delay, a server, a sample. */
 const fraction = (actor: Actor): number => {

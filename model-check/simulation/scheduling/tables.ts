@@ -5,7 +5,7 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { Footprint } from "../search/happens-before.ts"
+import type { Footprint } from "./happens-before.ts"
 
 /** `lock` is a read that takes or tests row locks, or a write that is not committed yet. */
 interface PlainUse {

@@ -8,7 +8,7 @@ import { AsyncLocalStorage } from "node:async_hooks"
 import type { Server } from "node:net"
 import type { Actor } from "../base/actor.ts"
 import { invalid } from "../base/simulation-error.ts"
-import type { Controller } from "../remote/controller.ts"
+import type { Controller } from "./controller.ts"
 
 /** How a process takes the crash of its program. Other actors have no part in it. */
 export type Role = (actor: Actor) => "crashes" | "must run" | undefined
