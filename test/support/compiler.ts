@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { API, type Diagnostic } from "@typescript/native/unstable/sync"
+import { API, type Diagnostic } from "@typescript/native/sync"
 
 /** A compiler diagnostic. */
 export interface Problem {
