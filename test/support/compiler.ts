@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { createFileSystemLayer } from "@typescript/native/fs"
 import { API, type Diagnostic } from "@typescript/native/sync"
 
 /** A compiler diagnostic. */
@@ -36,18 +37,10 @@ export const problemsOf = (
   const config = `${folder}/tsconfig.asked.json`
   const texts = new Map(Array.from(modules, ([path, text]) => [`${folder}/${path}`, text]))
   texts.set(config, JSON.stringify({ compilerOptions, files: roots }))
-  const folders = new Set(Array.from(texts.keys(), (path) => path.slice(0, path.lastIndexOf("/"))))
-  const compiler = new API({
-    cwd: folder,
-    // `undefined` falls back to the real file system.
-    fs: {
-      readFile: (path) => texts.get(path),
-      fileExists: (path) => texts.has(path) || undefined,
-      directoryExists: (path) => folders.has(path) || undefined,
-    },
-  })
+  const compiler = new API({ cwd: folder })
   try {
-    const program = compiler.updateSnapshot({ openProjects: [config] }).getProject(config)?.program
+    const snapshot = compiler.createSnapshot({ openProjects: [config], fileSystem: createFileSystemLayer([...texts]) })
+    const program = snapshot.getConfiguredProject(config)?.program
     if (program === undefined) throw new Error(`there is nothing to compile in ${folder}`)
     const wrong = program.getConfigFileParsingDiagnostics()
     if (wrong.length > 0) throw new Error(wrong.map(flat).join("\n"))
