@@ -8,11 +8,13 @@ import { IncomingMessage, ServerResponse } from "node:http"
 import { Socket } from "node:net"
 import { Readable } from "node:stream"
 import { text } from "node:stream/consumers"
+import { fileURLToPath } from "node:url"
 import { promisify } from "node:util"
 import { brotliCompress, createGunzip, createGzip, gunzip } from "node:zlib"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { simulate, simulationLayer } from "../../../../model-check/simulation/index.ts"
 import { slow } from "../../../support/slow.ts"
+import { project } from "../project.ts"
 
 /** The distinct results of a single process. */
 const resultsOf = async (body: () => unknown): Promise<ReadonlyArray<unknown>> => {
@@ -79,6 +81,20 @@ it("lets a process log to the descriptor of standard output, but not to another"
   expect(await resultsOf(log(1))).toEqual([0])
   await using file = await fs.promises.open(import.meta.filename)
   await expect(resultsOf(log(file.fd))).rejects.toMatchObject({ reason: "escaped" })
+})
+
+it("does not take a file for the closed log that had its descriptor", async () => {
+  const data = project({ "data.txt": "" })
+  const [log] = await resultsOf(() => {
+    const descriptor = fs.openSync(fileURLToPath(new URL("app.log", data)), "a")
+    fs.closeSync(descriptor)
+    return descriptor
+  })
+  // A new file gets the lowest free descriptor.
+  const opened = [fs.openSync(data, "w")]
+  while (opened.at(-1)! < Number(log)) opened.push(fs.openSync(data, "w"))
+  onTestFinished(() => opened.forEach((descriptor) => fs.closeSync(descriptor)))
+  await expect(resultsOf(() => fs.writeSync(opened.at(-1)!, "state"))).rejects.toMatchObject({ reason: "escaped" })
 })
 
 describe("the virtual clock is read by", () => {
