@@ -15,6 +15,7 @@ import { type Configuration, type Suite, suite } from "../../suite-definition/su
 import { UsageError } from "../usage-error.ts"
 import { fileIn } from "./argument.ts"
 import { loadFile, type ModelFile, type NoModels, reasonOf } from "./model-file.ts"
+import { estimatedStates } from "./size-estimate.ts"
 import { acceptedNames, shortNamed, suiteNamed } from "./suite-names.ts"
 
 /** An error lists all valid names up to this number, and otherwise only the closest matches. */
@@ -69,6 +70,8 @@ export interface Selected {
 /** A configuration to check, whose model has not been built. Building all shipped models takes seconds. */
 export interface Planned extends Omit<Selected, "model"> {
   readonly isLong: boolean
+  /** The estimated number of states, if `--set` has changed a configuration with a pinned count. */
+  readonly estimate?: number | undefined
   readonly build: () => AnyModel
 }
 
@@ -290,6 +293,7 @@ export const plan = Effect.fn("plan")(function*(
     constants,
     expected: changed ? withoutCounts(configuration.expected) : configuration.expected,
     isLong: configuration.long === true,
+    estimate: changed ? estimatedStates(configuration, constants) : undefined,
     build: () => configuration.model(constants),
     show,
   }))
@@ -306,7 +310,7 @@ export const plan = Effect.fn("plan")(function*(
 
 /** Builds the model of a configuration. */
 export const built = (planned: Planned): Effect.Effect<Selected, UsageError> => {
-  const { build, isLong: _, ...about } = planned
+  const { build, estimate: _estimate, isLong: _, ...about } = planned
   return Effect.try({
     try: () => ({ ...about, model: build() }),
     catch: (cause) =>

@@ -41,23 +41,36 @@ export const grouped = (texts: ReadonlyArray<string>, subjects?: ReadonlyMap<str
     ([predicate, group]) => group.map((text) => subjects?.get(text)).join(", ") + predicate,
   )
 
-/** Vacuity warnings: one line per property or callback, one for actions never enabled, and one for other milestones. */
+/**
+ * Vacuity warnings: one line per property or callback, one for actions never enabled, and one for other milestones.
+ *
+ * @param countsUnexercised - whether a plain count replaces the last two.
+ */
 export const vacuousLines = (
   { report: { vacuous = [] }, subjects }: TextOutcome,
   paint: Paint,
+  countsUnexercised = false,
 ): ReadonlyArray<string> => {
   // Generated faults and the handlers of shipped protocols would bury the warnings about the user's own code.
   const names = (kind: Vacuous["kind"]) =>
     vacuous.flatMap((about) => about.kind === kind && !about.mayBe ? [about.name] : [])
   const [actions, milestones] = [names("action"), names("milestone")]
-  return [
+  const warning = (line: string): string => `  ${paint("yellow", `warning: ${line}`)}`
+  const ofProperties = [
     ...vacuous.filter(({ kind }) => kind === "property").map(({ name, reason }) => `${name} is vacuous: ${reason}`),
     ...vacuous.flatMap(({ callback, reason }) =>
       callback === undefined ? [] : [`${callback} never succeeds: ${reason}`]
     ),
-    ...(actions.length === 0 ? [] : [`never enabled: ${actions.join(", ")}`]),
-    ...(milestones.length === 0 ? [] : [`never happens: ${grouped(milestones, subjects).join("; ")}`]),
-  ].map((line) => `  ${paint("yellow", `warning: ${line}`)}`)
+  ].map(warning)
+  const unexercised = actions.length + milestones.length
+  if (countsUnexercised && unexercised > 0) {
+    return [...ofProperties, `  not exercised in this configuration: ${counted(unexercised, "event")} (see --verbose)`]
+  }
+  return [
+    ...ofProperties,
+    ...(actions.length === 0 ? [] : [warning(`never enabled: ${actions.join(", ")}`)]),
+    ...(milestones.length === 0 ? [] : [warning(`never happens: ${grouped(milestones, subjects).join("; ")}`)]),
+  ]
 }
 
 /** Warns of the `reachable` properties that no walk reached, unless a violation ended the run early. */
@@ -87,10 +100,10 @@ export const ruleLines = (report: TextReport): ReadonlyArray<string> =>
  * Formats the warnings of one configuration (vacuity, stuttering states, remarks, assumptions); `undefined` if it has
  * no warning.
  */
-export const renderedWarnings = (outcome: TextOutcome, paint: Paint): string | undefined => {
+export const renderedWarnings = (outcome: TextOutcome, paint: Paint, countsUnexercised = false): string | undefined => {
   const lines = [
     ...(outcome.allowStutters.length > 0 ? stutteringLines(outcome, paint) : []),
-    ...vacuousLines(outcome, paint),
+    ...vacuousLines(outcome, paint, countsUnexercised),
     ...unreachedLines(outcome.report, paint),
     ...remarkLines(outcome),
     ...(outcome.report.rules?.some(hasReducedProfile) ? ruleLines(outcome.report) : []),
