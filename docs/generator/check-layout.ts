@@ -24,7 +24,7 @@ const axe = readFileSync(createRequire(import.meta.url).resolve("axe-core/axe.mi
 const KINDS = [
   "index.html",
   "explore.html",
-  "guides/concepts.html",
+  "guides/models.html",
   "api/touchstone-vitest.html",
   "api/touchstone.checking.html",
   "specifications/index.html",

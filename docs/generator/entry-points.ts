@@ -15,8 +15,8 @@ const entryPoints = (...names: ReadonlyArray<string>): ReadonlyArray<string> =>
 /** The entry points by group, in reading order. docs/command-line.md has the same groups. */
 export const ENTRY_POINTS: { readonly [group: string]: ReadonlyArray<string> } = {
   "Use a protocol": entryPoints(...FAMILIES, "runtime"),
-  "Test your code": entryPoints("conformance", "simulation", "oracle", "testing", "vitest"),
-  "Check a design": ["touchstone", ...entryPoints("fast-check", "proof", ...FAMILIES.map((name) => `spec/${name}`))],
+  "Test your code": entryPoints("conformance", "simulation", "oracle", "testing", "vitest", "fast-check"),
+  "Check a design": ["touchstone", ...entryPoints("proof", ...FAMILIES.map((name) => `spec/${name}`))],
   [ADVANCED]: entryPoints("model-check", "cluster", "experiment", "spec/tla", "spec/stateright"),
 }
 

@@ -32,7 +32,7 @@ export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
 const render = markdownRenderer()
 
 /** The guides whose examples the home page quotes. Tests run these examples, so they stay true. */
-const QUOTED = ["README.md", "docs/concepts.md"]
+const QUOTED = ["README.md", "docs/models.md"]
 
 /** The Markdown of the quoted guides. */
 export const quotedGuides = (): string => QUOTED.map((page) => readFileSync(page, "utf8")).join("\n")

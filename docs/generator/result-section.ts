@@ -67,7 +67,7 @@ const fastChecked = ({ name, suite }: Subject): ReadonlyArray<string> => {
   return [folded(
     "fast-check properties",
     `Fuzzed with ${fuzzedSize(suite)}.`,
-    `<p><a href="../guides/fuzzing.html#with-fast-check">fast-check</a> generates at least ${RUNS} behaviours of
+    `<p><a href="../guides/state-explosion.html#with-fast-check">fast-check</a> generates at least ${RUNS} behaviours of
 ${code(configuration)} at that size, each of up to ${depth} steps. All must satisfy ${properties.map(code).join(", ")}.
 Run this in a checkout:</p>${codeMarkup(`npm run fuzz -- -t ${name}`, "sh")}`,
     ` id="fast-check"`,

@@ -1,6 +1,14 @@
 /**
  * Joining a cluster: validates the options, and connects this runner to the others.
  *
+ * Effect Cluster routes and serializes the messages, retries failed connections and pings runners. The rest is our own:
+ *
+ * | part | why |
+ * |---|---|
+ * | membership (`membership.ts`) | Effect Cluster moves an unhealthy runner's shards, and identifies runners by address. A partition of the visited set cannot move, and a restart at the same address must roll all runners back |
+ * | timeouts (`mailbox.ts`) | Effect Cluster has none for a request on a silent connection |
+ * | Node's HTTP server and TLS client | Effect's are in `@effect/platform-node`, which installs 26 MB |
+ *
  * @module
  */
 import { Effect, FiberSet, References, type Scope } from "effect"
@@ -95,6 +103,23 @@ const transportOf = (options: ClusterOptions): Transport => {
  * Joins a cluster as a runner until the scope ends. Pass the result to `check` as the `cluster` option. Runners may
  * start in any order. Give all of them the same `secret`, or `tls` certificates: without either, they trust anyone who
  * can reach their ports.
+ *
+ * A cluster pools memory, and is no faster than one machine. Each runner uses one core, and needs the same Touchstone,
+ * Node and model.
+ *
+ * | failure | the runners | remedy |
+ * |---|---|---|
+ * | a runner dies, is interrupted or reaches `--max-seconds` | wait for it; on an interrupt they first try for ten seconds to write a checkpoint | Restart it. All resume from the last checkpoint, or start over without one. |
+ * | a network partition | wait until it ends | none |
+ * | a machine is lost | wait | Move its folder; if the address changes, restart all with the new list in the same order. |
+ * | a folder is lost or damaged | stop, and keep their folders | Delete all folders and start over. |
+ * | memory or disk runs out | end as `incomplete` | Add more, and restart all. |
+ *
+ * A cluster has the restrictions of checkpoints, and its size is fixed during a search. `--max-states` is checked
+ * between rounds. Up to 65,536 states move at a time, and must fit into 128 MiB. With symmetry, runners may disagree on
+ * whether an array is a set, and stop; use `--no-symmetry`.
+ *
+ * Clusters were tested with three runners on one machine.
  *
  * @returns the runners. Fails with {@link ClusterFailed} if an address or secret is invalid, or this process cannot
  *   listen on its address.

@@ -1,6 +1,16 @@
 /**
  * `prove`: runs proofs in a worker thread.
  *
+ * The translation into formulas is trusted, so three tests precede every `proved`:
+ *
+ * | test | a failure gives |
+ * |---|---|
+ * | The real code is model-checked at sizes 1, 2 and 3, which share `--max-states` (10,000), to a depth of 250. | `not-inductive`, with a trace; or a warning, for an error that the proof does not cover |
+ * | Random walks at sizes 2 and 3 must match the formulas step by step. | an error, and no verdict |
+ * | The real handlers run from up to 750 mutated states that satisfy the invariants, with integers near the literals of your source. This sample misses many mistakes, and with a focus it ignores exceptions. | `not-inductive`, with the step |
+ *
+ * A mutated state may be unreachable. If the delay of a timer throws there, exclude the state with a lemma.
+ *
  * @module
  */
 import { Data, Effect } from "effect"

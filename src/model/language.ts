@@ -251,6 +251,9 @@ export interface Language<V extends Variables> extends LivenessLanguage<V> {
    * Faults are optional, so a state that only a `fault` can leave is a deadlock, unless you pass
    * `faults: "allowed"`.
    *
+   * A state beyond the `constraint` is no deadlock, nor is one at the clock's horizon with a timer or message due
+   * later. A state with an `exhausted` process is checked like any other.
+   *
    * @example
    * ```ts
    * import { check, variables } from "touchstone"

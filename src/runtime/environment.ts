@@ -18,6 +18,9 @@ export interface Application<S = any, R = any> {
   /**
    * The inputs that the application supplies: `{ vote: async (transaction) => ({ yes: await canCommit(transaction) })
    * }`.
+   *
+   * The `release` of a lock is due while a client holds it, so do the protected work there. `forget` is called once no
+   * other input of its instance is outstanding.
    */
   readonly inputs?: {
     /** Returns the arguments of an input when it is due. It may be called again after a crash. */

@@ -5,6 +5,12 @@
  * server that keeps a lock in memory serves at its start, but must not after a crash. The process therefore rebuilds
  * that record from the peers that remember its earlier log, which makes a new folder the model's `crashRecovery`.
  *
+ * Deferred messages are lost with the folder.
+ *
+ * A Redlock node with `delayedRestart` and a candidate of leader election need no peer, since their `restart` only
+ * waits. Unless they record a trace, they run it for every instance that begins within that wait of any start,
+ * including the first. A client of new Redlock nodes must therefore retry, for up to two leases.
+ *
  * @module
  */
 import { Effect, Option, Result, Schema } from "effect"

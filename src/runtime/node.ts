@@ -78,6 +78,9 @@ const runUntilFailure = (
  * Starts a process of a system, and runs it until the scope closes. It needs the services {@link Transport}, {@link
  * Store} and {@link Environment}, and uses Effect's `Clock`. {@link run} does the same for programs without Effect.
  *
+ * A node has the metrics `touchstone_steps`, `touchstone_forced_writes` and `touchstone_messages_sent`, and the span
+ * `touchstone.write`.
+ *
  * @category Nodes
  *
  * @example

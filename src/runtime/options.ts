@@ -26,6 +26,12 @@ export interface NodeOptions<N extends string = string> {
   /**
    * The length of a tick of the system's clock. For a system without a clock, the duration of all timers, or of each
    * timer by name. Durations that would make the protocol unsafe are rejected.
+   *
+   * With lease reads, Raft's `lease` must be shorter than every `election`. Leave a margin for clock drift.
+   *
+   * The view service, and the other shipped processes that have a detector instead of heartbeats, probe their peers.
+   * Their `milliseconds` is the silence after which a peer is suspected, so it must exceed several round trips. The
+   * timers of your own processes, and those of Viewstamped Replication and of the commit protocols, are plain timeouts.
    */
   readonly milliseconds?: Milliseconds | { readonly [timer: string]: Milliseconds }
   /** Whether to record every step. By default only if `NODE_ENV` is `test`, as it is under Vitest. */
@@ -37,6 +43,8 @@ export interface NodeOptions<N extends string = string> {
   /**
    * Start although the log is missing, damaged or older than it was, with whatever is left of it; peers accept that.
    * The process may then contradict what it did before. Set it for one start only: while it is set, no loss is detected.
+   *
+   * Unreadable files are renamed to `NAME.sqlite.lost-*`. With `start`, pass this option to `sqliteStore` too.
    */
   readonly acceptDataLoss?: boolean | undefined
 }

@@ -21,6 +21,26 @@ type Values = { readonly [name: string]: unknown }
 /**
  * A running process with the state `S` and the replies `R`. The `instance` of each method defaults to `main`.
  *
+ * - **A step is persisted before its messages are sent**, and before `node.state()` shows it. A write is fsynced only
+ *   if a `durable` field has changed or an instance starts. `unforced` fields outlive the process, but perhaps not the
+ *   machine.
+ * - **The network is the one that your system assumes.** If it loses no messages, each is retransmitted until it
+ *   arrives, and delivered once; if it is FIFO, so is the runtime. After a failure of the whole machine, a message that
+ *   changed no durable field may arrive twice. Shipped protocols make one exception, for absent peers.
+ * - **A crash at any moment is a crash of the model**, and so is `node.close()`. All instances then restart from the
+ *   log.
+ * - **State and messages are read back as they were written,** or the step throws.
+ *
+ * **Absent peers.** On a network without loss, a sender keeps each message until it is acknowledged. If a peer is
+ * silent for 5 seconds, a shipped protocol drops the messages that later ones supersede, such as old heartbeats,
+ * retries and their responses. An outage of any length then costs a few messages per instance, even one that has ended,
+ * or per pending request. A Viewstamped backup that has missed writes gets them by a view change.
+ *
+ * Your own processes keep every message, and stop at 100,000; if they retry, declare a network with loss. A circuit
+ * breaker, a retrier and a service with deadlines likewise keep the outcome of every call. In a composed process, a
+ * message counts as yours if it fits the `messages` and `peers` of one of your roles. A node that records a trace drops
+ * messages only at that limit, and its trace is then invalid.
+ *
  * @category Nodes
  */
 export interface ProcessNode<S = any, R = any> {

@@ -20,6 +20,20 @@ import { TCP_OPTIONS, type TcpOptions, tcpTransport } from "./tcp.ts"
 /**
  * The options of {@link run}: those of the node and of TCP, and the application's callbacks.
  *
+ * A node has these limits:
+ *
+ * | limit | value | beyond it |
+ * |---|---|---|
+ * | size of a message (`messageBytes`) | 1 MiB of JSON | an input that would send more (less 512 bytes for forwarding) is rejected; an executed operation returns `ResultTooLarge`; for any other message the receiver closes the connection. Set it on all processes; a server warns unless it exceeds `batchBytes` by 1 KiB |
+ * | nesting of a message | 1,000 levels, including its frame | likewise, with 9 levels for forwarding; a result beyond 998 levels, or a transferred state beyond 2,000, gives `OperationFailed` |
+ * | unacknowledged messages to one peer, on a network without loss | 100,000, besides those that can be superseded | the sender stops |
+ * | bytes waiting to be sent to one peer | 16 × `messageBytes` | messages are dropped, and retransmitted on a network without loss |
+ * | pending `reply` and `changed` calls | 1,000 | the node waits, unless a call takes 250 ms; at 100,000 it stops |
+ * | instances (`instances`) | 100,000 | a message starts no new one, with a warning; `begin` of a forgetful process fails |
+ * | name of an instance | 1 to 200 UTF-16 code units, well-formed | `begin` fails; a peer is disconnected |
+ * | incoming connections (`connections`) | 100 | further ones are closed |
+ * | time to connect, or without a heartbeat (`peerTimeout`) | 10,000 ms | the peer is reported as unreachable, and the sender reconnects |
+ *
  * @category Nodes
  */
 export interface RunOptions<N extends string = string, S = any, R = any>

@@ -76,6 +76,86 @@ type AllStates<L extends Processes> = (
 /**
  * The result of {@link system}: the property constructors for the system's variables, and its model.
  *
+ * **Events.** Each event below is an action of that model. *Up* means not paused, down, wiped or stopped. When a
+ * process *reacts* with `next`, its ghosts see the step, its state changes, its messages are sent, its timers are set
+ * or cancelled, its replies join `replies`, and the history records the event and then the commands.
+ *
+ * | event | enabled if | effect |
+ * |---|---|---|
+ * | `deliver` | The receiver is up, reachable from the sender, and does not defer the message. With a `delay`, the message is at least `min` ticks old. On `fifo` and `connections` it is first in its channel, and the receiver's end is not `broken`. | The message leaves the network, and the receiver reacts. On `unordered` with unbounded duplication it stays, and an ignored one is delivered only if it has yet to arrive. |
+ * | `redeliver` | As `deliver`, with duplication budget, unless the message is ignored. Not on `unordered` with unbounded duplication. | As `deliver`, but the message stays; on `fifo`, at the head of its channel. |
+ * | `lose` | There is loss budget, whatever is down or partitioned. On `fifo`, for the first of a channel. | The message leaves the network. |
+ * | `timeout` | The timer is set, its process is up, and with a clock it is due on the local clock. If it is named after a watched process, the detector suspects that process. | The timer is cleared, and the process reacts. A wrong suspicion uses up one of `wrongSuspicions`. |
+ * | `p.i(…)` | `p` is up, and does not ignore the input `i` with these arguments. | `p` reacts. |
+ * | `crash` | The process is up, with `crashRecovery` budget. | It is down. Its timers are gone, and its volatile fields have their values after `start`. Messages to it wait. |
+ * | `loseUnforced` | The process is down, and has changed unforced fields since its last durable write, restart or start. | These fields revert to their values before one of those steps. At most once per crash. |
+ * | `restart` | The process is down. | It is up, and its disk contents are durable. It runs `restart`, or else `start` on the `initial` volatile fields. It cannot crash during this step. |
+ * | `wipe` | The process is up, with `replacement` budget. | It is wiped: its timers are gone, and all fields have their values after `start`. Messages to it wait. |
+ * | `replace` | The process is wiped. | It is up, and repeats the commands of its start. Ghosts do not see this. |
+ * | `stop` | The process is up, with `crashStop` budget. | It is stopped, and its timers are gone; properties still see its whole state. Messages to it are dropped, now and later, though a history records them as sent. |
+ * | `deliverAndCrash`, `redeliverAndCrash`, `closedAndCrash`, `timeoutAndCrash`, `p.iAndCrash` | The event and `crash` are enabled, and the reaction has a command. | The process writes its new state and crashes. No command runs, and the history records only the event. |
+ * | `deliverAndStop`, `redeliverAndStop`, `closedAndStop`, `timeoutAndStop`, `p.iAndStop` | The event and `stop` are enabled, and the reaction replies, or sends a message that the history records. `stop` and `loseUnsent` cover the other cases. | The same, but the process stops. |
+ * | `loseUnsent` | The sender is down, wiped or stopped. On `fifo`, for the last of a channel. Not on `connections`, nor on `unordered` with unbounded loss or duplication, where it would add nothing. | The message leaves the network. |
+ * | `disconnect` | On `connections`: both ends are up or paused, with `disconnects` budget for this pair. | Messages between them are dropped, and both ends are `broken`. |
+ * | `closed` | A `broken` end belongs to a process that is up. | The end is no longer broken. The process reacts if it has a handler `closed: (state, { from }) => …`. |
+ * | `pause`, `resume` | The process is up, with `pause` budget; it is paused. | While paused it reacts to nothing, and can neither crash nor stop. |
+ * | `cut`, `heal` | The network is whole, with `partitions` budget; it is partitioned. | Messages across the partition wait, and can be lost. |
+ * | `cutLink`, `healLink` | The link works, with `links` budget for it; it has failed. | Messages in that direction wait, and can be lost. |
+ * | `tick`, `tick(by)` | The clock is before any horizon. No process that is up has a timer due `late` or more ticks ago. No message of age `max` could be delivered or ignored. | The global clock and the age of messages advance by 1, and each local clock by a value within `rate`, shown in `by`. |
+ * | `drift` | The offset stays within `skew`. Forwards only if the process is not up or has no overdue timer. | The offset changes by 1, so a local clock may run backwards and below 0. |
+ * | `jump` | There is `jumps` budget. | The offset changes by one of the given amounts, whatever the status and the timers. Unbounded jumps make the state space infinite. |
+ *
+ * A fault uses up one of every budget that applies, also as part of another event: `deliverAndCrash` counts as a crash.
+ *
+ * On `connections`, sockets die with their process. So one that crashes, is wiped or stops loses all messages from and
+ * to it, and the ends of its live peers become `broken`. A message is dropped if the sender's end is broken or the
+ * receiver is down, wiped or stopped, which breaks that end. The sender cannot tell, so a history still records it as
+ * sent.
+ *
+ * A message to oneself travels through the network, but stays on its machine, so no partition or broken connection
+ * stops it. Commands run in order, so the last one for a timer counts, and setting a timer again restarts it. Processes
+ * start in the order of their declaration. A message without a handler is an error.
+ *
+ * Among the shortest counterexamples, the report shows one with the fewest faults, preferring those with no crash in
+ * mid-step. It explores at most a million further states for this.
+ *
+ * **Faults.** The faults of a system are `redeliver`, `lose`, `loseUnsent`, `loseUnforced`, `crash`, `wipe`, `stop`,
+ * `pause`, `disconnect`, `cut`, `cutLink`, `drift`, `jump`, the `…AndCrash` and `…AndStop` events, and a wrong
+ * suspicion. Recovery (`restart`, `replace`, `resume`, `heal`, `healLink`, `closed`) is no fault.
+ *
+ * With unbounded duplication on `unordered`, messages stay in the network, and only the first delivery is guaranteed.
+ * The variable `yet to arrive` tracks that. It multiplies the states, so it exists only with `deadlockFree`, liveness
+ * or a property of the whole state graph. A message counts as arrived once its receiver would ignore it, and equal
+ * messages on one link count as one. A process that only resends, and never gets a response, is deadlocked.
+ *
+ * A state of such a network does not count copies. So after faults end, a message that keeps being resent may still be
+ * delivered more often than it is sent. That can only add counterexamples, and a bound on `duplication` rules them out.
+ *
+ * Weaker assumptions never turn `violated` into `holds`: more faults, a wider delay, a weaker detector, no clock,
+ * `unordered` instead of `fifo`. There are three exceptions:
+ *
+ * - A request that is deferred forever blocks its `fifo` channel, and a `"failStop"` detector, which waits for it. On
+ *   `unordered`, a later cancellation overtakes it.
+ * - A plain timer must fire, so a standby without a detector eventually takes over. An `"unreliable"` detector need
+ *   never suspect a live primary; having none is thus not the weakest choice.
+ * - Under `eventuallySynchronous`, timers wait for a quiet network, so an endless ping-pong keeps them all from firing.
+ *
+ * **Fairness.** This table is the definition: a system assumes all of it, and nothing else.
+ *
+ * | | a system assumes | it does not assume |
+ * |---|---|---|
+ * | message | It is delivered unless it is lost. If equal messages (same sender, receiver and content) are in flight infinitely often while the receiver can take them, they are delivered infinitely often. On `fifo` and `connections`, that applies to the first message of a channel. | Any particular delay: every message may take the maximum. That a duplicate arrives. |
+ * | timer | It fires, unless it is cancelled or reset. Pauses only delay it. | That a timer fires which is reset forever (a debounce). |
+ * | failure detector | A watched process that stays down, or stays partitioned away, is suspected. | That a process which is down only briefly is suspected. Any wrong suspicion, not even by an `"unreliable"` detector. |
+ * | time | It passes, also beyond the `horizon`. | |
+ * | process | If it is down, wiped or paused, it restarts, is replaced or resumes. | That a process recovers from `crashStop`. |
+ * | network | A partition or a failed link heals. A process that stays up, apart from pauses, notices a closed connection. | |
+ * | input | `due(input(…))` happens, with some arguments, if the process never ignores it from some point on. Pauses only delay it. | That any other input happens. |
+ * | fault | | That it happens. That it stops happening, if its budget is `"unbounded"`. |
+ *
+ * A receiver *can take* a message if it is up, is reachable, and does not defer the message. A step counts even if it
+ * leaves the state unchanged, so a lasso may contain a `tick` or an input that changes nothing.
+ *
  * @category Systems
  */
 export interface System<

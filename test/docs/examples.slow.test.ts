@@ -25,7 +25,7 @@ const hooks = registerHooks({
 })
 afterAll(() => hooks.deregister())
 
-describe("the examples in doc comments, and on the pages about fuzzing and state explosion", () => {
+describe("the examples in doc comments, and on the pages about protocols and state explosion", () => {
   it.each(Array.from(modules, ([url, { name }]) => ({ name, url })))("$name", async ({ url }) => {
     await expect(import(url)).resolves.toBeDefined()
   })

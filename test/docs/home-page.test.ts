@@ -28,7 +28,7 @@ describe("the home page", async () => {
       `needs the counterexample of ${SHOWN.suite}/`,
     )
     expect(() => homePage([subject], "# Nothing")).toThrow(
-      `block of README.md or docs/concepts.md with "touchstone init", but there is none`,
+      `block of README.md or docs/models.md with "touchstone init", but there is none`,
     )
   })
 })

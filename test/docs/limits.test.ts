@@ -28,11 +28,6 @@ const limits: ReadonlyArray<readonly [claim: string, attempt: () => unknown, mes
     const take = action({ x: untyped(each)("box") }, () => false)
     return Effect.runSync(check(model({ name: "m", initial: { box: () => [] }, actions: { take } })))
   }, "neither a set nor a bag"],
-  ["A dependent parameter cannot depend on another dependent one", () => {
-    const { action, model } = variables({ on: [true] })
-    const choose = action({ p: [1], q: () => [2], r: untyped(({ q }: { readonly q: number }) => [q]) }, () => false)
-    return Effect.runSync(check(model({ name: "m", initial: { on: true }, actions: { choose } })))
-  }, "which is not an independent parameter"],
   [
     "`Schema.Record` cannot be enumerated",
     () => checked(Schema.Record(Schema.String, Schema.Boolean)),
@@ -43,7 +38,25 @@ const limits: ReadonlyArray<readonly [claim: string, attempt: () => unknown, mes
     () => checked(Schema.Array(Schema.Boolean)),
     "no maximum length",
   ],
-  ["its items cannot be split further", () => {
+  ["Time is in whole ticks", () => clock({ late: 0.5 }), "expected a whole number of ticks"],
+  ["Time is in whole ticks", () => unordered({ delay: { min: 0, max: 1.5 } }), "expected a whole number of ticks"],
+]
+
+describe("the documented limits", () => {
+  it.each(limits)("%s", (claim, attempt, message) => {
+    expect(page).toContain(claim)
+    expect(attempt).toThrow(message)
+  })
+})
+
+/** The limits that only their error messages state. */
+const reported: typeof limits = [
+  ["A dependent parameter cannot depend on another dependent one", () => {
+    const { action, model } = variables({ on: [true] })
+    const choose = action({ p: [1], q: () => [2], r: untyped(({ q }: { readonly q: number }) => [q]) }, () => false)
+    return Effect.runSync(check(model({ name: "m", initial: { on: true }, actions: { choose } })))
+  }, "which is not an independent parameter"],
+  ["The items of a list cannot be split further", () => {
     const { model } = variables({ lines: list(untyped(list([1], 2)), 2) })
     return Effect.runSync(check(model({ name: "m", initial: { lines: [] }, actions: {} })))
   }, "the items of the list lines must be a Schema or an array of values"],
@@ -57,20 +70,15 @@ const limits: ReadonlyArray<readonly [claim: string, attempt: () => unknown, mes
     () => clock({ horizon: Infinity }),
     "the horizon of a clock is Infinity",
   ],
-  ["Time is in whole ticks", () => clock({ late: 0.5 }), "expected a whole number of ticks"],
-  ["Time is in whole ticks", () => unordered({ delay: { min: 0, max: 1.5 } }), "expected a whole number of ticks"],
   [
-    "`rate` are mutually exclusive",
+    "`skew` and `rate` are mutually exclusive",
     () => clock({ horizon: 3, skew: 1, rate: { min: 1, max: 2 } }),
     "a skew and a rate",
   ],
 ]
 
-describe("the documented limits", () => {
-  it.each(limits)("%s", (claim, attempt, message) => {
-    expect(page).toContain(claim)
-    expect(attempt).toThrow(message)
-  })
+it.each(reported)("%s", (_, attempt, message) => {
+  expect(attempt).toThrow(message)
 })
 
 it("the constants of a suite are numbers, booleans, strings and lists of these", () => {

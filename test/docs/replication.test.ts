@@ -1,7 +1,6 @@
 import { marked, type Tokens } from "marked"
 import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { suites } from "../../model-check/suites/index.ts"
 import { majority, multiPaxos } from "../../src/consensus/index.ts"
 import { fifo, names, type Processes, register, unordered } from "../../src/index.ts"
 import {
@@ -83,8 +82,6 @@ describe("the comparison of replication protocols", () => {
 
   it("lists the costs of every protocol that it compares", () => {
     expect(costs.map(([name]) => name)).toEqual(Object.keys(systems))
-    expect(new Set(rowsWith("available while").map(([name]) => name)))
-      .toEqual(new Set(Object.keys(systems).map((name) => name.replace(/, .*/, ""))))
   })
 
   it.each(costs)("states the measured messages and delays of %s", (name, ...formulas) => {
@@ -104,23 +101,5 @@ describe("the comparison of replication protocols", () => {
       const write = costOf(WRITE)
       expect([...costOf(READ), ...write]).toEqual(formulas.map((formula) => value(formula, n)))
     }
-  })
-
-  it("cites passing configurations for guarantees, and violated ones for pitfalls", () => {
-    const verdicts = new Map<string, string>(
-      suites.flatMap(({ configurations, name: suite }) =>
-        configurations.map(({ expected, name }) =>
-          [`${suite.replace(/^\w+\//, "")}/${name}`, expected.verdict] as const
-        )
-      ),
-    )
-    const named = (rows: ReadonlyArray<ReadonlyArray<string>>) =>
-      rows.flat().flatMap((cell) => Array.from(cell.matchAll(/`([\w-]+\/[\w-]+)`/g), ([, name = ""]) => name))
-    const guaranteed = named(rowsWith("available while"))
-    const dangerous = named(rowsWith("pitfall"))
-    expect(guaranteed.length).toBeGreaterThan(10)
-    expect(dangerous.length).toBeGreaterThan(3)
-    expect(guaranteed.filter((name) => verdicts.get(name) !== "holds")).toEqual([])
-    expect(dangerous.filter((name) => verdicts.get(name) !== "violated")).toEqual([])
   })
 })

@@ -332,7 +332,7 @@ describe("installed into an empty folder", () => {
   it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
     const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
     const examples = Array.from(
-      readFileSync(join(root, "docs/fuzzing.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
+      readFileSync(join(root, "docs/state-explosion.md"), "utf8").matchAll(/```ts\n(import \* as fc[^]*?)```/g),
       ([, code]) => code.replaceAll(/^(.*) \/\/ => (.*)$/gm, "assert.deepEqual($1, $2)"),
     )
     expect(examples).toHaveLength(1)

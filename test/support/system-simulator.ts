@@ -1,8 +1,8 @@
 /**
- * A simulator of systems, written from the guide (docs/systems.md) and its reference page, and from nothing else.
+ * A simulator of systems, written from docs/systems.md and the doc comment of `System`, and from nothing else.
  *
  * It knows nothing of models: a state is a plain object, and {@link simulator} gives the initial one and all steps from any
- * other, event by event in the order of the guide. Two states are equal if their variables have the same {@link text}. Whatever systems compile into must reach the same states by the same events.
+ * other, event by event in the documented order. Two states are equal if their variables have the same {@link text}. Whatever systems compile into must reach the same states by the same events.
  *
  * @module
  */
@@ -84,7 +84,7 @@ interface SystemStep {
   readonly to: Core
 }
 
-/** A system's initial state, its successor function, and its variables as listed in the guide's table. */
+/** A system's initial state, its successor function, and its variables as documented. */
 export interface Simulator {
   readonly initial: Core
   readonly steps: (state: Core) => ReadonlyArray<SystemStep>
@@ -403,7 +403,7 @@ export const simulator = (
     return left(written(spent(s, "crashRecovery", name), name, Object.fromEntries(local)), name, "down")
   }
 
-  // The events, in the order of the guide.
+  // The events, in the documented order.
 
   /**
    * The indices of the messages that an event can affect: one of each group of equal messages, or in `fifo` one end of
@@ -718,7 +718,7 @@ export const simulator = (
   const started = names.reduce((s, name) => reacted(s, name, processOf(name).start as Next<Local>), before)
   const initial: Core = { ...started, acting: undefined, posted: [], due: tracksPending ? started.posted : [] }
 
-  // The variables of the guide.
+  // The documented variables.
 
   const observed = new Set(names.flatMap((name) => processOf(name).observed as ReadonlyArray<string>))
   const variables = (s: Core): By<unknown> => {

@@ -10,6 +10,16 @@
  *
  * A runner that hits an error keeps taking part in exchanges until all runners know of the error.
  *
+ * These estimates limit a cluster to some tens of runners:
+ *
+ * | limit | cause | at 100 runners |
+ * |---|---|---|
+ * | bandwidth | 8 bytes per uncached transition, or 15 million per second at 1 Gbit/s | unchanged per runner |
+ * | messages | two per pair of runners and round | 198 at 2 ms each, against 20 to 200 ms of work |
+ * | stragglers | a round waits for all | every pause stalls the cluster |
+ * | failures | one failure rolls all back | daily, if each machine fails once in 100 days |
+ * | states | 2³⁰ per runner | a fingerprint collision is over 90 % likely at 10¹⁰ states |
+ *
  * @module
  */
 import { Sampler } from "../checkpoint/audit-sample.ts"

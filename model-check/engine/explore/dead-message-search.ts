@@ -1,6 +1,5 @@
 /**
- * A search that removes dead messages: those that can no longer change any process. The guide to the engine has the
- * argument for its soundness.
+ * A search that removes dead messages: those that can no longer change any process.
  *
  * The search runs in *rounds*. It infers the dead messages from the steps taken so far, so a later step can show that a
  * removed message was not dead. Another round then starts. Only a round without such a mistake can show that a property
@@ -8,6 +7,24 @@
  *
  * Each round reuses the decision trees and the *local graphs*: the local states of each process, and the steps between
  * them.
+ *
+ * **Soundness.** In a round without such a mistake, each reachable state *s* equals an explored state *r*, except that
+ * *s* has more dead messages, and less budget for loss and duplication. By induction: a step from *s* either consumes a
+ * dead message, and sends at most dead ones, or *r* has the same step. That step is in the local graphs, so dead
+ * messages stay dead.
+ *
+ * | condition | check |
+ * |---|---|
+ * | A dead delivery changes no state, ghost, timer, reply or history, and reads no clock. | `src/system/compile/messaging.ts`, in every reachable local state and its symmetric images |
+ * | Its handler is pure and mutates nothing; if it reorders entries, nothing depends on their order. | `hypothetical-call.ts`, and the order audit |
+ * | Only the system's own actions read dead messages or those budgets. | `message-readers.ts` keeps the messages that any other function reads. |
+ * | A quiet network only enables steps, and only decides properties. | `monotonicity-audit.ts` repeats each call as if a message were in flight. |
+ * | Step properties accept a dead delivery. | `stutter-invariants.ts` |
+ * | If *s* is a deadlock, so is *r*. | Guards may wait only for messages that can drain. In a set, resending a dead message is no change. |
+ *
+ * The converse fails, since a dead message to a crashed process holds up a guard only in *s*. So `confirmation.ts`
+ * replays each counterexample and witness, and an error falls back to the unreduced search. `ImpureFunction` is
+ * reported immediately, since it may not recur.
  *
  * @module
  */

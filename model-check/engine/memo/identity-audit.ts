@@ -13,6 +13,17 @@
  * (`check/plain-search.ts`). A function is also suspected if it reads an instance whose inner objects no trial can
  * replace.
  *
+ * The trials reach the objects inside a `Schema.Class` and inside Effect's containers, such as `Option`, `Result`,
+ * `Chunk`, `HashMap` and `HashSet`. In any other class they reach the public, writable fields that its Schema encodes
+ * under the same names. A function that reads an instance with other inner objects cannot be tested, so it is a
+ * suspect, and its entry in `unaudited` lists the variables under `opaque`. The search on plain objects decides such a
+ * suspect, unless the fields are private. The audit cannot see private fields, so it infers them: an instance is opaque
+ * if it is encoded as an object or array but has no public field, or if its encoding contains an object that no public
+ * field holds. Any other object in a private field goes unnoticed, without a remark.
+ *
+ * The audit remembers up to 4,096 constants, including about the first 2,048 objects in initial states. Beyond that,
+ * `sampledAudits` counts each call whose trials may have lacked a constant.
+ *
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"

@@ -10,6 +10,9 @@
  *
  * A *member* of a split or a joint tree is stored as an integer: an instance as its ID, and group `n` as `−1 − n`.
  *
+ * Destructuring reads a parameter immediately, so an action shares more calls if it reads its parameters after its
+ * guard.
+ *
  * @module
  */
 import { abandonIfPromise } from "../../../src/model/user-code.ts"

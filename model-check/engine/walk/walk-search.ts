@@ -41,6 +41,9 @@ export interface WalkOptions {
    * `swarm` varies the rates of faults and timeouts, and ends walks with a fair schedule. `profiles` is for long runs of
    * large systems: it is faster there, and injects faults in patterns. `uniform` makes the walks of `guidedWalks`, which
    * treat faults like other steps. The default is `swarm`, mixed with `profiles` where states rarely recur.
+   *
+   * Systems need no annotations. In a plain model, mark faults with `fault(…)`, put `timeout` in the names of timeouts,
+   * and call the parameter for the acting process `process` or `to`. These hints affect only how soon a bug is found.
    */
   readonly scheduler?: "swarm" | "profiles" | "uniform"
   /**

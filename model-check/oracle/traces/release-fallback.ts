@@ -2,6 +2,9 @@
  * Validation against the settings of an earlier release. A trace does not say which version recorded it, so it is
  * consistent if either the current or the earlier rules explain all of it.
  *
+ * An option that you pass keeps its value, so pass a rule explicitly to reject traces that lack it. A `profile` that
+ * you pass is kept too: readers try only what that profile meant in those releases.
+ *
  * @module
  */
 import type { TraceEvent } from "./trace-event.ts"

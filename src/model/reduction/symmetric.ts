@@ -42,6 +42,10 @@ export const validateDistinctNames = (of: string, names: ReadonlyArray<string>):
  * Symmetry is checked, not assumed: an initial state, action or property that treats one name differently fails with a
  * {@link NotSymmetric} that names it. Counterexamples are real behaviours of the model, step by step.
  *
+ * An array that always holds its names in order is treated as a set, and any other as a queue. Arrays under the same
+ * key must be of one kind. The reduction saves states, but no calls of your functions, so it gains most in large
+ * searches.
+ *
  * @throws {@link InvalidDefinition} unless `names` is an array of distinct names.
  *
  * @example

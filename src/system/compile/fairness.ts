@@ -1,6 +1,6 @@
 /**
- * The fairness that a system compiles into. The list in `docs/liveness.md` is the definition, and this file implements
- * it: a system assumes everything on that list, and nothing else.
+ * The fairness that a system compiles into. The table at the type `System` is the definition, and this file implements
+ * it: a system assumes everything in that table, and nothing else.
  *
  * The actions declare a first approximation (`ACTION_FAIRNESS` in `actions.ts`). The rules here correct it wherever an
  * assumption is about a message or a timer rather than about an instance of an action. They add nothing to the state.

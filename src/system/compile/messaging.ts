@@ -1,6 +1,6 @@
 /**
  * Describes a system's messages to the search that removes dead ones, and checks the conditions of that reduction that
- * follow from the system's definition. The guide to the engine has the argument for its soundness.
+ * follow from the system's definition. `dead-message-search.ts` has the argument for its soundness.
  *
  * @module
  */

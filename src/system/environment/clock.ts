@@ -33,6 +33,13 @@ import { type Ticks, ticks, wholeTicks } from "../process/ticks.ts"
 /**
  * The model of time in a system: clock drift, skew, jumps and late timers.
  *
+ * Time does not wait for a message that cannot be delivered, for example because its receiver is down or defers it.
+ * That message must arrive as soon as it can.
+ *
+ * For exact clocks, whole ticks lose no behaviour, since all bounds are inclusive (Henzinger, Manna and Pnueli, *What
+ * Good Are Digital Clocks?*, ICALP 1992). One clock may be ahead while another is behind, so two can differ by twice
+ * the `skew`.
+ *
  * @category Time
  */
 export interface Clock {

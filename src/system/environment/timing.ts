@@ -56,6 +56,9 @@ const requireTimers = (caller: string, model: AnyModel): void => {
  * Adds a timing assumption to a system's model: a timer fires only when `mayFire` is true. A timer whose condition
  * stays false never fires. With a clock, time does not pass while such a timer is overdue.
  *
+ * In `mayFire`, test the network with `isQuiet(s)` or `s.network.some(pattern)`, which stop reading at the first
+ * message. `s.network.size` and `Object.values(s.channels)` read all messages, so the guard runs in almost every state.
+ *
  * @param description - a description of the assumption, for reports.
  * @param mayFire - a pure function of the state and the timer.
  * @throws {@link InvalidDefinition} if the model is not that of a system with timers, or an argument is missing.

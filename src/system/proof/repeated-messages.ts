@@ -43,7 +43,7 @@ export const holdsDespiteRepeats = (
     if (states.keys().every(holdsFrom)) continue
     throw invalid(
       `the claim ${name} is false if ${tag} is sent again, but s.sent lists equal messages once; count the ` +
-        "sends in a ghost, or count distinct messages in a lemma (see docs/appendix/large-proofs.md#counting-messages)",
+        "sends in a ghost, or count distinct messages in a lemma (see docs/proofs.md#counting-messages)",
     )
   }
   // The checker skips a step that only repeats a message, since it changes no state.

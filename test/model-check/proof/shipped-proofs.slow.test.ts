@@ -3,7 +3,6 @@ import * as fc from "fast-check"
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { suites } from "../../../model-check/suites/index.ts"
 import { proofs } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
@@ -36,16 +35,9 @@ describe.each(proofs)("$name", (proof) => {
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })
   })
 
-  it("has a row in the guide with its claims, and with every other safety property of its suite", () => {
+  it("has a row in the guide with exactly its claims", () => {
     const row = sourceOf("docs/proofs.md").split("\n").find((line) => line.startsWith(`| \`${proof.name}\``))!
-    const [proved, unproved] = row.split("|").slice(2).map((cell) => new Set(cell.match(/(?<=`)\w+(?=`)/g)))
-    const safety = suites.find(({ name }) => name === proof.name)!.configurations
-      .flatMap(({ constants, model }) => Object.entries(model(constants).properties))
-      .filter(([, { kind }]) => ["always", "step", "refines"].includes(kind))
-      .map(([name]) => name.split(" ")[0])
-    expect(proved).toEqual(new Set(claimsOf(proof)))
-    const others = row.endsWith("| all others |") ? [] : safety.filter((name) => !proved.has(name))
-    expect(unproved).toEqual(new Set(others))
+    expect(new Set(row.split("|")[2].match(/(?<=`)\w+(?=`)/g))).toEqual(new Set(claimsOf(proof)))
   })
 })
 

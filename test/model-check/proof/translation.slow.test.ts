@@ -48,10 +48,10 @@ const compare = async (
   })
 }
 
-describe("the subset table of the guide", () => {
+describe("the documented subset", () => {
   it("has the rows for which there are examples", () => {
-    const [table] = /(?<=## The subset)[^#]*/.exec(sourceOf("docs/proofs.md"))!
-    expect(table.match(/(?<=^\| )\w[^|]*(?= \|)/gm)).toEqual(Object.keys(SUBSET))
+    const [table] = /\| supported \|\n(?: \* \|.*\n)+/.exec(sourceOf("src/system/proof/language.ts"))!
+    expect(table.match(/(?<=^ \* \| )\w[^|]*(?= \|)/gm)).toEqual(Object.keys(SUBSET))
   })
 
   it.each(Object.entries(SUBSET))(

@@ -67,7 +67,7 @@ it("monotonicity: a weaker network, clock, detector or assumption, or more fault
       // Without a counterexample, a weaker system has nothing to contradict.
       if (lasso === undefined) return
       expect(replayed(model, lasso).violation, "the lasso is fair when replayed").toBeDefined()
-      // The guide's exception: under eventual synchrony, messages that never pause leave no moment for a timeout.
+      // A documented exception: under eventual synchrony, messages that never pause leave no moment for a timeout.
       const excused = described.environment.assumes === "eventuallySynchronous"
         ? strong.properties.filter(starvesTimer).map(({ name }) => name)
         : []

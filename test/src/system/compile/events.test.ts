@@ -1,4 +1,4 @@
-/** One test for each row of the tables in docs/appendix/system-reference.md. */
+/** One test for each row of the table of events in the doc comment of `System`. */
 import { Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { showAction } from "../../../../model-check/report/text/value.ts"
@@ -467,7 +467,7 @@ describe("a local clock", () => {
 })
 
 describe("the variables", () => {
-  it("match the guide's table", () => {
+  it("match their documentation", () => {
     const always = ["cut", "cutLinks", "kept", "left", "leftOf", "lost", "replies", "state", "status", "timers"]
     expect(Object.keys(modelOf({}).variables).toSorted()).toEqual([...always, "network"].toSorted())
     expect(Object.keys(modelOf({ network: fifo() }).variables).toSorted()).toEqual([...always, "channels"].toSorted())
