@@ -56,9 +56,6 @@ export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, 
 /**
  * Models a balancer with one backend that fails fast.
  *
- * @param definition - the `balancer`; the `backends`, and the name of the `broken` one; `inFlight`: the maximum number
- *   of active requests; `mayFail`: the limit on consecutive failures; an optional `ejection` policy.
- *
  * @category Overload
  * @example
  * ```ts
@@ -74,11 +71,17 @@ export interface FailingFastSystem extends Omit<Language<FailingFastVariables>, 
  */
 export const failingFast = <S extends Membership, C>(
   definition: {
+    /** The algorithm. */
     readonly balancer: Balancer<S, C>
+    /** The backends, with their weights. */
     readonly backends: ReadonlyArray<Backend>
+    /** The name of the backend that fails. */
     readonly broken: string
+    /** The maximum number of active requests. */
     readonly inFlight: number
+    /** The limit on consecutive failures. */
     readonly mayFail: number
+    /** The policy for ejecting a backend, if any. */
     readonly ejection?: OutlierEjection
   },
 ): FailingFastSystem => {

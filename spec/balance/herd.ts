@@ -58,8 +58,6 @@ export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model">
 /**
  * Models least-connections balancers that each have their own view of the load.
  *
- * @param definition - the names of the `balancers`; the `backends`; the `view`; the maximum number of `requests`.
- *
  * @category Overload
  * @example
  * ```ts
@@ -74,9 +72,13 @@ export interface OldViewSystem extends Omit<Language<OldViewVariables>, "model">
  */
 export const oldView = (
   definition: {
+    /** The names of the balancers. */
     readonly balancers: ReadonlyArray<string>
+    /** The backends, with their weights. */
     readonly backends: ReadonlyArray<Backend>
+    /** The balancers' view of the load. */
     readonly view: View
+    /** The maximum number of requests. */
     readonly requests: number
   },
 ): OldViewSystem => {

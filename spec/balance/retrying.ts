@@ -49,9 +49,6 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
 /**
  * Models clients that retry against a slow backend.
  *
- * @param definition - the names of the `clients`; the `retries` per client; `cancels`: whether a retry cancels the
- *   previous attempt; `mayRetry`: a budget that decides from the active requests and retries (default: always allow).
- *
  * @category Overload
  * @example
  * ```ts
@@ -67,9 +64,13 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
  */
 export const retrying = (
   definition: {
+    /** The workload of each client. */
     readonly clients: ReadonlyArray<string>
+    /** The number of retries per client. */
     readonly retries: number
+    /** Whether a retry cancels the previous attempt. */
     readonly cancels: boolean
+    /** A budget that decides from the active requests and retries. By default, every retry is allowed. */
     readonly mayRetry?: (atWork: { readonly requests: number; readonly retries: number }) => boolean
   },
 ): RetryingSystem => {

@@ -20,13 +20,14 @@ const isBelow = (count: number, limit: Budget): boolean => limit === "unbounded"
  * | `clientsWait` | `retry` is set exactly while a client waits for a response | `∀ c : retry ∈ timers[c] ⇔ waiting[c]` |
  *
  * @param language - the property constructors of the service.
- * @param definition - `rounds`: the maximum candidacies of each server; the names of the `clients`.
  * @category Timers
  */
 export const logWaits = (
   language: TimerLanguage,
   { clients, rounds }: {
+    /** For each server, the maximum number of its candidacies. */
     readonly rounds: { readonly [server: string]: Budget }
+    /** The workload of each client. */
     readonly clients: ReadonlyArray<string>
   },
 ): Properties => ({

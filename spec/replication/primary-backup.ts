@@ -122,13 +122,16 @@ export const backupsAreCopies = (
  * | `fewViews` | the number of view changes is bounded | `view.number ≤ 1 + changes` |
  * | `leadsComplete` | the first member of a view is known to have the state | `Head(view.members) ∈ view.complete` |
  *
- * @param definition - the name of the view service, `views`, and the maximum number of view `changes`.
- *
  * @category Primary-backup
  */
 export const viewsChange = (
   { always }: Pick<Language<Pick<CommonVariables<Processes>, "state">>, "always">,
-  { changes, views }: { readonly changes: number; readonly views: string },
+  { changes, views }: {
+    /** The maximum number of view changes. */
+    readonly changes: number
+    /** The name of the view service. */
+    readonly views: string
+  },
 ): Properties => ({
   fewViews: always(({ state }) => (state[views] as Views).view.number <= 1 + changes),
   leadsComplete: always(({ state }) => {

@@ -93,13 +93,14 @@ export const isSameUpTo = (last: number, one: Server, other: Server): boolean =>
  * | `serversWait` | only a leader has a heartbeat or lease timer, every lease has its timer, and the election timer is set exactly when it is needed | |
  *
  * @param language - the constructors of properties over the variables of the cluster.
- * @param definition - the `object`; per server, the last term in which it may be a candidate.
  * @category Raft
  */
 export const raftClusterProperties = (
   language: Pick<Language<RaftClusterVariables>, "always" | "step">,
   { object, terms }: {
+    /** The replicated object. */
     readonly object: SequentialObject<any, any, any>
+    /** For each server, the last term in which it may be a candidate. */
     readonly terms: { readonly [server: string]: Budget }
   },
 ): Properties => {
@@ -245,14 +246,16 @@ const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
  * that could win an election has used up its terms, or too many servers are down for any to win. Without `terms`, such
  * states are not checked.
  *
- * @param definition - the `clients` and `servers`; per server, the last term in which it may be a candidate (`terms`).
  * @category Raft
  */
 export const raftMakesProgress = (
   { deadlockFree }: Pick<Language<RaftClusterVariables>, "deadlockFree">,
   { clients, servers, terms }: {
+    /** The workload of each client. */
     readonly clients: ReadonlyArray<string>
+    /** The names of the servers. */
     readonly servers: ReadonlyArray<string>
+    /** For each server, the last term in which it may be a candidate. */
     readonly terms?: { readonly [server: string]: Budget }
   },
 ) =>

@@ -50,16 +50,20 @@ export type RaftElections = {
  * |---|---|---|
  * | `ledInTheEnd` | eventually there is always a leader that reaches a majority, none of which has a later term | `◇□ ∃ s : leads[s] ∧ Majority(reached(s)) ∧ ∀ r ∈ reached(s) : term[r] ≤ term[s]` |
  *
- * @param constants - the number of `servers`; the working `links`, such as `s1-s2`; the two options. Initially any one
- *   server leads, or none.
+ * Initially any one server leads, or none.
+ *
  * @throws InvalidDefinition if a link does not join two servers.
  * @category Raft
  */
 export const RaftElections = (
   constants: {
+    /** The number of servers. */
     readonly servers: number
+    /** The working links, such as `s1-s2`. */
     readonly links: ReadonlyArray<string>
+    /** Whether servers use pre-vote. */
     readonly preVote: boolean
+    /** Whether a leader steps down without a majority. */
     readonly checkQuorum: boolean
   },
 ): Model<RaftElections> => {

@@ -95,17 +95,20 @@ const sizeOfMajority = (members: ReadonlyArray<string>): number => Math.floor(me
  * itself leads until another server wins. A server outside its own latest configuration may still win an election,
  * without its own vote (section 4.2.2 of the dissertation).
  *
- * @param constants - the number of `servers`, of which the first `members` form the initial configuration; the number
- *   of `terms`; the maximum number of `entries` in a log; whether leaders make membership `changes`.
  * @param missing - the rule to remove, if any.
  * @category Raft
  */
 export const Raft = (
   constants: {
+    /** The number of servers. */
     readonly servers: number
+    /** How many of them, from the first, form the initial configuration. */
     readonly members: number
+    /** The number of terms. */
     readonly terms: number
+    /** The maximum number of entries in a log. */
     readonly entries: number
+    /** Whether leaders change the membership. */
     readonly changes: boolean
   },
   missing?: RaftRule,

@@ -34,14 +34,14 @@ export type AnyRequests = {
  * | `decided` | decisions are final, and only a prepared transaction commits | `∀ t : state′[t] ≠ state[t] ⇒ state[t] = prepared ∨ (state[t] = none ∧ state′[t] ≠ committed)` |
  * | `mayAllTake` | all transactions can commit | `∀ t : state[t] = committed` |
  *
- * @param definition - the initial `stock`; the `items` that transactions read, which need not exist; and the names of
- *   the `transactions`.
- *
  * @category Shop
  */
 export const AnyRequests = (definition: {
+  /** The initial stock of each item. */
   readonly stock: { readonly [item: string]: number }
+  /** The items that transactions read. They need not exist. */
   readonly items: ReadonlyArray<string>
+  /** The names of the transactions. */
   readonly transactions: ReadonlyArray<string>
 }): Model<AnyRequests> => {
   const { items, stock, transactions } = knownOptions("AnyRequests", definition, ["stock", "items", "transactions"])

@@ -76,8 +76,6 @@ export const capacity = (percent: number, requests: number, candidates: number):
 /**
  * Consistent hashing.
  *
- * @param options - `points`: the points of each backend on the ring (default: 100); `percent`: the factor `c` as an
- *   integer percentage of at least 100 (default: no bound).
  * @throws InvalidDefinition when an option is out of range or not an integer.
  *
  * @category Hashing
@@ -95,7 +93,12 @@ export const capacity = (percent: number, requests: number, candidates: number):
  * ```
  */
 export const consistentHashing = (
-  options: { readonly percent?: number; readonly points?: number } = {},
+  options: {
+    /** The load bound `c`, as an integer percentage of at least 100. By default, there is no bound. */
+    readonly percent?: number
+    /** The number of points of each backend on the ring. Defaults to 100. */
+    readonly points?: number
+  } = {},
 ): Balancer<State, null> => {
   const { percent, points = 100 } = knownOptions("consistentHashing", options, ["percent", "points"])
   if (!Number.isSafeInteger(points) || points < 1) {

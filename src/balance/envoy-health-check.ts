@@ -61,8 +61,6 @@ export interface EnvoyHealthCheck {
 /**
  * Creates an Envoy-style health check.
  *
- * @param thresholds - `unhealthyThreshold`: the consecutive failures that make a backend unhealthy; `healthyThreshold`:
- *   the consecutive successes that make it healthy. Envoy has no defaults for them.
  * @throws InvalidDefinition when a threshold is not a positive integer.
  *
  * @category Health checks
@@ -78,7 +76,12 @@ export interface EnvoyHealthCheck {
  * ```
  */
 export const envoyHealthCheck = (
-  thresholds: { readonly unhealthyThreshold: number; readonly healthyThreshold: number },
+  thresholds: {
+    /** The number of consecutive failures that make a backend unhealthy. */
+    readonly unhealthyThreshold: number
+    /** The number of consecutive successes that make it healthy. */
+    readonly healthyThreshold: number
+  },
 ): EnvoyHealthCheck => {
   knownOptions("envoyHealthCheck", thresholds, ["unhealthyThreshold", "healthyThreshold"])
   const { healthyThreshold, unhealthyThreshold } = validThresholds(thresholds)

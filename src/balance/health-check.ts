@@ -65,8 +65,6 @@ export const validThresholds = <T extends { readonly [name: string]: number }>(t
 /**
  * Creates a health check with HAProxy-style thresholds.
  *
- * @param thresholds - `fall`: the consecutive failures that make a backend unhealthy; `rise`: the consecutive successes
- *   that make it healthy.
  * @throws InvalidDefinition when a threshold is not a positive integer.
  *
  * @category Health checks
@@ -81,7 +79,12 @@ export const validThresholds = <T extends { readonly [name: string]: number }>(t
  * check(failedOnce, true) // => { healthy: true, against: 0 }
  * ```
  */
-export const healthCheck = (thresholds: { readonly fall: number; readonly rise: number }): HealthCheck => {
+export const healthCheck = (thresholds: {
+  /** The number of consecutive failures that make a backend unhealthy. */
+  readonly fall: number
+  /** The number of consecutive successes that make it healthy. */
+  readonly rise: number
+}): HealthCheck => {
   knownOptions("healthCheck", thresholds, ["fall", "rise"])
   const { fall, rise } = validThresholds(thresholds)
   return ({ against, healthy }, succeeded) => {

@@ -68,8 +68,6 @@ export interface OutlierEjection {
 /**
  * Creates an outlier ejection policy.
  *
- * @param options - `failures`: the consecutive failures that eject a member, at least 1; `percent`: the maximum
- *   percentage of ejected members, from 0 to 100.
  * @throws InvalidDefinition when an option is out of range or not an integer.
  *
  * @category Health checks
@@ -85,7 +83,12 @@ export interface OutlierEjection {
  * ```
  */
 export const outlierEjection = (
-  options: { readonly failures: number; readonly percent: number },
+  options: {
+    /** The number of consecutive failures that eject a member, at least 1. */
+    readonly failures: number
+    /** The maximum percentage of ejected members, from 0 to 100. */
+    readonly percent: number
+  },
 ): OutlierEjection & {
   /** Forgets a backend that has left, so that it no longer counts for the cap. Call it after its last response. */
   readonly leave: (state: Ejections, backend: string) => Ejections

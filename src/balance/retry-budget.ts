@@ -28,8 +28,6 @@ import { knownOptions } from "../model/validation/options.ts"
 /**
  * Creates a function that decides whether a request may be retried.
  *
- * @param budget - `percent`: the maximum percentage of active requests that are retries; `minimum`: the number of
- *   retries that is always allowed.
  * @returns a function of the numbers of active `requests` and `retries`, excluding this one.
  * @throws InvalidDefinition when a number is not a non-negative integer.
  *
@@ -45,7 +43,12 @@ import { knownOptions } from "../model/validation/options.ts"
  * ```
  */
 export const retryBudget = (
-  budget: { readonly percent: number; readonly minimum: number },
+  budget: {
+    /** The maximum percentage of active requests that are retries. */
+    readonly percent: number
+    /** The number of retries that is always allowed. */
+    readonly minimum: number
+  },
 ): (active: { readonly requests: number; readonly retries: number }) => boolean => {
   knownOptions("retryBudget", budget, ["percent", "minimum"])
   for (const [name, number] of Object.entries(budget)) {

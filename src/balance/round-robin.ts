@@ -65,13 +65,19 @@ export const roundRobin = builtInBalancer<State>({
   state: RoundRobinState,
   /** Start at the first member. */
   start: (members) => ({ members, next: 0 }),
-  /** Remove the backend. If it came before `next`, decrement `next`, so that no backend loses its turn. */
+  /**
+   * Remove the backend. If it came before `next`, decrement `next`, so that no backend loses its turn. If `next` is now
+   * past the end, set it to 0.
+   */
   leave: ({ members, next }, backend) => {
     const left = members.filter((member) => member !== backend)
     const moved = members.indexOf(backend) < next ? next - 1 : next
     return { members: left, next: moved === left.length ? 0 : moved }
   },
-  /** Take the first candidate at or after `next`, wrapping around, and move `next` past it. */
+  /**
+   * Take the first member at or after `next` that is a candidate, wrapping around. Set `next` to the following index,
+   * or to 0 after the last member.
+   */
   choose: ({ members, next }, request) => {
     const inTurn = [...members.slice(next), ...members.slice(0, next)]
     const backend = inTurn.find((member) => isCandidate(request, member)) as string

@@ -23,7 +23,6 @@ import type { Backend } from "./balancer.ts"
 /**
  * Creates a function that computes a backend's weight from its age.
  *
- * @param options - `window`: the number of steps until it has its full weight; `minimum`: the step at which it starts.
  * @throws InvalidDefinition unless both are integers with 1 ≤ `minimum` ≤ `window`.
  *
  * @category Balancers
@@ -37,7 +36,12 @@ import type { Backend } from "./balancer.ts"
  * ```
  */
 export const slowStart = (
-  options: { readonly window: number; readonly minimum: number },
+  options: {
+    /** The number of steps until a backend has its full weight. */
+    readonly window: number
+    /** The step at which it starts. */
+    readonly minimum: number
+  },
 ): (backend: Backend, age: number) => Backend => {
   const { minimum, window } = knownOptions("slowStart", options, ["window", "minimum"])
   if (!Number.isSafeInteger(window) || !Number.isSafeInteger(minimum) || minimum < 1 || minimum > window) {

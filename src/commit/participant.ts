@@ -63,7 +63,11 @@ export const participantBehaviour = <M extends Tagged>(
 ) => {
   type State = ParticipantState
 
-  /** Aborts unilaterally, which is safe because the participant has not voted yes. */
+  /**
+   * Aborts unilaterally, which is safe because the participant has not voted yes.
+   *
+   * @term abort - Log `decision` as aborted, cancel the timer, and send a no vote. This leaves `vote` as it is.
+   */
   const abort = (state: State) => next({ ...state, decision: "aborted" }, cancelTimer(waitsFor), commands.voteNo)
   const requestDecision = (state: State) => {
     if (state.decisionRequests === maxDecisionRequests) return next(state)
@@ -84,8 +88,8 @@ export const participantBehaviour = <M extends Tagged>(
     start: (state) => next(state, setTimer(waitsFor)),
     inputs: {
       /**
-       * If it is `asked`, and has neither voted nor decided, log the vote and send it. After a yes, set the timer to
-       * wait for the decision. After a no, abort.
+       * If it is `asked`, and has neither voted nor decided, log the vote. For a yes, send it, and unless
+       * `maxDecisionRequests` is 0, set the timer to wait for the decision. For a no, *abort*.
        */
       vote: due(input({ yes: [true, false] }, (state, { yes }) => {
         if (!state.asked || state.vote !== "none" || state.decision !== "none") return ignore
@@ -96,15 +100,15 @@ export const participantBehaviour = <M extends Tagged>(
     },
     timers: {
       /**
-       * If it has not voted, abort and send a no vote. If it voted yes, it must not decide alone: send
-       * `DecisionRequest` to the other processes that answer such requests, and set the timer again, up to
-       * `maxDecisionRequests` times.
+       * If it has not voted, *abort*. If it voted yes, it must not decide alone. Unless `decisionRequests` has reached
+       * `maxDecisionRequests`, increment it, and send `DecisionRequest` to all other processes that have a rule for it.
+       * Set the timer again if a further request is allowed.
        */
       [waitsFor]: (state: State) => state.vote === "yes" ? requestDecision(state) : abort(state),
     },
     /**
-     * Without a logged yes vote, abort and send a no vote. With one but no decision, resend the vote, and request the
-     * decision as on a timeout.
+     * Without a logged yes vote, *abort*, even if it has aborted before. With one but no decision, resend the vote, and
+     * request the decision as on a timeout.
      */
     restart: (state) => {
       // The participant may have crashed between logging its vote and sending it.
@@ -116,7 +120,10 @@ export const participantBehaviour = <M extends Tagged>(
     observed: ["asked", "vote", "decision"],
   } as const satisfies Partial<Behaviour<State, M, string, "asked" | "vote" | "decision">>
   const receive = {
-    /** If it has neither voted nor decided, set `asked` and cancel the timer. The application may now vote. */
+    /**
+     * If it is not yet `asked`, and has neither voted nor decided, set `asked` and cancel the timer. The application
+     * may now vote.
+     */
     Prepare: (state: State) =>
       state.decision === "none" && state.vote === "none" && !state.asked
         ? next({ ...state, asked: true }, cancelTimer(waitsFor))

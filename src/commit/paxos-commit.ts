@@ -92,10 +92,6 @@ export { paxosCommitParticipant } from "./paxos-commit/participant.ts"
 /**
  * A system that runs Paxos Commit once: leaders `l1`, `l2`, …, acceptors `a1`, `a2`, …, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: their number; `F`: how many of the `2F + 1` acceptors and of the `F + 1` leaders
- *   may be down; `ballots`: the number of ballots, including ballot 0; `maxDecisionRequests`: the limit on each
- *   participant's decision requests; the `network`; optional `faults` and `detector`.
- *
  * @category Paxos Commit
  * @example
  * ```ts
@@ -108,12 +104,19 @@ export { paxosCommitParticipant } from "./paxos-commit/participant.ts"
  */
 export const paxosCommit = (
   definition: {
+    /** The number of participants. */
     readonly participants: number
+    /** How many of the `2F + 1` acceptors, and of the `F + 1` leaders, may be down. */
     readonly F: number
+    /** The number of ballots, including ballot 0. */
     readonly ballots: number
+    /** The maximum number of times that each participant requests the decision. */
     readonly maxDecisionRequests: Budget
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
+    /** The failure detector, which decides when a timeout may fire. */
     readonly detector?: DetectorKind | Detector
   },
 ) => {

@@ -108,9 +108,6 @@ export const presumedAbortProcesses = <N extends string>(
 /**
  * A system that runs presumed abort once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
- *   requests; `maxAnnouncements`: the limit on repeated commit announcements; the `network`; optional `faults`.
- *
  * @category Presumed abort
  * @example
  * ```ts
@@ -128,10 +125,15 @@ export const presumedAbortProcesses = <N extends string>(
  */
 export const presumedAbort = (
   definition: {
+    /** The number of participants. */
     readonly participants: number
+    /** The maximum number of times that each participant requests the decision. */
     readonly maxDecisionRequests: Budget
+    /** The maximum number of times that the coordinator repeats its announcement of a commit. */
     readonly maxAnnouncements: Budget
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

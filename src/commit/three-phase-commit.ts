@@ -96,9 +96,6 @@ export const threePhaseCommitProcesses = <N extends string>(
 /**
  * A system that runs three-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on a recovered process's decision
- *   requests (default: none); the `network`; optional `faults` and `detector`.
- *
  * @category Three-phase commit
  * @example
  * ```ts
@@ -111,10 +108,15 @@ export const threePhaseCommitProcesses = <N extends string>(
  */
 export const threePhaseCommit = (
   definition: {
+    /** The number of participants. */
     readonly participants: number
+    /** The maximum number of times that a recovered process requests the decision. Unlimited by default. */
     readonly maxDecisionRequests?: Budget
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
+    /** The failure detector, which decides when a timeout may fire. */
     readonly detector?: DetectorKind | Detector
   },
 ) => {

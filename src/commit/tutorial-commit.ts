@@ -254,9 +254,6 @@ export const tutorialParticipant = (options: TutorialCommitRules = {}) => {
  * A system that runs the tutorials' two-phase commit: coordinators `c1`, `c2`, …, each with its own transaction, and
  * participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: their number; `coordinators`: the number of concurrent transactions (default: 1);
- *   `rules`: the fixes to apply (default: all); the `network`; optional `faults`.
- *
  * @category Tutorial variants
  * @example
  * ```ts
@@ -268,10 +265,15 @@ export const tutorialParticipant = (options: TutorialCommitRules = {}) => {
  * ```
  */
 export const tutorialCommit = (definition: {
+  /** The number of participants. */
   readonly participants: number
+  /** The number of concurrent transactions. Defaults to 1. */
   readonly coordinators?: number
+  /** The fixes to apply. Defaults to all. */
   readonly rules?: TutorialCommitRules
+  /** The network between the processes. */
   readonly network: Network
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { coordinators = 1, faults = {}, network, participants, rules } = knownOptions(

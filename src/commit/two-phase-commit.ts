@@ -169,7 +169,10 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
     },
     /** When a participant's vote is overdue, abort, as for `No`. */
     timers: Object.fromEntries(participants.map((name) => [name, abort])),
-    /** If `committed` is logged, send `Commit` to all participants and reply again. Otherwise abort, as for `No`. */
+    /**
+     * If `committed` is logged, clear `awaited`, send `Commit` to all participants and reply again. Otherwise abort, as
+     * for `No`.
+     */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
   return withSubjects(rules, byTag)
@@ -218,8 +221,8 @@ export const twoPhaseParticipant = (
     receive: {
       ...receive,
       /**
-       * If decided, respond `Commit` or `Abort`. If it has not voted, abort, send `No` to the coordinator, and respond
-       * `Abort`. An uncertain participant, which voted yes and has no decision, does not respond.
+       * If decided, respond `Commit` or `Abort`. If it has not voted, *abort*, which sends `No` to the coordinator, and
+       * respond `Abort`. An uncertain participant, which voted yes and has no decision, does not respond.
        */
       DecisionRequest: (state, _, { from }) => {
         if (state.decision !== "none") return next(state, send(from, announcement(state.decision)))
@@ -249,9 +252,6 @@ export const twoPhaseCommitProcesses = <N extends string>(
 /**
  * A system that runs two-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
  *
- * @param definition - `participants`: their number; `maxDecisionRequests`: the limit on each participant's decision
- *   requests; the `network`; optional `faults`.
- *
  * @category Two-phase commit
  * @example
  * ```ts
@@ -264,9 +264,13 @@ export const twoPhaseCommitProcesses = <N extends string>(
  */
 export const twoPhaseCommit = (
   definition: {
+    /** The number of participants. */
     readonly participants: number
+    /** The maximum number of times that each participant requests the decision. */
     readonly maxDecisionRequests: Budget
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

@@ -42,8 +42,11 @@ export type Quorum = ReadonlyArray<string>
  * @category Quorums
  */
 export interface QuorumSystem {
+  /** The names of all members. */
   readonly members: ReadonlyArray<string>
+  /** The quorums of phase 1. */
   readonly phase1: ReadonlyArray<Quorum>
+  /** The quorums of phase 2. */
   readonly phase2: ReadonlyArray<Quorum>
 }
 
@@ -66,8 +69,6 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
 /**
  * Creates a quorum system from its quorums. Minimal quorums are enough, since any superset of a quorum also counts.
  *
- * @param definition - the `members`; the quorums of `phase1`, and of `phase2` (default: the same); `mayBeDisjoint`
- *   allows quorums that do not intersect, which is unsafe and serves only to demonstrate the failure.
  * @throws {@link QuorumsDoNotIntersect}
  * @throws InvalidDefinition when a phase has no quorum, or a quorum has a name that is not a member.
  *
@@ -85,9 +86,13 @@ export class QuorumsDoNotIntersect extends Data.TaggedError("QuorumsDoNotInterse
  * ```
  */
 export const quorumSystem = (definition: {
+  /** The names of all members. */
   readonly members: ReadonlyArray<string>
+  /** The quorums of phase 1. */
   readonly phase1: ReadonlyArray<Quorum>
+  /** The quorums of phase 2. Defaults to those of phase 1. */
   readonly phase2?: ReadonlyArray<Quorum>
+  /** Permits quorums that do not intersect. That is unsafe, and serves only to demonstrate the failure. */
   readonly mayBeDisjoint?: boolean
 }): QuorumSystem => {
   const { mayBeDisjoint = false, members, phase1, phase2 = phase1 } = knownOptions("quorumSystem", definition, [
@@ -127,7 +132,12 @@ export const quorumSystem = (definition: {
  */
 export const flexible = (
   members: ReadonlyArray<string>,
-  options: { readonly phase1: number; readonly phase2: number },
+  options: {
+    /** The size of a quorum in phase 1. */
+    readonly phase1: number
+    /** The size of a quorum in phase 2. */
+    readonly phase2: number
+  },
 ): QuorumSystem => {
   const { phase1, phase2 } = knownOptions("flexible", options, ["phase1", "phase2"])
   return quorumSystem({ members, phase1: subsets(members, phase1), phase2: subsets(members, phase2) })

@@ -164,9 +164,6 @@ const proposer = machine({
 /**
  * An acceptor of single-decree Paxos.
  *
- * @param definition - `sendsNacks`: whether it rejects a low ballot with a nack that carries its promise (default:
- *   true).
- *
  * @category Single-decree Paxos
  * @example
  * ```ts
@@ -180,6 +177,7 @@ const proposer = machine({
  * ```
  */
 export const paxosAcceptor = (definition: {
+  /** Whether a low ballot is rejected with `Preempted`, which carries the promised ballot. Defaults to true. */
   readonly sendsNacks?: boolean
   /** @deprecated Use `sendsNacks`. */
   readonly negativeAnswers?: boolean
@@ -225,9 +223,6 @@ export const paxosAcceptor = (definition: {
  * crash and whenever its timer `retry` fires, until it has decided. A runtime should fire the timer soon after a nack,
  * with a random delay so that proposers do not retry together. It replies with {@link PaxosDecided}.
  *
- * @param definition - `value`: its proposal; `index`: its position among the `proposers`, from 0 (it owns the ballots
- *   `index`, `index + proposers`, and so on); the `quorums`; `rounds`: the maximum number of ballots that it leads
- *   (default: unbounded).
  * @throws InvalidBudget
  *
  * @category Single-decree Paxos
@@ -240,10 +235,15 @@ export const paxosAcceptor = (definition: {
  * ```
  */
 export const paxosProposer = (definition: {
+  /** The value that it proposes. */
   readonly value: string
+  /** Its position among the proposers, from 0. It owns the ballots `index`, `index + proposers`, and so on. */
   readonly index: number
+  /** The number of proposers. */
   readonly proposers: number
+  /** The acceptors and their quorums. */
   readonly quorums: QuorumSystem
+  /** The maximum number of ballots that it leads. Unbounded by default. */
   readonly rounds?: Budget
 }) => {
   const { index, proposers, quorums, rounds = "unbounded", value: own } = knownOptions("paxosProposer", definition, [
@@ -258,8 +258,9 @@ export const paxosProposer = (definition: {
   type State = MachineState<typeof proposer>
 
   /**
-   * Take its lowest ballot above `highest`: proposer i of n owns i, i + n, i + 2n, …. Store it in `highest`, enter
-   * `Preparing`, send `Prepare` to all acceptors, and set `retry`. Start at most `rounds` ballots.
+   * Take its lowest ballot above `highest`: proposer i of n owns i, i + n, i + 2n, …. Store it in `highest`, increment
+   * `begun`, enter `Preparing`, and send `Prepare` to all acceptors. Set `retry` if `begun < rounds`. If it had already
+   * begun `rounds` ballots, only become `Idle`.
    */
   const startBallot = (state: State): Next<State> => {
     if (state.begun >= maxRounds) return next({ ...state, phase: { _tag: "Idle" } })
@@ -321,7 +322,7 @@ export const paxosProposer = (definition: {
           reply({ _tag: "Decided", value: phase.value }),
         )
       },
-      /** If not `Idle` and `ballot > highest`, set `highest` to it, and stay `Idle` until `retry` fires. */
+      /** If not `Idle` and `ballot > highest`, set `highest` to it, and become `Idle` until `retry` fires. */
       Preempted: (state, { ballot }) =>
         state.phase._tag === "Idle" || ballot <= state.highest
           ? ignore
@@ -357,9 +358,6 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
  * A system that decides on one value with Paxos. The proposers are `p1`, `p2`, …, and the acceptors are the members of
  * the quorums.
  *
- * @param definition - `proposals`: each proposer's value, and the maximum number of ballots that it leads; the
- *   `quorums`; the `network`; optional `faults`.
- *
  * @category Single-decree Paxos
  * @example
  * ```ts
@@ -376,13 +374,17 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
  */
 export const singleDecreePaxos = (
   definition: {
+    /** For each proposer, its value and the maximum number of ballots that it leads. */
     readonly proposals: ReadonlyArray<{ readonly value: string; readonly rounds: Budget }>
+    /** The acceptors and their quorums. */
     readonly quorums: QuorumSystem
     /** Whether acceptors send nacks. Default: true. */
     readonly sendsNacks?: boolean
     /** @deprecated Use `sendsNacks`. */
     readonly negativeAnswers?: boolean
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

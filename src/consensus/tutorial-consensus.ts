@@ -62,8 +62,6 @@ const voter = machine({
 /**
  * A voter of consensus in one round.
  *
- * @param options - `changes`: whether it accepts further values after the first. Default: false.
- *
  * @category Tutorial variants
  * @example
  * ```ts
@@ -75,7 +73,10 @@ const voter = machine({
  * reaction // => { _tag: "Next", state: { vote: "v1" }, commands: [{ _tag: "Send", to: "p2", message: { _tag: "Refused" } }] }
  * ```
  */
-export const tutorialVoter = (options: { readonly changes?: boolean | undefined } = {}) => {
+export const tutorialVoter = (options: {
+  /** Whether a voter accepts further values after the first. Defaults to false. */
+  readonly changes?: boolean | undefined
+} = {}) => {
   const { changes } = knownOptions("tutorialVoter", options, ["changes"])
   validateFlags(options, ["changes"], "warn")
   const { next, process, send } = voter
@@ -150,9 +151,6 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
  * A system that decides on one value in one round. The proposers are `p1`, `p2`, …, and the voters are the members of
  * the quorums.
  *
- * @param definition - the proposed `values`, one per proposer; the `quorums`; `changes`: whether voters accept further
- *   values after the first; the `network`; optional `faults`.
- *
  * @category Tutorial variants
  * @example
  * ```ts
@@ -168,10 +166,15 @@ export const tutorialProposer = (value: string, { members, phase2 }: QuorumSyste
  * ```
  */
 export const tutorialConsensus = (definition: {
+  /** The proposed values, one per proposer. */
   readonly values: ReadonlyArray<string>
+  /** The voters and their quorums. */
   readonly quorums: QuorumSystem
+  /** Whether a voter accepts further values after the first. Defaults to false. */
   readonly changes?: boolean
+  /** The network between the processes. */
   readonly network: Network
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { changes, faults = {}, network, quorums, values } = knownOptions("tutorialConsensus", definition, [

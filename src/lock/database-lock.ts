@@ -232,8 +232,6 @@ export const databaseLockClient = (database: string, entries: number) => {
 /**
  * A system in which clients `c1`, `c2`, … use a lock in a `database`.
  *
- * @param definition - `lock`: the way in which the database stores the lock; `clients`: their number; `entries`:
- *   acquisitions per client; the `network`, of `connections`; optional `faults`.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
  *   integer.
  *
@@ -249,10 +247,15 @@ export const databaseLockClient = (database: string, entries: number) => {
  * ```
  */
 export const databaseLock = <N extends Network>(definition: {
+  /** How the database stores the lock. */
   readonly lock: DatabaseLock
+  /** The number of clients. */
   readonly clients: number
+  /** The number of times that each client requests the lock. */
   readonly entries: number
+  /** A network of `connections`. */
   readonly network: N
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clients, entries, faults = {}, lock, network } = knownOptions("databaseLock", definition, [

@@ -68,9 +68,6 @@ export const fencedLeaseProcesses = <N extends string>(
 /**
  * A system that uses a lease with a fencing token: a `server`, a `resource`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `fencing`:
- *   the requests whose tokens the resource checks; `requests`: lock requests per client; the `network`; the `clock`;
- *   optional `faults`.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @category Leases
@@ -93,12 +90,19 @@ export const fencedLeaseProcesses = <N extends string>(
  */
 export const fencedLease = <N extends AnyNetwork>(
   definition: {
+    /** The number of clients. */
     readonly clients: number
+    /** The lease, with the `term` for which a client relies on it. */
     readonly lease: Lease
+    /** The requests whose tokens the resource checks. */
     readonly fencing: Fencing
+    /** The maximum number of requests of each client. */
     readonly requests: Budget
+    /** The network between the processes. */
     readonly network: N
+    /** The processes' clocks. */
     readonly clock: Clock
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

@@ -283,8 +283,6 @@ export const lines = (
 /**
  * A system of nodes `p1`, `p2`, … that run Maekawa's algorithm.
  *
- * @param definition - `requestSets`: the request set of each node; `entries`: the number of requests of each node; the
- *   `network`, which must be FIFO; optional `faults`.
  * @throws {@link RequestSetsDoNotIntersect} when two request sets are disjoint, and
  *   {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two, when one has a duplicate or
  *   unknown node, or when no node has any entries.
@@ -301,10 +299,13 @@ export const lines = (
  * ```
  */
 export const maekawa = <N extends Network>(definition: {
+  /** The request set of each node. */
   readonly requestSets: ReadonlyArray<ReadonlyArray<string>>
-  /** A node without an element in this list never requests the lock. */
+  /** The number of requests of each node. A node without an element in this list never requests the lock. */
   readonly entries: ReadonlyArray<number>
+  /** A FIFO network. */
   readonly network: N
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { entries, faults = {}, network, requestSets } = knownOptions("maekawa", definition, [

@@ -128,8 +128,8 @@ export const optimisticStore = (compares: OptimisticComparison) => {
       /** Respond `Current` with the record. */
       Read: (record, _, { from }) => next(record, send(from, { _tag: "Current", ...record })),
       /**
-       * If the field that it `compares` is still as the client read it, store the value, increment `version`, and
-       * respond `Written`. Otherwise respond `Refused` with the record.
+       * If the field that it `compares` is still as in `read`, or it compares `nothing`, store the value, increment
+       * `version`, and respond `Written`. Otherwise respond `Refused` with the record.
        */
       CompareAndSet: (record, { attempt, read, value }, { from }) =>
         compares === "nothing" || read[compares] === record[compares]
@@ -190,13 +190,19 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
     /** Send `Read`. */
     start: (state) => next(state, send(store, { _tag: "Read" })),
     receive: {
-      /** If reading, send `CompareAndSet` with the record as read and the updated value. */
+      /**
+       * If `reading`, enter `writing`, and send `CompareAndSet` for attempt 0, with the record as `read` and its value
+       * plus `update`.
+       */
       Current: (state, record) =>
         state.phase === "reading" ? next({ ...state, phase: "writing" }, write(state.refusals, record)) : ignore,
-      /** If this is the current attempt, finish as `updated`. */
+      /** If `writing` and `attempt = refusals`, enter `updated`. */
       Written: (state, { attempt }) =>
         state.phase === "writing" && attempt === state.refusals ? next({ ...state, phase: "updated" }) : ignore,
-      /** If this is the current attempt, retry on the returned record, or give up after `maxAttempts`. */
+      /**
+       * If `writing` and `attempt = refusals`, increment `refusals`. If they reach `maxAttempts`, enter `givenUp`.
+       * Otherwise send `CompareAndSet` for the new attempt, based on the returned record.
+       */
       Refused: (state, { attempt, value, version }) => {
         if (state.phase !== "writing" || attempt !== state.refusals) return ignore
         const refusals = state.refusals + 1
@@ -205,7 +211,7 @@ export const optimisticClient = (store: string, update: number, maxAttempts: num
           : next({ phase: "givenUp", refusals })
       },
     },
-    /** Stop: it cannot know whether its write took effect. */
+    /** Enter `unknown`, and stop: it cannot know whether its write took effect. */
     restart: (state) => next({ ...state, phase: "unknown" }),
     observed: ["phase", "refusals"],
   })
@@ -226,8 +232,6 @@ export const optimisticLockProcesses = <N extends string>(
 /**
  * A system in which clients `c1`, `c2`, … each update the record of a `store` once.
  *
- * @param definition - `updates`: the number that each client adds; `maxAttempts`: the maximum writes per client;
- *   `compares`: what the store compares (default: the version); the `network`; optional `faults`.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there is no client, an update is 0 or not an
  *   integer, or `maxAttempts` is not a positive integer.
  *
@@ -243,10 +247,15 @@ export const optimisticLockProcesses = <N extends string>(
  */
 export const optimisticLock = (
   definition: {
+    /** For each client, the number that it adds. */
     readonly updates: ReadonlyArray<number>
+    /** The maximum number of writes of each client. */
     readonly maxAttempts: number
+    /** The field that the store compares. Defaults to the version. */
     readonly compares?: OptimisticComparison
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

@@ -81,10 +81,6 @@ export const pessimisticLockProcesses = <N extends string>(
 /**
  * A system that uses the pessimistic lock: a `server`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: their number; the `lease`, with the `term` for which a client relies on it; `requests`
- *   per client, and `extensions` per request; the `network`; the `clock`; optional `faults`. With `resendsExtend`
- *   (the default), the input `extend` retransmits an unconfirmed extension. With bounded `extensions` or a horizon,
- *   a request has no more retransmissions than `extensions`, or than messages that the `network` and the `faults` can lose.
  * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
  *
  * @category Leases
@@ -107,13 +103,25 @@ export const pessimisticLockProcesses = <N extends string>(
  */
 export const pessimisticLock = <N extends AnyNetwork>(
   definition: {
+    /** The number of clients. */
     readonly clients: number
+    /** The lease, with the `term` for which a client relies on it. */
     readonly lease: Lease
+    /** The maximum number of requests of each client. */
     readonly requests: Budget
+    /** The maximum number of extensions per request. */
     readonly extensions: Budget
+    /**
+     * Whether the input `extend` retransmits an unconfirmed extension. Defaults to true. With bounded `extensions` or a
+     * horizon, a request has no more retransmissions than `extensions`, or than messages that the `network` and the
+     * `faults` can lose.
+     */
     readonly resendsExtend?: boolean
+    /** The network between the processes. */
     readonly network: N
+    /** The processes' clocks. */
     readonly clock: Clock
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

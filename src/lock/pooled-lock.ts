@@ -277,8 +277,6 @@ export const pooledClient = (database: string, entries: number) => {
 /**
  * A system in which clients `c1`, `c2`, … use an advisory lock of a `database` behind a pool.
  *
- * @param definition - `pooling`: how long a client keeps its session; `lock`: the scope of the lock; `clients` and
- *   `sessions`: their numbers; `entries`: acquisitions per client; the `network`.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients`, `sessions` or `entries` is not a
  *   positive integer.
  *
@@ -300,12 +298,19 @@ export const pooledClient = (database: string, entries: number) => {
  * ```
  */
 export const pooledLock = <N extends Network>(definition: {
+  /** How long a client keeps its session. */
   readonly pooling: Pooling
+  /** The scope of the lock. */
   readonly lock: AdvisoryLock
+  /** The number of clients. */
   readonly clients: number
+  /** The number of sessions in the pool. */
   readonly sessions: number
+  /** The number of times that each client requests the lock. */
   readonly entries: number
+  /** The free session that the pool assigns next. Defaults to the one that was freed first. */
   readonly reuse?: PoolReuse
+  /** The network between the processes. */
   readonly network: N
 }) => {
   const { clients, entries, lock, network, pooling, reuse, sessions } = knownOptions("pooledLock", definition, [

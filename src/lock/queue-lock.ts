@@ -250,8 +250,6 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
  * A client of a queue lock. Its inputs are `acquire` and `release`.
  *
  * @param self - its name, from which it builds its identifiers.
- * @param options - `entries`: the number of times that it requests the lock; `identifies`: whether it puts an
- *   identifier in the names of its nodes; `closesOldSession`: whether it closes its session after a restart (default: true).
  *
  * @category Queue lock
  * @example
@@ -270,7 +268,14 @@ export const queueEnsemble = (clients: ReadonlyArray<string>) => {
 export const queueClient = (
   self: string,
   ensemble: string,
-  options: { readonly entries: number; readonly identifies: boolean; readonly closesOldSession?: boolean | undefined },
+  options: {
+    /** The number of times that it requests the lock. */
+    readonly entries: number
+    /** Whether it puts an identifier in the names of its nodes. */
+    readonly identifies: boolean
+    /** Whether a restarted client closes its old session. Defaults to true. */
+    readonly closesOldSession?: boolean | undefined
+  },
 ) => {
   const { entries, identifies } = knownOptions("queueClient", options, ["entries", "identifies", "closesOldSession"])
   const settings = resolveSettings("queueClient", options)
@@ -359,10 +364,6 @@ export const queueClient = (
 /**
  * A system in which clients `c1`, `c2`, … use a lock queue that an `ensemble` stores.
  *
- * @param definition - `clients`: their number; `entries`: lock requests per client; `identifies`: whether clients put
- *   an identifier in their node names, as they should; the `network`, of `connections`; the `faults`; the `detector`,
- *   which decides when a session expires (default: only if its client is down); `closesOldSession`: whether a
- *   restarted client closes its old session, as it should.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when `clients` or `entries` is not a positive
  *   integer.
  *
@@ -378,12 +379,19 @@ export const queueClient = (
  */
 export const queueLock = <N extends Network>(
   definition: {
+    /** The number of clients. */
     readonly clients: number
+    /** The number of times that each client requests the lock. */
     readonly entries: number
+    /** Whether clients put an identifier in the names of their nodes, as they should. */
     readonly identifies?: boolean
+    /** Whether a restarted client closes its old session. Defaults to true. */
     readonly closesOldSession?: boolean
+    /** A network of `connections`. */
     readonly network: N
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
+    /** Decides when a session expires. By default, it does so only if its client is down. */
     readonly detector?: Detector | DetectorKind
   },
 ) => {

@@ -60,8 +60,6 @@ export const admitsReadersOrWriter: Admission = (held, mode) =>
 /**
  * A system in which readers `r1`, `r2`, … and writers `w1`, `w2`, … use a lock on a `server`.
  *
- * @param definition - `readers` and `writers`: their numbers; the `lease`, with the `term` for which a client relies on
- *   it; `requests` per client; the message `delay`, in ticks of the global clock; the `clock`; optional `faults`.
  * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
  *   InvalidDefinition when there is no client or `requests` is not a positive integer.
  *
@@ -82,12 +80,19 @@ export const admitsReadersOrWriter: Admission = (held, mode) =>
  * ```
  */
 export const readerWriterLock = (definition: {
+  /** The number of readers. */
   readonly readers: number
+  /** The number of writers. */
   readonly writers: number
+  /** The lease, with the `term` for which a client relies on it. */
   readonly lease: Lease
+  /** The maximum number of requests of each client. */
   readonly requests: number
+  /** The delay of a message, in ticks of the global clock. */
   readonly delay: Ticks
+  /** The processes' clocks. */
   readonly clock: Clock
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clock, delay, faults = {}, lease, readers, requests, writers } = knownOptions(

@@ -76,11 +76,6 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
 /**
  * A system that uses Redlock: nodes `n1`, `n2`, …, and clients `c1`, `c2`, ….
  *
- * @param definition - `nodes` and `clients`: their numbers; the `quorum` (default: a majority); `mayBeDisjoint` allows
- *   a quorum that is too small; the `lease` of the nodes, with the `term` for which a client relies on it;
- *   `persistence`: how a node handles crashes; `requests` per client; `timeout`: how long a client waits for a node, in
- *   ticks of its own clock (default: the maximum round trip, or that of {@link redlockClient} if the delay is
- *   unbounded); the `network`; the `clock`; optional `faults`.
  * @throws {@link DisjointNodeQuorums}; LeaseTooShort when, with these clocks, the lease can expire at a node while a
  *   client still relies on it.
  *
@@ -104,16 +99,30 @@ export class DisjointNodeQuorums extends Data.TaggedError("DisjointNodeQuorums")
  */
 export const redlock = <N extends AnyNetwork, C extends Clock>(
   definition: {
+    /** The number of nodes. */
     readonly nodes: number
+    /** The number of clients. */
     readonly clients: number
+    /** The number of nodes that a client must lock. Defaults to a majority. */
     readonly quorum?: number
+    /** Permits a quorum that is too small. */
     readonly mayBeDisjoint?: boolean
+    /** The lease, with the `term` for which a client relies on it. */
     readonly lease: Lease
+    /** How a node handles crashes. */
     readonly persistence: RedlockPersistence
+    /** The maximum number of requests of each client. */
     readonly requests: Budget
+    /**
+     * How long a client waits for a node, in ticks of its own clock. Defaults to the maximum round trip, or to the
+     * default of {@link redlockClient} if the delay is unbounded.
+     */
     readonly timeout?: number
+    /** The network between the processes. */
     readonly network: N
+    /** The processes' clocks. */
     readonly clock: C
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
   },
 ) => {

@@ -58,9 +58,6 @@ export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-l
  * A system that uses a lock with a replica: `primary` and `replica`, and clients `c1`, `c2`, …. Channels are reliable
  * and FIFO.
  *
- * @param definition - `clients`: their number; `answers`: when the primary responds; `requests` per client; the
- *   `detector` of the primary's failure; optional `faults`. For `retiresAfterRestart`, see {@link replicatedLockServer}.
- *
  * @category Replicated locks
  * @example
  * ```ts
@@ -77,11 +74,17 @@ export { type ReplicatedLockAnswers, replicatedLockServer } from "./replicated-l
  * ```
  */
 export const replicatedLock = (definition: {
+  /** The number of clients. */
   readonly clients: number
+  /** When the primary responds. */
   readonly answers: ReplicatedLockAnswers
+  /** The maximum number of requests of each client. */
   readonly requests: Budget
+  /** As for {@link replicatedLockServer}. */
   readonly retiresAfterRestart?: boolean
+  /** The detector of the primary's failure. */
   readonly detector: DetectorKind | Detector
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { answers, clients, detector, faults = {}, requests, retiresAfterRestart } = knownOptions(

@@ -155,7 +155,6 @@ export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N
 /**
  * A system of nodes `p1`, `p2`, … that run Ricart and Agrawala's algorithm.
  *
- * @param definition - `nodes`: their number; `entries` per node; the `network`; optional `faults`.
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} when there are fewer than two nodes, or `entries` is
  *   not a positive integer.
  *
@@ -170,9 +169,13 @@ export const ricartAgrawalaProcesses = <N extends string>(nodes: ReadonlyArray<N
  * ```
  */
 export const ricartAgrawala = <N extends Network>(definition: {
+  /** The number of nodes. */
   readonly nodes: number
+  /** The number of times that each node requests the lock. */
   readonly entries: number
+  /** The network between the processes. */
   readonly network: N
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { entries, faults = {}, network, nodes } = knownOptions("ricartAgrawala", definition, [

@@ -60,9 +60,6 @@ export { type Admission, sharedLockServer } from "./semaphore/server.ts"
 /**
  * A system in which clients `c1`, `c2`, … acquire permits from a semaphore on a `server`.
  *
- * @param definition - `permits` and `clients`: their numbers; the `lease` of a permit, with the `term` for which a
- *   client relies on it; `requests` per client; the message `delay`, in ticks of the global clock; the `clock`;
- *   optional `faults`.
  * @throws LeaseTooShort when the lease can expire at the server while a client still relies on it, and
  *   InvalidDefinition when `permits`, `clients` or `requests` is not a positive integer.
  *
@@ -83,12 +80,19 @@ export { type Admission, sharedLockServer } from "./semaphore/server.ts"
  * ```
  */
 export const semaphore = (definition: {
+  /** The number of permits. */
   readonly permits: number
+  /** The number of clients. */
   readonly clients: number
+  /** The lease, with the `term` for which a client relies on it. */
   readonly lease: Lease
+  /** The maximum number of requests of each client. */
   readonly requests: number
+  /** The delay of a message, in ticks of the global clock. */
   readonly delay: Ticks
+  /** The processes' clocks. */
   readonly clock: Clock
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clients, clock, delay, faults = {}, lease, permits, requests } = knownOptions(

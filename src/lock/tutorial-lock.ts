@@ -188,10 +188,6 @@ export const tutorialLockClient = (
 /**
  * A system that uses the tutorials' lock: a `server`, and clients `c1`, `c2`, ….
  *
- * @param definition - `clients`: their number; `rules`: the fixes to apply; the `lease`, in ticks of the server's
- *   clock; `work`: how long a client uses the lock, in ticks of its own clock; the `network`; the `clock`; optional
- *   `faults`.
- *
  * @category Tutorial variants
  * @example
  * ```ts
@@ -210,12 +206,19 @@ export const tutorialLockClient = (
  * ```
  */
 export const tutorialLock = <N extends AnyNetwork>(definition: {
+  /** The number of clients. */
   readonly clients: number
+  /** The fixes to apply. */
   readonly rules: TutorialLockRules
+  /** The duration of the lease, in ticks of the server's clock. */
   readonly lease: number
+  /** How long a client uses the lock, in ticks of its own clock. */
   readonly work: number
+  /** The network between the processes. */
   readonly network: N
+  /** The processes' clocks. */
   readonly clock: Clock
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clients, clock, faults = {}, lease, network, rules, work } = knownOptions(

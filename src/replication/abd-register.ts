@@ -189,9 +189,6 @@ const client = machine({
 /**
  * A client of an ABD register. It runs one operation at a time (input `ask`) and replies with the result.
  *
- * @param definition - its name `self`; the replica `quorums`; the `operations` from which the environment chooses; the
- *   maximum number of `requests` (default: unbounded); and `isSoleWriter` (default: false), which lets a write skip the
- *   query phase because no other client writes.
  * @throws InvalidBudget
  *
  * @example
@@ -210,10 +207,15 @@ const client = machine({
  * @category ABD register
  */
 export const abdClient = (definition: {
+  /** Its own name. */
   readonly self: string
+  /** The replicas and their quorums. */
   readonly quorums: QuorumSystem
+  /** The operations that a client may request. */
   readonly operations: ReadonlyArray<RegisterOperation>
+  /** The maximum number of requests. Unbounded by default. */
   readonly requests?: Budget
+  /** Lets a write skip the query phase, because no other client writes. Defaults to false. */
   readonly isSoleWriter?: boolean
   /**
    * Whether `isSoleWriter` is true only of the clients' samples.
@@ -315,7 +317,9 @@ export const abdClient = (definition: {
  * @category ABD register
  */
 export interface AbdRequests {
+  /** The operations that a client may request. */
   readonly operations: ReadonlyArray<RegisterOperation>
+  /** The maximum number of its requests. */
   readonly requests: Budget
 }
 
@@ -338,8 +342,6 @@ const mayWrite = (client: AbdRequests): boolean => {
  * An ABD system: one replica per member of the quorums, and clients `c1`, `c2`, …. If only one client writes, it skips
  * the query phase. A client with `sampled` operations counts as a writer unless their Schema admits only reads.
  *
- * @param definition - the `quorums`; the `initial` value; the workloads of the `clients`; the `network`; the `faults`
- *   (default: none); and an optional history `recording`.
  * @throws InvalidReplicaSet when a replica is listed twice.
  *
  * @example
@@ -364,11 +366,17 @@ const mayWrite = (client: AbdRequests): boolean => {
  */
 export const abdRegister = <R extends Recording | undefined = undefined>(
   definition: {
+    /** The replicas and their quorums. */
     readonly quorums: QuorumSystem
+    /** The initial value of the register. */
     readonly initial: Schema.Json
+    /** The workload of each client. */
     readonly clients: ReadonlyArray<AbdRequests>
+    /** The network between the processes. */
     readonly network: Network
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
+    /** The events that the history records. Without it, there is no history. */
     readonly recording?: R
   },
 ) => {

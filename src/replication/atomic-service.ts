@@ -68,8 +68,11 @@ export const atomicServer = (object: SequentialObject<any, any, any>, options: S
  * @category Sessions
  */
 export interface ServiceDefinition extends SessionLimit {
+  /** The object that the service implements. */
   readonly object: SequentialObject<any, any, any>
+  /** The workload of each client. */
   readonly clients: ReadonlyArray<ServiceRequests>
+  /** The network between the processes. */
   readonly network: Network
 }
 

@@ -71,10 +71,6 @@ const client = (first: ReplicaView) =>
  * starts it without its disk (`acceptDataLoss`). It then asks `views` or `replicas` for the current view; without
  * these options, it knows only the first view until the next is announced.
  *
- * @param definition - the first `view`; the workload ({@link ServiceRequests}); `serverFor`, which picks the member
- *   that receives an operation; the servers' `maxSessions` ({@link SessionLimit}); `needsSession`, which is false
- *   for operations that bypass the session table; and who announces the views: one process (`views`), or the
- *   `replicas` themselves.
  * @throws InvalidBudget
  *
  * @example
@@ -100,10 +96,15 @@ export const serviceClient = (
     & ServiceRequests
     & SessionLimit
     & {
+      /** The first view. */
       readonly view: ReplicaView
+      /** Picks the member that receives an operation. */
       readonly serverFor: (members: ReadonlyArray<string>, operation: any) => string | undefined
+      /** Returns false for operations that bypass the session table. */
       readonly needsSession?: (operation: any) => boolean
+      /** The name of the process that announces the views. */
       readonly views?: string
+      /** The names of the replicas, if they announce the views themselves. */
       readonly replicas?: ReadonlyArray<string>
     },
 ) => {
@@ -140,13 +141,13 @@ export const serviceClient = (
 
   const rules = process({
     initial: { view: first, asked: null, waiting: false },
-    /** Continue the sequence numbers above `reserved`. */
+    /** Continue the sequence numbers above `reserved`, which is set to 1,000,000,000 if it is absent. */
     restart: (state) => next(session.restarted(state)),
     inputs: {
       /**
-       * Unless `waiting`, send a `Request` with the next sequence number, raising `reserved` if necessary. If sessions
-       * expire and none is open, first send a probe: a `Request` numbered 0. After the loss of a disk, also ask for the
-       * current view.
+       * Unless `waiting`, send a `Request` with the next sequence number, from 1, to the member that `serverFor` picks.
+       * Raise `reserved` if necessary. If sessions expire and none is open, first send a probe: a `Request` numbered 0.
+       * After the loss of a disk, also ask for the current view.
        */
       ask: input({ operation: operations }, (state, { operation }) => {
         const invoked = session.invoked(state, operation)

@@ -85,9 +85,6 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
 /**
  * A primary-backup system: the `servers`, a view service `views`, and clients `c1`, `c2`, ….
  *
- * @param definition - the replicated `object`; the `servers`; the initial `members` in order of succession (default:
- *   all); the workloads of the `clients`; `maxSessions` ({@link SessionLimit}); the `network`; the view service's
- *   failure `detector`; the `faults` (default: none); and an optional history `recording`.
  * @throws InvalidReplicaSet when a server is listed twice, a member is not a server, or there are no members.
  *
  * @example
@@ -110,13 +107,21 @@ export { primaryBackupServer } from "./primary-backup/server.ts"
  */
 export const primaryBackup = <R extends Recording | undefined = undefined>(
   definition: SessionLimit & ReplicaRules & {
+    /** The replicated object. */
     readonly object: SequentialObject<any, any, any>
+    /** The names of all servers. */
     readonly servers: ReadonlyArray<string>
+    /** The initial members, in order of succession. Defaults to all servers. */
     readonly members?: ReadonlyArray<string>
+    /** The workload of each client. */
     readonly clients: ReadonlyArray<ServiceRequests>
+    /** The network between the processes. */
     readonly network: Network
+    /** The view service's failure detector. */
     readonly detector: DetectorKind | Detector
+    /** The faults that may happen. Defaults to none. */
     readonly faults?: Faults
+    /** The events that the history records. Without it, there is no history. */
     readonly recording?: R
   },
 ) => {

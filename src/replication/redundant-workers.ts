@@ -85,7 +85,7 @@ export const taskService = () => {
     durable: {
       /** The number of times that it has performed the task. */
       performed: Schema.Int,
-      /** The keys of the requests that it has performed. */
+      /** The keys of the requests that it has performed, sorted. */
       keys: Schema.Array(Schema.String),
     },
     messages: TaskMessage,
@@ -93,7 +93,10 @@ export const taskService = () => {
   const rules = process({
     initial: { performed: 0, keys: [] },
     receive: {
-      /** Unless the key is in `keys`, perform the task and store the key atomically. Always respond `Performed`. */
+      /**
+       * Unless the key is in `keys`, increment `performed` and store the key atomically. A null key is never stored.
+       * Always respond `Performed`.
+       */
       Perform: (state, { key }, { from }) => {
         const response = send(from, { _tag: "Performed" })
         if (key !== null && state.keys.includes(key)) return next(state, response)
@@ -121,8 +124,6 @@ const worker = machine({
  * A worker with its supervisor. It requests the task at the start, after each crash, and whenever the timer `restart`
  * fires, until it learns that the task is done.
  *
- * @param definition - its name `self`; the `service`; `keyOf` (default: `"task"`); the maximum number of `attempts`
- *   (default: unbounded); and the `backOff` in ticks: the first wait (`min`) and the longest (`max`).
  * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
  *
  * @example
@@ -137,10 +138,15 @@ const worker = machine({
  */
 export const supervisedWorker = (
   definition: {
+    /** Its own name. */
     readonly self: string
+    /** The name of the service that it calls. */
     readonly service: string
+    /** The source of the idempotency key. Defaults to `"task"`. */
     readonly keyOf?: KeyOf
+    /** The maximum number of attempts. Unbounded by default. */
     readonly attempts?: Budget
+    /** The first wait (`min`) and the longest (`max`), in ticks. */
     readonly backOff?: { readonly min: number; readonly max: number }
   },
 ) => {
@@ -156,8 +162,9 @@ export const supervisedWorker = (
   type State = MachineState<typeof worker>
 
   /**
-   * Unless it is done or out of attempts, send `Perform` with the key that `keyOf` selects. If another attempt is left,
-   * set the timer with back-off.
+   * Unless it is done or out of attempts, increment `attempts`, and send `Perform`. By `keyOf`, the key is `"task"`,
+   * its name (`"w1"`), its name and attempt (`"w1.2"`), or null. If another attempt is left, set the timer to
+   * `min × 2^(attempts − 1)` ticks of `backOff`, at most `max`.
    */
   const startAttempt = (state: State) => {
     if (state.isDone || state.attempts >= maxAttempts) return next(state)
@@ -187,9 +194,6 @@ export const supervisedWorker = (
 /**
  * A system of workers `w1`, `w2`, … that request one task from a `service`.
  *
- * @param definition - the number of `workers`; `keyOf` and `attempts`, as for {@link supervisedWorker}; the `network`;
- *   and the `faults` (default: none).
- *
  * @example
  * ```ts
  * import { unordered } from "touchstone"
@@ -202,10 +206,15 @@ export const supervisedWorker = (
  * @category Redundant workers
  */
 export const redundantWorkers = (definition: {
+  /** The number of workers. */
   readonly workers: number
+  /** The source of the idempotency key. */
   readonly keyOf: KeyOf
+  /** The maximum number of attempts of each worker. */
   readonly attempts: Budget
+  /** The network between the processes. */
   readonly network: Network
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { attempts, faults = {}, keyOf, network, workers } = knownOptions("redundantWorkers", definition, [

@@ -30,6 +30,7 @@ import { show } from "../model/values/show.ts"
  */
 export const Sessions = Schema.Struct({
   object: Schema.Json,
+  /** Each client's latest applied request. A request is a duplicate unless its `sequence` is higher. */
   answers: Schema.Record(Schema.String, Schema.Struct({ sequence: Schema.Int, result: Schema.Json })),
   /** Absent if sessions never expire. */
   expiry: Schema.optionalKey(Schema.Struct({

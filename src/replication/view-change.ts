@@ -70,18 +70,26 @@ export const viewChanges = ({ install, successors }: {
     receive: {
       // A server that asks in an earlier view learns of the current one, and asks again.
       /**
-       * If `view` is current, announce the next view with the sender as its last member. If no other member is known to
-       * have the state, keep the request in `vacancy` instead, and send `StateQuery` to the successors. If `view` is
-       * −1, only reply `NewView`.
+       * If `view` is −1, only respond `NewView`. If it is current and another member is in `complete`, *announce* the
+       * next view: increment `number`, move the first such member to the front, put the sender last, remove it from
+       * `complete`, and record any `incarnation`. If there are other members but none is in `complete`, store the
+       * request in `vacancy` instead; if the vacancy is new, send `StateQuery` to the members after the first (in a
+       * chain, only to the second).
        */
       Join: (state: State, join: Message<"Join">, { from }: MessageContext) => {
         if (join.view === UNKNOWN_VIEW) return next(state, send(from, { _tag: "NewView", view: state.view }))
         return join.view === state.view.number ? admit(state, from, join) : ignore
       },
-      /** If `view` is current, mark all members `complete`, and serve any `Join` in `vacancy`. */
+      /**
+       * If `view` is current, set `complete` to `members`, and clear `vacancy`. If that held a `Join`, handle it now,
+       * as one from the first member.
+       */
       Complete: (state: State, { view }: Message<"Complete">) =>
         view === state.view.number ? completed(state, state.view.members) : ignore,
-      /** If `view` is current, mark the sender `complete`, and serve any `Join` in `vacancy`. */
+      /**
+       * If `view` is current and the sender is not in `complete`, add it, in the order of `members`. Then end any
+       * `vacancy`, as for `Complete`.
+       */
       HasState: (state: State, { view }: Message<"HasState">, { from }: MessageContext) => {
         const { complete, members, number } = state.view
         if (view !== number || complete.includes(from)) return ignore

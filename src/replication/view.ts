@@ -14,6 +14,7 @@ import { replicaSet } from "./replica-set.ts"
 export const ReplicaView = Schema.Struct({
   /** Greater than the number of every earlier view. */
   number: Schema.Int,
+  /** The servers in order. The first one leads the view. */
   members: Schema.Array(Schema.String),
   /** The members that are known to have the state. The first member is always one of them. */
   complete: Schema.Array(Schema.String),

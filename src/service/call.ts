@@ -102,8 +102,6 @@ const calling = machine({
  * {@link touchstone!composedProcess | composedProcess}, it makes calls for the other roles. It never reuses a call id,
  * even after a restart.
  *
- * @param definition - its name `self`; the service `to` call; its {@link Calls}; and the `requests` from which the
- *   environment chooses (default: only `null`).
  * @throws InvalidBudget
  *
  * @example
@@ -122,8 +120,11 @@ const calling = machine({
  */
 export const caller = (
   definition: Calls & {
+    /** Its own name. */
     readonly self: string
+    /** The name of the service that it calls. */
     readonly to: string
+    /** The requests from which the environment chooses. Defaults to `[null]`. */
     readonly requests?: ReadonlyArray<Schema.Json>
   },
 ) => {
@@ -153,7 +154,7 @@ export const caller = (
       : ignore
   return process({
     initial: { id: 0, waits: false },
-    /** Increment `restarts`, and move to a new range of ids. */
+    /** Increment `restarts`, and set `id` to `restarts × 1,000,000,000`, so that no id is reused. */
     restart: ({ restarts = 0 }) =>
       next({ restarts: restarts + 1, id: (restarts + 1) * IDS_PER_INCARNATION, waits: false }),
     inputs: {
@@ -170,8 +171,6 @@ export const caller = (
  * A service that responds to calls except during an outage. The environment starts an outage with the input `fail`, and
  * eventually ends it with `recover`.
  *
- * @param definition - the maximum number of `outages`, and `answer`, which computes the result of a request (default:
- *   `null`). If it throws, the call fails.
  * @throws InvalidBudget
  *
  * @example
@@ -189,7 +188,9 @@ export const caller = (
  * @category Calls
  */
 export const fallibleService = (definition: {
+  /** The maximum number of outages of the service. */
   readonly outages: Budget
+  /** Computes the result of a request, which is `null` by default. If it throws, the call fails. */
   readonly answer?: (request: Schema.Json) => Schema.Json
 }) => {
   const { answer = () => null, outages: outageBudget } = knownOptions("fallibleService", definition, [

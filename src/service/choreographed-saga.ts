@@ -64,9 +64,6 @@ const participant = machine({
  * A service that takes part in choreographed sagas. If a saga starts with one of its steps, the input `begin({ saga })`
  * starts it. If a saga ends at this service, it replies with the outcome.
  *
- * @param definition - its name `self`; its `initialData`; and the steps of all `sagas` by name. With
- *   `storesWaiting` (the default), it moves an event whose step must wait into a durable inbox. Without it, it defers
- *   the event, which on an ordered channel blocks the events of other sagas.
  * @throws InvalidSaga when steps do not form a valid saga, or two of its steps have the same name.
  *
  * @example
@@ -88,11 +85,20 @@ const participant = machine({
 export const choreographedParticipant = (
   definition:
     & {
+      /** Its own name. */
       readonly self: string
+      /** The steps of each saga, by its name. */
       readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
+      /**
+       * Whether an event whose step must wait moves into a durable inbox. Defaults to true. Otherwise the event is
+       * deferred, which on an ordered channel blocks the events of other sagas.
+       */
       readonly storesWaiting?: boolean
     }
-    & ({ readonly initialData: Schema.Json } | {
+    & ({
+      /** Its data before any step. */
+      readonly initialData: Schema.Json
+    } | {
       /** @deprecated Use `initialData`. */
       readonly keeps: Schema.Json
     }),
@@ -200,8 +206,6 @@ export const choreographedParticipant = (
 /**
  * A system of services that run sagas without an orchestrator.
  *
- * @param definition - the steps of the `sagas` by name; the initial data of the `services` by name; the `network`; and
- *   the `faults` (default: none).
  * @throws InvalidSaga when steps do not form a valid saga, name an unknown service, or share a name within a service.
  *
  * @example
@@ -222,9 +226,13 @@ export const choreographedParticipant = (
  * @category Sagas
  */
 export const choreographedSaga = (definition: {
+  /** The steps of each saga, by its name. */
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
+  /** The initial data of each service, by its name. */
   readonly services: { readonly [service: string]: Schema.Json }
+  /** The network between the processes. */
   readonly network: Network
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { faults = {}, network, sagas, services } = knownOptions("choreographedSaga", definition, [

@@ -131,12 +131,6 @@ const Done = Schema.Struct({
  * A service that executes each request at most once per key. The effect is an operation on an object, such as charging
  * an account or appending to a log.
  *
- * @param definition - the `object`, whose state must be JSON; the `life` of a key in ticks after its request completes
- *   (default: forever); the `keyScope` (default: `"client"`); and `immediate`, which executes a request in the step in
- *   which it arrives. By default the service claims the key first and works later, so other requests can arrive in
- *   between. An operation that throws has no effect. With `storesFailures`, its result is
- *   `{ _tag: "OperationFailed", error }`, which retries receive too. Without it, the service does not respond, and
- *   executes the next retry, as a consumer of events must. It is on by default, unless the service is `immediate`.
  * @throws InvalidDefinition when the life is not a positive integer, or the scope is unknown.
  *
  * @example
@@ -158,12 +152,24 @@ const Done = Schema.Struct({
  */
 export const keyedService = (
   definition: {
+    /** The object that the requests change. Its state must be JSON. An operation that throws has no effect. */
     readonly object: SequentialObject<any, any, any>
+    /** The ticks for which a key is stored after its request completes. By default, it never expires. */
     readonly life?: number
+    /**
+     * Executes a request in the step in which it arrives. By default, the service claims the key first and works later,
+     * so other requests can arrive in between.
+     */
     readonly immediate?: boolean
+    /**
+     * Whether an operation that throws has the result `{ _tag: "OperationFailed", error }`, which retries receive too.
+     * Otherwise the service does not respond, and executes the next retry, as a consumer of events must. Defaults to
+     * true, unless the service is `immediate`.
+     */
     readonly storesFailures?: boolean
     /** @deprecated Use `immediate`. */
     readonly atOnce?: boolean
+    /** The scope in which a key is unique. Defaults to `"client"`. */
     readonly keyScope?: KeyScope
   },
 ) => {
@@ -221,9 +227,10 @@ export const keyedService = (
     initial: { object: object.initial, done: [], working: [] },
     receive: {
       /**
-       * Look the key up in `working` and the unexpired part of `done`, by default per client. If it is new, claim it
-       * and, if idle, set `work`; with `immediate`, execute immediately. If it belongs to another request, respond
-       * `KeyReused`. Otherwise respond `Completed` with the stored result, or `InProgress`.
+       * Look the key up in `working` and the unexpired part of `done`, by default per client. If it is new, append a
+       * claim to `working`, and set `work` if it is the only one; with `immediate`, execute it now instead. If it
+       * belongs to another request, respond `KeyReused`. Otherwise respond `Completed` with the stored result, or
+       * `InProgress` if it is in `working`.
        */
       KeyedRequest: (state, { key, request }, context) => {
         const { from } = context
@@ -248,8 +255,9 @@ export const keyedService = (
     },
     timers: {
       /**
-       * Execute the oldest claim, and store its effect, key and result atomically. Respond `Completed`, and set the
-       * timer again if more claims wait.
+       * Remove the oldest claim, and execute it. Atomically store the new `object`, drop the expired part of `done`,
+       * and append the request and its result, with `until = now + life`. Respond `Completed`, and set the timer again
+       * if more claims wait.
        */
       work: (state, context) => {
         const [first, ...working] = state.working
@@ -284,9 +292,9 @@ const client = machine({
  * @category Idempotency keys
  */
 export interface Attempts {
-  /** Defaults to unbounded. */
+  /** The maximum number of attempts between two restarts. Unbounded by default. */
   readonly attempts?: Budget
-  /** Defaults to one tick between attempts. */
+  /** The first wait (`min`) and the longest (`max`), in ticks. Both default to 1. */
   readonly backOff?: Ticks
 }
 
@@ -298,7 +306,6 @@ const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
  * A client with a single request. It sends the request at the start, after each crash, and whenever the timer `retry`
  * fires, always with the same key, until the request is completed or rejected.
  *
- * @param definition - the `service`; the `key` and the `request`; the maximum number of `attempts`; and the `backOff`.
  * @throws InvalidBudget; InvalidDefinition when the backoff bounds are not positive integers with `min` ≤ `max`.
  *
  * @example
@@ -314,8 +321,11 @@ const waitOf = ({ backOff: bounds }: Attempts) => backOff("a client", bounds)
  */
 export const keyedClient = (
   definition: Attempts & {
+    /** The name of the service that it calls. */
     readonly service: string
+    /** The idempotency key of all its attempts. */
     readonly key: string
+    /** The request that it sends. */
     readonly request: Schema.Json
   },
 ) => {
@@ -333,7 +343,8 @@ export const keyedClient = (
 
   const isAnswered = ({ answer }: State) => answer !== null && answer._tag !== "InProgress"
   /**
-   * Unless out of attempts, send `KeyedRequest`, always with the same key. If more are left, set `retry` with back-off.
+   * Unless out of attempts, increment `attempts`, and send `KeyedRequest`, always with the same key. If more are left,
+   * set `retry` to `min × 2^(attempts − 1)` ticks of `backOff`, at most `max`.
    */
   const sendRequest = (state: State) => {
     if (state.attempts >= maxAttempts) return next(state)
@@ -421,9 +432,6 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
 /**
  * A system of a `service` with idempotency keys, and clients `c1`, `c2`, … with one request each.
  *
- * @param definition - the `object` that the requests change; the clients' `requests` with their keys; their `attempts`
- *   and `backOff`; the `keyScope` (default: `"client"`); the `life` of a key (default: forever); `allowEarlyExpiry`,
- *   which permits a life that is too short; the `network`; and optionally a `clock` and `faults`.
  * @throws {@link KeyLifeTooShort}; InvalidBudget; InvalidDefinition when a time is not a positive integer.
  *
  * @example
@@ -443,15 +451,23 @@ export const idempotencyKey = <N extends AnyNetwork>(
   definition:
     & Attempts
     & {
+      /** The object that the requests change. */
       readonly object: SequentialObject<any, any, any>
+      /** For each client, its request and key. */
       readonly requests: ReadonlyArray<{ readonly key: string; readonly request: Schema.Json }>
+      /** The ticks for which a key is stored after its request completes. By default, it never expires. */
       readonly life?: number
+      /** Permits a `life` that is too short. */
       readonly allowEarlyExpiry?: boolean
       /** @deprecated Use `allowEarlyExpiry`. */
       readonly mayBeForgotten?: boolean
+      /** The scope in which a key is unique. Defaults to `"client"`. */
       readonly keyScope?: KeyScope
+      /** The network between the processes. */
       readonly network: N
+      /** The processes' clocks. */
       readonly clock?: KeyClock
+      /** The faults that may happen. Defaults to none. */
       readonly faults?: Faults
     },
 ) => {

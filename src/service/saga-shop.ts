@@ -71,8 +71,6 @@ const statelessObject: SequentialObject<null, unknown, null> = { initial: null, 
  * A shop with one order: a database with an outbox, `outbox.service`; an orchestrator, `orders`; and the given
  * services, such as `saga.stock` and `saga.payment`.
  *
- * @param options - the `steps` of the order; the initial data of the `services` by name; the `network`; and the
- *   `faults` (default: none).
  * @throws InvalidSaga when the steps do not form a valid saga, or name an unknown service.
  *
  * @example
@@ -89,9 +87,13 @@ const statelessObject: SequentialObject<null, unknown, null> = { initial: null, 
  * @category Shop
  */
 export const sagaShop = (options: {
+  /** The steps of the order. */
   readonly steps: ReadonlyArray<SagaStep>
+  /** The initial data of each service, by its name. */
   readonly services: { readonly [service: string]: Schema.Json }
+  /** The network between the processes. */
   readonly network: Network
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { faults = {}, network, services, steps } = knownOptions("sagaShop", options, [

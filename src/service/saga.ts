@@ -79,9 +79,6 @@ const orchestrator = machine({
 /**
  * The orchestrator of one saga. The input `begin` starts it. It replies with the outcome, and again after each restart.
  *
- * @param definition - the name of the `saga`, which identifies it to the services; its `steps`; the `retry` interval in
- *   ticks (default: 1); and an optional `deadline` in ticks, after which it aborts if it still can. On ordered
- *   channels, a deadline needs participants with `dropsWaiting`.
  * @throws InvalidSaga when the steps do not form a valid saga; InvalidDefinition when a time is not a positive integer.
  *
  * @example
@@ -99,9 +96,16 @@ const orchestrator = machine({
  * @category Sagas
  */
 export const sagaOrchestrator = (definition: {
+  /** The name that identifies the saga to the services. */
   readonly saga: string
+  /** The steps, in order. */
   readonly steps: ReadonlyArray<SagaStep>
+  /** The ticks between retries. Defaults to 1. */
   readonly retry?: number
+  /**
+   * The ticks after which it aborts, if it still can. On ordered channels, a deadline needs participants with
+   * `dropsWaiting`.
+   */
   readonly deadline?: number
 }) => {
   const { deadline, retry = 1, saga, steps: given } = knownOptions("sagaOrchestrator", definition, [
@@ -116,13 +120,21 @@ export const sagaOrchestrator = (definition: {
   const { cancelTimer, input, next, process, reply, send, setTimer } = orchestrator
   type State = MachineState<typeof orchestrator>
 
-  /** Whether the saga can still abort: every step that may have run has a compensation. */
+  /**
+   * Whether the saga can still abort: every step that may have run has a compensation.
+   *
+   * @term can abort - The phase is `doing`, and every step up to and including `at` has a compensation.
+   */
   const canAbort = ({ at, phase }: State): boolean =>
     phase === "doing" && steps.slice(0, at + 1).every(({ undoes }) => undoes !== undefined)
 
   /**
    * Requests the current step or compensation, or reports the outcome. It reads only the log, so it also serves for
    * retries and recovery.
+   *
+   * @term proceed - If `doing` or `undoing`, send `DoStep` or `UndoStep` for step `at` to its service, and set
+   *   `retry`. If `done` or `undone`, reply to the client with that outcome, and cancel `retry`. Cancel `deadline`
+   *   unless it *can abort*.
    */
   const proceed = (state: State) => {
     const { at, phase } = state
@@ -142,33 +154,28 @@ export const sagaOrchestrator = (definition: {
   type Response = { readonly saga: string; readonly step: string }
   const isAt = ({ at }: State, response: Response): boolean =>
     response.saga === saga && steps[at]?.name === response.step
-  /** If this is the current step, log the previous one and send its `UndoStep`; after the first, report *undone*. */
+  /** If this is step `at` of this saga, decrement `at`, enter `undoing` (`undone` at −1), and *proceed*. */
   const back = (state: State, response: Response) => isAt(state, response) ? backwards(state.at - 1) : ignore
 
   const handlers = process({
     initial: { phase: "idle", at: -1 },
-    /** Resume from the log: repeat the current request, or report the outcome. Set `deadline` if it can still abort. */
+    /** Unless idle, *proceed*. Set any `deadline` if it *can abort*. */
     start: (state) => andThen(proceed(state), setDeadline),
     inputs: {
-      /**
-       * If idle, send `DoStep` for the first step, and set `retry`. Set `deadline` if there is one and it can abort.
-       */
+      /** If idle, enter `doing` at step 0, and *proceed*. Set any `deadline` if it *can abort*. */
       begin: input((state) => state.phase === "idle" ? andThen(forwards(0), setDeadline) : ignore),
     },
     receive: {
-      /**
-       * If `doing` this step of this saga, log the next one and send its `DoStep`; after the last, report *done*.
-       * Cancel `deadline` on reaching a step without a compensation.
-       */
+      /** If `doing` this step of this saga, increment `at`, enter `done` after the last step, and *proceed*. */
       StepDone: (state, response) => state.phase === "doing" && isAt(state, response) ? forwards(state.at + 1) : ignore,
       StepRefused: back,
       StepUndone: back,
     },
     // The deadline timer runs only while the saga can still abort.
     timers: {
-      /** Resend the current `DoStep` or `UndoStep`, and set the timer again. */
+      /** Repeat the current request: *proceed*. */
       retry: proceed,
-      /** Start `undoing` with the current step, which may or may not have run. */
+      /** Enter `undoing` at the current step, which may or may not have run, and *proceed*. */
       deadline: ({ at }) => backwards(at),
     },
   })
@@ -181,10 +188,6 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
  * A service that takes part in orchestrated sagas. It executes and compensates each of its steps at most once, and
  * repeats its response to a duplicate request.
  *
- * @param definition - its name `self`; its `initialData`; and the `steps` of the sagas, of which it executes
- *   its own. Set `dropsWaiting` if the channels are ordered and a saga has a deadline: the service then drops the
- *   request for a step that must wait, and relies on the orchestrator's retries. By default it defers the request,
- *   which would block the compensation behind it.
  * @throws InvalidSaga when two of its steps have the same name.
  *
  * @example
@@ -212,11 +215,21 @@ const participant = machine({ durable: participantLog, messages: SagaMessage })
 export const sagaParticipant = (
   definition:
     & {
+      /** Its own name. */
       readonly self: string
+      /** The steps of the sagas, of which it executes its own. */
       readonly steps: ReadonlyArray<SagaStep>
+      /**
+       * Drops the request for a step that must wait, and relies on the orchestrator's retries. Set it if the channels
+       * are ordered and a saga has a deadline: by default the request is deferred, which would block the compensation
+       * behind it.
+       */
       readonly dropsWaiting?: boolean
     }
-    & ({ readonly initialData: Schema.Json } | {
+    & ({
+      /** Its data before any step. */
+      readonly initialData: Schema.Json
+    } | {
       /** @deprecated Use `initialData`. */
       readonly keeps: Schema.Json
     }),
@@ -250,12 +263,13 @@ export const sagaParticipant = (
     receive: {
       /**
        * Unless the step is logged, execute it, and log its effect and status atomically. Respond `StepDone` if it is
-       * done, and `StepRefused` otherwise, also if it throws. A retriable step waits instead of failing.
+       * done, and `StepRefused` otherwise, also if it throws. Defer the request if the step returns `defer`, or is
+       * retriable and rejected. If a retriable step throws, do not respond.
        */
       DoStep: answering(doStep, "StepRefused"),
       /**
        * Compensate the step if it is done. Always log it as undone, so that a late `DoStep` has no effect, and respond
-       * `StepUndone`.
+       * `StepUndone`. If the compensation returns `defer`, defer the request instead; if it throws, do nothing.
        */
       UndoStep: answering(undoStep, "StepUndone"),
     },
@@ -271,8 +285,6 @@ export const sagaParticipant = (
 /**
  * A system of sagas, each with its own orchestrator, and the participating services.
  *
- * @param definition - the steps of the `sagas` by name; the initial data of the `services` by name; the `deadline` of
- *   each saga, as for {@link sagaOrchestrator}; the `network`; and optionally a `clock` and `faults`.
  * @throws InvalidSaga when steps do not form a valid saga, name an unknown service, or share a name within a service.
  *
  * @example
@@ -293,11 +305,17 @@ export const sagaParticipant = (
  * @category Sagas
  */
 export const saga = (definition: {
+  /** The steps of each saga, by its name. */
   readonly sagas: { readonly [saga: string]: ReadonlyArray<SagaStep> }
+  /** The initial data of each service, by its name. */
   readonly services: { readonly [service: string]: Schema.Json }
+  /** The ticks after which each saga aborts, if it still can. */
   readonly deadline?: number
+  /** The network between the processes. */
   readonly network: AnyNetwork
+  /** The processes' clocks. */
   readonly clock?: Clock | undefined
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clock, deadline, faults = {}, network, sagas, services } = knownOptions("saga", definition, [

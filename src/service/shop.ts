@@ -114,12 +114,9 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  * A shop: customers `c1`, `c2`, …, a `balancer`, order services `o1`, `o2`, …, and the stores `inventory` and
  * `payment`.
  *
- * @param definition - the `orders`, one per customer, with the `attempts` and `backOff` of {@link keyedClient}; the
- *   `stock`, and the `money` on each card; the number of order `services`; the replication protocols of `inventory` and
- *   `payment`; the `balancer` (default: {@link roundRobin}); the {@link OrderTaking} options; the {@link OrderRecovery}
- *   options; the `network`; and `faults` in addition to those of the stores. By default, `recoveries` gives every
- *   service one turn, and one more for each message that the network may lose, and starts again after each restart.
- *   On `connections`, pass `recoveries: "unbounded"`.
+ * By default, `recoveries` gives every service one turn, and one more for each message that the network may lose, and
+ * starts again after each restart. On `connections`, pass `recoveries: "unbounded"`.
+ *
  * @throws {@link UnknownItem} when an order names an unknown item or card.
  *
  * @example
@@ -146,14 +143,23 @@ export type ReplicatedStore = (service: ServiceDefinition) => SystemDefinition<a
  */
 export const shop = (
   definition: Attempts & OrderRecovery & Partial<OrderTaking> & {
+    /** The orders, one per customer. */
     readonly orders: ReadonlyArray<ShopOrder>
+    /** The initial stock of each item. */
     readonly stock: { readonly [item: string]: number }
+    /** The initial balance of each card. */
     readonly money: { readonly [card: string]: number }
+    /** The number of order services. */
     readonly services: number
+    /** The replication protocol of the inventory. */
     readonly inventory: ReplicatedStore
+    /** The replication protocol of the payment store. */
     readonly payment: ReplicatedStore
+    /** Distributes the orders over the services. Defaults to {@link roundRobin}. */
     readonly balancer?: Balancer<any, null>
+    /** The network between the processes. */
     readonly network: Network
+    /** Faults in addition to those of the stores. */
     readonly faults?: Faults
   },
 ) => {

@@ -75,9 +75,6 @@ const service = machine({
  * As a role in a {@link touchstone!composedProcess | composedProcess}, it can be the outbox of another role: wire both
  * inputs to that role's replies, and the event is written in the same step as the change that it describes.
  *
- * @param definition - its name `self`, which prefixes the keys of its events; the `consumer`; the `orders`, each of
- *   which can be placed once; `eventOf`, which maps an order to its event (default: the order itself); and the polling
- *   `period` in ticks (default: 1).
  * @throws InvalidDefinition when the period is not a positive integer.
  *
  * @example
@@ -96,10 +93,15 @@ const service = machine({
  */
 export const outboxService = (
   definition: {
+    /** Its own name, which prefixes the keys of its events. */
     readonly self: string
+    /** The name of the consumer. */
     readonly consumer: string
+    /** The orders, each of which can be placed once. */
     readonly orders: ReadonlyArray<Schema.Json>
+    /** Maps an order to its event. Defaults to the order itself. */
     readonly eventOf?: (order: Schema.Json) => Schema.Json
+    /** The ticks between two polls of the outbox. Defaults to 1. */
     readonly period?: number
   },
 ) => {
@@ -123,7 +125,7 @@ export const outboxService = (
     /** Set `relay` to `period` ticks. */
     start: (state) => next(state, setTimer("relay", period)),
     inputs: {
-      /** Unless the order is open or committed, open a transaction for it with the next id. */
+      /** Unless the order is open or committed, increment `lastId`, and append the order to `open` with that id. */
       begin: input({ order: orders }, (state, { order }) => {
         const known = [...state.committed, ...state.open.map(({ order }) => order)]
         if (known.some((one) => isSameValue(one, order))) return ignore
@@ -131,8 +133,8 @@ export const outboxService = (
         return next({ ...state, lastId: id, open: [...state.open, { id, order }] })
       }),
       /**
-       * If the order is open, append it to `committed` and its event to `outbox`, atomically. If `eventOf` throws,
-       * roll the transaction back.
+       * If the order is open, move it to `committed`, and atomically append its event to `outbox`, with the
+       * transaction's id. If `eventOf` throws, roll the transaction back.
        */
       commit: due(input({ order: orders }, (state, { order }) => {
         const transaction = state.open.find((open) => isSameValue(open.order, order))
@@ -148,7 +150,10 @@ export const outboxService = (
       })),
     },
     timers: {
-      /** Send every unacknowledged event to the consumer, keyed by its id, and set the timer again. */
+      /**
+       * For each event without `isSent`, in the order of `outbox`, send `KeyedRequest` to the consumer. The key is its
+       * own name, a space and the id, such as `"service 1"`. Set the timer again.
+       */
       relay: (state) =>
         next(
           state,
@@ -172,9 +177,6 @@ export const outboxService = (
 /**
  * A system of a `service` with an outbox, and a `consumer` of its events.
  *
- * @param definition - the `orders`; `eventOf`, which maps an order to its event; the consumer's `object`, to which
- *   events are applied; the `network`; and optionally a `clock` and `faults`.
- *
  * @example
  * ```ts
  * import { unordered } from "touchstone"
@@ -193,11 +195,17 @@ export const outboxService = (
  * @category Transactional outbox
  */
 export const transactionalOutbox = <N extends AnyNetwork>(definition: {
+  /** The orders, each of which can be placed once. */
   readonly orders: ReadonlyArray<Schema.Json>
+  /** Maps an order to its event. */
   readonly eventOf: (order: Schema.Json) => Schema.Json
+  /** The consumer's object, to which the events are applied. */
   readonly object: SequentialObject<any, any, any>
+  /** The network between the processes. */
   readonly network: N
+  /** The processes' clocks. */
   readonly clock?: Clock | undefined
+  /** The faults that may happen. Defaults to none. */
   readonly faults?: Faults
 }) => {
   const { clock, eventOf, faults = {}, network, object, orders } = knownOptions("transactionalOutbox", definition, [

@@ -1,5 +1,5 @@
 /**
- * Checks each pick of a load balancer against the oracle's `backendPool`.
+ * Checks each pick of a load balancer against the sequential object `backendPool`.
  *
  * @module
  */

@@ -1,7 +1,7 @@
 /**
  * Checks each grant of a lock against its current holders.
  *
- * The oracle's `leased` must assume that a lease began as early as a history allows, which excuses too much after a
+ * The object `leased` must assume that a lease began as early as a history allows, which excuses too much after a
  * wait in `acquire`. A simulation knows the time of each grant and fault, so this monitor expires leases itself.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * The reads and writes of one key, which the oracle checks against its register.
+ * The reads and writes of one key, which are checked for linearizability as a register.
  *
  * @module
  */
@@ -40,7 +40,7 @@ export class RegisterHistory {
     }
   }
 
-  /** The oracle's explanation, unless the history is linearizable. */
+  /** The history checker's explanation, unless the history is linearizable. */
   problem(): string | undefined {
     const history = new HistoryRecorder<RegisterOperation, RegisterResult>()
     for (const [_tag, { hasSucceeded, isWrite, process, value }] of this.#events) {

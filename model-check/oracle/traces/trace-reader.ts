@@ -103,9 +103,9 @@ const MAX_ITF_LENGTH = 2 ** 28
  * import { TwoPhase } from "touchstone/spec/tla"
  *
  * const model = TwoPhase({ rms: 2 })
- * const oracle = new Oracle(model)
+ * const validator = new Oracle(model)
  * const reader = new TraceReader(model)
- * reader.read("{\"action\":\"rmPrepare\"}").map((event) => oracle.record(event).verdict) // => ["consistent"]
+ * reader.read("{\"action\":\"rmPrepare\"}").map((event) => validator.record(event).verdict) // => ["consistent"]
  * ```
  *
  * @category Trace validation

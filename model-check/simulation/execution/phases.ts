@@ -87,7 +87,7 @@ const finishSetup = ({ agenda, population, session }: Execution, check: unknown)
 }
 
 /**
- * Returns the reason if the oracle cannot decide a history. A prefix of a linearizable history is linearizable, so one
+ * Returns the reason if a history cannot be decided. A prefix of a linearizable history is linearizable, so one
  * that was cut off can be checked too.
  */
 const checkHistories = (execution: Execution): string | undefined => {

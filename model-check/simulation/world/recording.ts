@@ -1,5 +1,5 @@
 /**
- * The history of one execution, which the oracle checks for linearizability.
+ * The history of one execution, which is checked for linearizability.
  *
  * @module
  */
@@ -42,7 +42,7 @@ export class Recording {
   readonly #object: JudgedObject
   readonly #vocabulary: Vocabulary
   readonly #history: HistoryRecorder<any, any>
-  /** The oracle's processes are sequential, so each concurrent operation of an actor takes a name of its own. */
+  /** A history's processes are sequential, so each concurrent operation of an actor takes a name of its own. */
   readonly #busy = new Set<string>()
   readonly #owners = new Map<Actor, Set<unknown>>()
 
@@ -106,7 +106,7 @@ export class Recording {
     }
   }
 
-  /** The oracle's explanation, unless the history is linearizable. */
+  /** The history checker's explanation, unless the history is linearizable. */
   problem(): { readonly isUndecided: boolean; readonly explanation: string } | undefined {
     const verdict = judge(this.#object as never, this.#history.operations, { milliseconds: CHECK_MILLISECONDS })
     if (verdict.uncopied !== undefined) {

@@ -12,8 +12,11 @@ import { commitmentMessages } from "../message.ts"
  * @category Paxos Commit
  */
 export interface PaxosCommitRoles {
+  /** The names of the leaders. */
   readonly leaders: ReadonlyArray<string>
+  /** The names of the acceptors. */
   readonly acceptors: ReadonlyArray<string>
+  /** The names of the participants. */
   readonly participants: ReadonlyArray<string>
 }
 

@@ -31,8 +31,8 @@ export const acceptor = (batchBytes: number): MachineRole<typeof server> => {
   return {
     receive: {
       /**
-       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, and unless a vote has this ballot,
-       * reply `Promise` with the votes from `slot` on.
+       * If `ballot < promised`, respond `Preempted` with `promised`. Otherwise set `promised` to `ballot`, and unless a
+       * vote has this ballot, respond `Promise` with the votes from `slot` on.
        *
        * @extension batches - If the votes exceed `batchBytes`, reply `PartialPromise` with the first batch instead.
        * @extension acknowledged-heartbeats - With `keepAlive`, send no `Promise`.
@@ -52,8 +52,8 @@ export const acceptor = (batchBytes: number): MachineRole<typeof server> => {
         )
       },
       /**
-       * If `ballot < promised`, reply `Preempted`. Otherwise set `promised` to it, record the vote, and reply
-       * `Accepted`.
+       * If `ballot < promised`, respond `Preempted` with `promised`. Otherwise set `promised` to `ballot`, replace any
+       * lower vote in this slot, and respond `Accepted`.
        */
       Accept: (state, { ballot, entry, slot }, { from }) =>
         ballot < state.promised ? nack(state, from) : next(

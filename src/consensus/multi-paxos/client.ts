@@ -37,8 +37,6 @@ const client = machine({
  * even if it was answered, since it cannot know whether the application received the result. Each request is therefore
  * executed exactly once, but its result may be reported twice.
  *
- * @param definition - the `servers`; the `operations` that it may request; `requests`: the maximum number of requests
- *   (default: unbounded).
  * @throws InvalidBudget
  *
  * @category Multi-Paxos
@@ -54,8 +52,11 @@ const client = machine({
  * ```
  */
 export const multiPaxosClient = (definition: {
+  /** The servers that it sends to. */
   readonly servers: ReadonlyArray<string>
+  /** The operations that a client may request. */
   readonly operations: ReadonlyArray<Schema.Json>
+  /** The maximum number of requests. Unbounded by default. */
   readonly requests?: Budget
 }) => {
   const { operations, requests = "unbounded", servers } = knownOptions("multiPaxosClient", definition, [
@@ -71,13 +72,16 @@ export const multiPaxosClient = (definition: {
   const transmit = (state: State, asked: NonNullable<State["asked"]>) =>
     next({ ...state, asked, waiting: true }, setTimer("retry"), broadcast(servers, asked))
 
-  /** If there is a last request, broadcast it again, and set the timer `retry`. */
+  /**
+   * If there is a last request, even an answered one, set `waiting`, send it to all `servers`, and set the timer
+   * `retry`.
+   */
   const retransmit = (state: State) => state.asked === null ? ignore : transmit(state, state.asked)
 
   const rules = process({
     initial: { asked: null, waiting: false },
     receive: {
-      /** If it answers the outstanding request, cancel the timer `retry`, and return the result. */
+      /** If it answers the outstanding request, clear `waiting`, cancel the timer `retry`, and return the result. */
       Response: (state, { result, sequence }) =>
         state.waiting && state.asked?.sequence === sequence
           ? next({ ...state, waiting: false }, cancelTimer("retry"), reply(result))
@@ -86,7 +90,10 @@ export const multiPaxosClient = (definition: {
     timers: { retry: retransmit },
     restart: retransmit,
     inputs: {
-      /** Unless `waiting`, store a `Request` with the next sequence number, broadcast it, and set the timer `retry`. */
+      /**
+       * Unless `waiting`, store a `Request` with the next sequence number (from 1), set `waiting`, send it to all
+       * `servers`, and set the timer `retry`.
+       */
       ask: input({ operation: operations }, (state, { operation }) => {
         const { asked, floor = 0, waiting } = state
         const sequence = (asked?.sequence ?? floor) + 1

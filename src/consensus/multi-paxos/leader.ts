@@ -32,14 +32,24 @@ export const leader = ({ object, quorums, rounds, self }: {
   /** Resets the election timer, unless the server has used up its candidacies. */
   const resetElectionTimer = (state: State): Step => next(state, state.begun < rounds ? setTimer("election") : [])
 
-  /** Steps down to follow another server's ballot. */
+  /**
+   * Steps down to follow another server's ballot.
+   *
+   * @term follow - Become a `Follower`, cancel `heartbeat`, and set `election`. Here and elsewhere, `election` is set
+   *   only while `begun < rounds`.
+   */
   const follow = (state: State): Step =>
     andThen(
       next({ ...state, role: { _tag: "Follower" } }, state.role._tag === "Follower" ? [] : cancelTimer("heartbeat")),
       resetElectionTimer,
     )
 
-  /** The leader proposes entries, and votes for them. */
+  /**
+   * The leader proposes entries, and votes for them.
+   *
+   * @term propose - Record its own vote in `votes`, add the entry to `proposals` as accepted by itself, and send
+   *   `Accept` to the other servers. If it is a quorum alone, continue as for `Accepted`.
+   */
   const propose = (state: State, choices: ReadonlyArray<ChosenEntry>): Step => {
     const { role } = state
     if (role._tag !== "Leader") return next(state)
@@ -86,7 +96,7 @@ export const leader = ({ object, quorums, rounds, self }: {
     )
   }
 
-  /** If `ballot ≥ promised`, become a follower, and reset the timer `election`. */
+  /** If `ballot ≥ promised`, *follow*. */
   const followIfCurrent = (state: State, { ballot }: { readonly ballot: number }) =>
     ballot < state.promised ? ignore : follow(state)
 
@@ -98,12 +108,12 @@ export const leader = ({ object, quorums, rounds, self }: {
       Accept: followIfCurrent,
       /** As a follower, reset the timer `election`. On a slow link, the leader's keep-alives queue behind these entries. */
       Chosen: (state) => state.role._tag === "Follower" ? resetElectionTimer(state) : ignore,
-      /** As a leader or candidate, if `ballot > promised`, set `promised` to it, and become a follower. */
+      /** As a leader or candidate, if `ballot > promised`, set `promised` to it, and *follow*. */
       Preempted: (state, { ballot }) =>
         state.role._tag === "Follower" || ballot <= state.promised ? ignore : follow({ ...state, promised: ballot }),
       /**
-       * As the leader, if this is the client's last applied request, repeat the `Response`. If it is newer and not yet
-       * proposed, vote for it in the next free slot, and broadcast `Accept`.
+       * As the leader, if this is the client's last applied request, repeat the `Response`. If it is newer and in
+       * neither `proposals` nor `ahead`, *propose* it in the first slot after those and `log`.
        */
       Request: (state, { operation, sequence }, { from: client }) => {
         const { role } = state
@@ -118,8 +128,8 @@ export const leader = ({ object, quorums, rounds, self }: {
       },
       /**
        * As the candidate of `ballot`, count the sender, and keep the highest vote in each slot. With a phase 1 quorum,
-       * become the leader. In each undecided slot up to the last reported one, propose the entry of that vote, or
-       * `Noop`.
+       * become the leader, and cancel `election`. In each slot up to the last vote that is in neither `log` nor
+       * `ahead`, *propose* the entry of that vote, or `Noop`.
        */
       Promise: (state, { ballot, votes }, { from }) => {
         const { role } = state
@@ -147,8 +157,8 @@ export const leader = ({ object, quorums, rounds, self }: {
         )
       },
       /**
-       * As the leader of `ballot`, count the vote. With a phase 2 quorum, broadcast `Chosen`, apply the chosen entries
-       * in slot order, and send each `Response`.
+       * As the leader of `ballot`, count the sender once for the proposal in `slot`. With a phase 2 quorum, send
+       * `Chosen` to the other servers, and learn the entry as they do.
        */
       Accepted: (state, { ballot, slot }, { from }) => {
         const { role } = state
@@ -165,8 +175,10 @@ export const leader = ({ object, quorums, rounds, self }: {
     },
     timers: {
       /**
-       * Become the candidate of this server's lowest ballot above `promised`, promise it, broadcast `Prepare`, and set
-       * both timers. A server that is a candidate already keeps its ballot, and only resets this timer.
+       * Take its lowest ballot above `promised`: server i of n owns i, i + n, …, counting from 0. Promise it, increment
+       * `begun`, and become its `Candidate`, counting its own promise and `votes`. Send the other servers `Prepare`
+       * with the length of `log` as `slot`, and set `election` and `heartbeat`, which drives retransmission. A server
+       * that is a candidate already only resets this timer.
        */
       election: (state) => {
         // A candidate that cannot receive would otherwise preempt the leader on every timeout.

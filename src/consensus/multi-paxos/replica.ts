@@ -87,8 +87,9 @@ export const learn = (
 export const replica = (object: SequentialObject<any, any, any>): MachineRole<typeof server> => ({
   receive: {
     /**
-     * If the slot is new, add it to `ahead`. Move the entries that follow `log` without a gap into it, and apply those
-     * that are not duplicates.
+     * If the slot is new, add it to `ahead`. Move the entries that follow `log` without a gap into it, and apply each
+     * operation whose `sequence` is above its client's last. A leader also drops its proposal for the slot, and sends a
+     * `Response` for each moved entry that is then its client's last.
      */
     Chosen: (state, { entry, slot }) => isKnown(state, slot) ? ignore : learn(object, state, [{ slot, entry }]),
   },

@@ -57,7 +57,7 @@ export const server = machine({
     begun: Schema.Int,
     /** The highest ballot that it has promised. It starts only higher ballots, so it never reuses one. */
     promised: Schema.Int,
-    /** Its latest vote in each slot. */
+    /** Its latest vote in each slot, sorted by slot. Slots are numbered from 0. */
     votes: Schema.Array(SlotVote),
     /** The chosen and applied entries, from the first slot, without gaps. */
     log: Schema.Array(LogEntry),

@@ -18,7 +18,6 @@ import { FencedLeaseMessage } from "./message.ts"
  * writes the value plus one, and releases the lock, sending its token with each request. It gives up when its term
  * ends, or when the resource rejects its token as stale.
  *
- * @param names - the names of the `server` and the `resource`.
  * @param term - how long it relies on the lease, in ticks of its own clock, from sending the request.
  * @param requests - the maximum number of lock requests. Default: unbounded.
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when `requests` is not a valid
@@ -38,7 +37,12 @@ import { FencedLeaseMessage } from "./message.ts"
  * ```
  */
 export const fencedLeaseClient = (
-  names: { readonly server: string; readonly resource: string },
+  names: {
+    /** The name of the lock server. */
+    readonly server: string
+    /** The name of the protected resource. */
+    readonly resource: string
+  },
   term: number,
   requests: Budget = "unbounded",
 ) => {

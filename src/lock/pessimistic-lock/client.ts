@@ -23,9 +23,6 @@ import { PessimisticLockMessage } from "./message.ts"
  * keeps running while an extension is pending, so it measures two terms with two alternating timers.
  *
  * @param term - how long it relies on a lease, in ticks of its own clock.
- * @param limits - the maximum number of `requests`, and of `extensions` per request. With `resendsExtend` (the
- *   default), `extend` retransmits an unconfirmed extension, up to `retransmissions` times per request (default:
- *   `extensions`).
  * @throws InvalidDefinition when the term is not a positive integer, and InvalidBudget when a limit is not a valid
  *   budget.
  *
@@ -46,9 +43,13 @@ export const pessimisticLockClient = (
   server: string,
   term: number,
   limits: {
+    /** The maximum number of its requests. */
     readonly requests: Budget
+    /** The maximum number of extensions per request. */
     readonly extensions: Budget
+    /** The maximum number of retransmissions per request. Defaults to `extensions`. */
     readonly retransmissions?: Budget
+    /** Whether the input `extend` retransmits an unconfirmed extension. Defaults to true. */
     readonly resendsExtend?: boolean | undefined
   } = {
     requests: "unbounded",
@@ -93,12 +94,21 @@ export const pessimisticLockClient = (
    */
   const releaseLock = (state: State) =>
     next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
-  /** Become idle and cancel both timers. If the term of an unconfirmed extension has ended, so has the current one. */
+  /** *Become idle*, and send nothing. If the term of an unconfirmed extension has ended, so has the current one. */
   const onTermEnd = (state: State) => next(idle(state), cancelTimers)
   const rules = process({
     initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
     inputs: {
-      /** If idle, increment `requests`, send `Acquire` with that number, and set `even` to `term` ticks. */
+      /**
+       * If idle, increment `requests`, enter `waiting`, send `Acquire` with that number, and set `even` to `term`
+       * ticks.
+       *
+       * @term even, odd - Each timer measures one term, from the moment at which it was requested. The original lease
+       *   and extensions 2, 4, … use `even`; extensions 1, 3, … use `odd`. Two are needed because the current term
+       *   keeps running while the next is unconfirmed. A term has *ended* if its timer is due, even if it has not fired
+       *   yet.
+       * @term become idle - Enter `idle`, set `extension` and `asked` to 0, clear `resent`, and cancel both timers.
+       */
       acquire: input((state) => {
         if (state.phase !== "idle" || state.requests >= requests) return ignore
         const request = state.requests + 1
@@ -109,8 +119,9 @@ export const pessimisticLockClient = (
         )
       }),
       /**
-       * If holding with no extension pending, increment `asked`, send `Extend`, and set the other timer to `term`. If
-       * one is pending, send its `Extend` again.
+       * If holding and `asked = extension`, increment `asked`, send `Extend` for it, and set that extension's timer to
+       * `term` ticks. If holding and `asked > extension`, increment `resent` and send the same `Extend` again, without
+       * touching a timer.
        */
       extend: input((state) => {
         const { asked, extension, phase, requests: request } = state
@@ -129,21 +140,24 @@ export const pessimisticLockClient = (
           setTimer(timerOf(asked + 1), term),
         )
       }),
-      /** If holding, become idle, cancel both timers, and send `Release`. */
+      /** If holding, *become idle*, and send `Release` with the number in `requests`. */
       release: due(input((state) => state.phase === "holding" ? releaseLock(state) : ignore)),
     },
     receive: {
-      /** If waiting for this request, hold the lock. If the term has already ended, release it instead. */
+      /**
+       * If waiting and `request = requests`, enter `holding`. If the term has already ended, act as on `release`
+       * instead.
+       */
       Granted: (state, { request }, { isDue }) => {
         if (state.phase !== "waiting" || request !== state.requests) return ignore
         return isDue?.("even") ? releaseLock(state) : next({ ...state, phase: "holding" })
       },
-      /** If waiting for this request, become idle and cancel both timers. */
+      /** If waiting and `request = requests`, *become idle*. */
       Refused: (state, { request }) =>
         state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
       /**
-       * If holding under this request and the extension is new, adopt it and cancel the previous term's timer. If the
-       * new term has already ended, release the lock instead.
+       * If holding, `request = requests`, and `extension` is above its own, cancel the timer of its own, and adopt the
+       * new one. If the new term has already ended, act as on `release` instead.
        */
       Extended: (state, { extension, request }, { isDue }) => {
         if (state.phase !== "holding" || request !== state.requests || extension <= state.extension) return ignore
@@ -151,7 +165,7 @@ export const pessimisticLockClient = (
           ? releaseLock(state)
           : next({ ...state, extension }, cancelTimer(timerOf(state.extension)))
       },
-      /** If holding under this request, become idle and cancel both timers. */
+      /** If holding and `request = requests`, *become idle*. */
       NotOwner: (state, { request }) =>
         state.phase === "holding" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
       /** Do nothing. */

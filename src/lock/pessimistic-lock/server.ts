@@ -48,7 +48,8 @@ export const pessimisticLockServer = (lease: number) => {
     receive: {
       /**
        * If the lock is free, store the sender and its request, respond `Granted`, and set `expire` to `lease` ticks.
-       * Otherwise respond `Granted` to a duplicate of the owner's request, and `Refused` to any other.
+       * Otherwise respond `Granted` to a duplicate of the owner's request, without restarting `expire`, and `Refused`
+       * to any other.
        */
       Acquire: (state, { request }, { from }) => {
         if (state.owner === null) {
@@ -73,7 +74,7 @@ export const pessimisticLockServer = (lease: number) => {
           : next(state, send(from, { _tag: "NotOwner", request })),
     },
     timers: {
-      /** Free the lock. */
+      /** Free the lock: set `owner` to null, and `request` to 0. */
       expire: () => next(free),
     },
     /** If there is an `owner`, set `expire` to a whole `lease`, since the elapsed time is unknown. */

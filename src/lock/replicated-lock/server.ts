@@ -27,8 +27,6 @@ export type ReplicatedLockAnswers = "atOnce" | "afterCopy"
  * @param role - its initial role.
  * @param other - the name of the other server.
  * @param answers - when the primary responds.
- * @param options - `retiresAfterRestart` (default: true): whether a restarted replica ignores replication. Without it,
- *   a primary with `afterCopy` can still grant the lock, even if the replica had granted it to another client.
  *
  * @category Replicated locks
  * @example
@@ -50,7 +48,13 @@ export const replicatedLockServer = (
   role: "primary" | "replica",
   other: string,
   answers: ReplicatedLockAnswers,
-  options: { readonly retiresAfterRestart?: boolean | undefined } = {},
+  options: {
+    /**
+     * Whether a restarted replica ignores replication. Defaults to true. Without it, a primary with `afterCopy` can
+     * still grant the lock, even if the replica had granted it to another client.
+     */
+    readonly retiresAfterRestart?: boolean | undefined
+  } = {},
 ) => {
   knownOptions("replicatedLockServer", options, ["retiresAfterRestart"])
   const settings = resolveSettings("replicatedLockServer", options)

@@ -58,10 +58,6 @@ const subjectOf = (message: typeof ChainReplicationMessage.Type): Subject | unde
 /**
  * A server of a chain.
  *
- * @param definition - its name `self`; the name of the view service, `views`; the first `view`; `maxSessions`
- *   ({@link SessionLimit}); and the replicated `object`. Any server responds to the object's queries; without
- *   `isQuery`, every operation is an update.
- *
  * @example The head forwards an update without responding.
  * ```ts
  * import { react, register } from "touchstone"
@@ -78,9 +74,13 @@ const subjectOf = (message: typeof ChainReplicationMessage.Type): Subject | unde
  */
 export const chainServer = (
   definition: SessionLimit & ReplicaRules & {
+    /** Its own name. */
     readonly self: string
+    /** The name of the view service. */
     readonly views: string
+    /** The first view. */
     readonly view: ReplicaView
+    /** The replicated object. Any server responds to its queries; without `isQuery`, every operation is an update. */
     readonly object: SequentialObject<any, any, any>
   },
 ) => {

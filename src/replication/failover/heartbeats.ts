@@ -49,8 +49,9 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
   const { handlers, isPrimary, lead, manager, others, self, server: { next, send }, watch, watches } = replica
 
   /**
-   * Broadcast `Heartbeat`, unless `beatsUnanswered` spans more than two timeouts. As the primary, send it only to the
-   * members and `applicants`, and clear the latter. Set the timer again.
+   * Without a state or a `probation`, start `beatsUnanswered` at 0 if it is absent. Unless
+   * `beatsUnanswered × period > 2 × timeout`, increment it if it is present, and send `Heartbeat` to the other servers;
+   * as the primary, only to its replicas and `applicants`. Clear `applicants`, and set the timer to `period`.
    */
   const beat = ({ applicants = [], ...state }: State): Next<State> => {
     const recipients = others.filter((name) => !isPrimary(state) || watches(state, name) || applicants.includes(name))
@@ -64,17 +65,17 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
     next(waiting(state), send(manager, { _tag: "Ping", view: state.view.number, suspect }))
 
   return {
-    /** Also start the heartbeats. */
+    /** Also act as on the timeout `beat`. */
     start: () => andThen(handlers.start(), beat),
-    /** Also resume the heartbeats. */
+    /** Also act as on the timeout `beat`. */
     restart: (state, context) => andThen(handlers.restart(state, context), beat),
     receive: {
       /** If it is applied, also reset the primary's timer. On a slow link, the heartbeats queue behind the data. */
       Copy: (state, copy, context) =>
         andThen<State>(handlers.receive.Copy(state, copy, context), (after) => heard(replica, after, context.from)),
       /**
-       * Outside a newer view, discard the state and start a `probation`, instead of sending `Join`. Otherwise also clear
-       * any `beatsUnanswered`, and monitor a suspected server again.
+       * Outside a newer view, discard the state and set `probation` to 0, instead of sending `Join`. Otherwise also
+       * clear any `beatsUnanswered`, and monitor a suspected server again.
        */
       NewView: (state, announcement, context) => {
         const { view } = announcement
@@ -87,8 +88,8 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
       },
       /**
        * If the sender is monitored, reset its timer. As the primary, add any other sender to `applicants`. Without a
-       * state, if the sender is the primary, clear `beatsUnanswered`, or increment `probation`. When that spans more
-       * than a timeout, send `Join`.
+       * state, if the sender is the primary, clear `beatsUnanswered`, or increment `probation`. If `probation × period`
+       * had already reached `timeout`, clear it instead, and send `Join` to the manager.
        */
       Heartbeat: (state, _, { from }) => {
         const { applicants = [], probation, view } = state
@@ -106,7 +107,10 @@ export const heartbeats = (replica: Replica, timing: HeartbeatTiming): Handlers 
       },
       /** If the sender is monitored, reset its timer. Without a state, clear `beatsUnanswered`. */
       Chunk: (state, _, { from }) => heard(replica, state, from),
-      /** If `view` is current and `suspect` is still monitored, send `Lead`, asking for a view without it. */
+      /**
+       * If `view` is current and `suspect` is still monitored, send `Lead`, asking for a view without it, and set
+       * `beatsUnanswered` to 0. Otherwise clear that count.
+       */
       Pong: (state, { suspect, view }) =>
         view === state.view.number && watches(state, suspect)
           ? lead({ ...state, beatsUnanswered: 0 }, suspect)

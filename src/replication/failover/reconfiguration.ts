@@ -35,6 +35,10 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
   /**
    * Announces a view to its primary, which passes it on with the state, and to the servers outside it, so that they
    * join. A new primary may be dead already, so its replicas are notified too: otherwise no server would monitor it.
+   *
+   * @term announce - Store the view, clear `vacancy`, and send `NewView` to its primary, to the servers outside it,
+   *   and to the `subscribers`. If the primary has changed, also send it to the other members, except the previous
+   *   primary and the server whose `Join` is being served.
    */
   const announce = (view: ReplicaView, joined: string | null, { members: [previous] }: ReplicaView) => {
     const [primary] = view.members
@@ -45,7 +49,10 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
   const { inquireAgain, receive } = viewChanges({ install: announce, successors: ({ members }) => members.slice(1) })
 
   const handlers: ManagerHandlers = {
-    /** Repeat the messages that the crash may have lost: `NewView`, and during a `vacancy`, `StateQuery`. */
+    /**
+     * Send `NewView` with the current view to all servers and `subscribers`. During a `vacancy`, also send `StateQuery`
+     * to the members after the first. The crash may have lost these messages.
+     */
     restart: (state) =>
       andThen(
         next(state, broadcast([...servers, ...subscribers], { _tag: "NewView", view: state.view })),
@@ -53,8 +60,8 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
       ),
     receive: {
       /**
-       * If `view` is current, announce the next view, led by the sender and excluding `without`. Otherwise reply
-       * `NewView` with the current one.
+       * If `view` is current, *announce* the next view: increment `number`, and in both `members` and `complete`, put
+       * the sender first and remove `without`. Otherwise respond `NewView` with the current view.
        */
       Lead: (state, { view, without }, { from }) =>
         view === state.view.number
@@ -62,7 +69,10 @@ export const reconfiguration = (servers: ReadonlyArray<string>, subscribers: Rea
           : next(state, send(from, { _tag: "NewView", view: state.view })),
       /** Reply `Pong`. */
       Ping: (state, { suspect, view }, { from }) => next(state, send(from, { _tag: "Pong", view, suspect })),
-      /** If `server` is a replica that has the state, send `HandOver` to the primary. */
+      /**
+       * If `server` is in `complete` and is not the primary, send `HandOver` to the primary, with the current view's
+       * number and `server` as `to`.
+       */
       Promote: (state, { server }) => {
         const { complete, members: [primary], number } = state.view
         if (server === primary || !complete.includes(server)) return ignore

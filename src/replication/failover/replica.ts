@@ -23,11 +23,21 @@ export const replica = (definition: {
 
   const isPrimary = ({ sessions, view }: State): boolean => sessions !== null && view.members[0] === self
 
-  /** The primary monitors its replicas, and a replica the primary. A server without a state monitors nobody. */
+  /**
+   * The primary monitors its replicas, and a replica the primary. A server without a state monitors nobody.
+   *
+   * @term primary - The first member of `view`, if it has a state (`sessions` is not null). The other members are its
+   *   *replicas*.
+   */
   const watches = (state: State, name: string): boolean =>
     state.sessions !== null && (isPrimary(state) ? state.view.members.includes(name) : state.view.members[0] === name)
 
-  /** Restarts the timers of the monitored servers, and cancels the others. */
+  /**
+   * Restarts the timers of the monitored servers, and cancels the others.
+   *
+   * @term monitor - Each other server has a timer of its name. The primary sets those of its replicas, and a replica
+   *   with a state sets that of the primary. Cancel all others.
+   */
   const watch = (state: State): Next<State> =>
     next(state, others.map((name) => watches(state, name) ? setTimer(name, timeout) : cancelTimer(name)))
 
@@ -36,35 +46,53 @@ export const replica = (definition: {
     next(state, send(manager, { _tag: "Lead", view: state.view.number, without }))
 
   const handlers = {
-    /** As the primary, monitor the replicas; as a replica, the primary; otherwise send `Join`. */
+    /**
+     * Outside the first view, *rejoin*. Then *monitor*. The first primary starts with a `copied` of 0 for each replica.
+     */
     start: (): Next<State> => andThen(primaryBackup.start, watch),
-    /** Send `Join`, and take no part until a `State` arrives. */
+    /**
+     * The state is lost, so *rejoin*.
+     *
+     * @term rejoin - Set `sessions` to null and `count` to 0, clear the other volatile fields, and send `Join` with
+     *   the number of `view` to the manager.
+     */
     restart: primaryBackup.restart,
     receive: {
       /**
-       * Defer it if `view` is newer. As the primary, unless it is a duplicate, apply it, increment `count`, and send
-       * `Copy` to the replicas. Respond once all have confirmed `count`.
+       * Defer it if `view` is newer. Otherwise only the *primary* acts. Unless the request is a duplicate, apply it to
+       * `sessions`, increment `count`, and send the replicas `Copy` with the current view and that count. In either
+       * case, set the client's entry in `unanswered` to `count`, and *acknowledge*.
+       *
+       * @term acknowledge - Remove each client from `unanswered` whose count every replica has reached in `copied`,
+       *   and send it `Response` with its entry in `sessions.answers`.
        */
       Request: primaryBackup.receive["Request"],
       /**
-       * If `view` is current, record `count`, and respond to the requests that all replicas have confirmed. Once all
-       * new members have confirmed the state, send `Complete`.
+       * If it has a state and `view` is current, raise the sender's entry in `copied` to `count`. If every replica now
+       * has an entry and some member is not `complete`, set `view.complete` to the members, and send `Complete` to the
+       * manager. Then *acknowledge*.
        */
       Copied: primaryBackup.receive["Copied"],
-      /** Unless the view is older, adopt it with `sessions` and `count`, reply `Copied`, and monitor its primary. */
+      /**
+       * Unless the view is older, adopt it with `sessions` and `count`, respond `Copied`, and *monitor*. If `queried`
+       * is set, send the manager `HasState` for that view. Clear the other volatile fields.
+       */
       State: (state, transfer, { from }): Reaction<State> =>
         // The manager may have announced this view already, so the current one is accepted too.
         transfer.view.number < state.view.number
           ? ignore
           : andThen(installState(state, transfer, from, manager), watch),
-      /** Reply `HasState`. Without a state, record the query in `queried`, and reply when the state arrives. */
+      /** With a state, send `HasState` to the manager, whatever the `view`. Without one, raise `queried` to `view`. */
       StateQuery: primaryBackup.receive["StateQuery"],
-      /** If it is the next request of the current view, apply it, and reply `Copied`. Defer a later request or view. */
+      /**
+       * Defer it if `view` is newer. If `view` is current, it has a state, and `count` is its own plus 1, apply the
+       * request, adopt `count`, and respond `Copied`. Defer a higher `count`, and ignore a lower one.
+       */
       Copy: primaryBackup.receive["Copy"],
       /**
-       * If the view is newer: as a replica with a state, adopt it, and monitor its primary. As a joining member, wait
-       * for `State`. As its primary with a state, send `State` to the replicas. Otherwise discard everything, and send
-       * `Join`.
+       * Ignore a view that is not newer. Without a state, also ignore one in which it is a replica outside `complete`,
+       * since `State` will follow. Otherwise adopt the view. Outside it or without a state, *rejoin*. As its *primary*,
+       * clear `copied`, send `State` to the replicas, and *acknowledge*. Finally, *monitor*.
        */
       NewView: (state, announcement, context): Reaction<State> => {
         const { view } = announcement
@@ -77,7 +105,9 @@ export const replica = (definition: {
         return andThen(primaryBackup.receive["NewView"](state, announcement, context), watch)
       },
     },
-    /** Send `Lead` to the manager, asking for a view without the suspected server. */
+    /**
+     * Suspect the timer's server: send the manager `Lead` with the current view's number, and that server as `without`.
+     */
     timers: Object.fromEntries(others.map((name) => [name, (state: State) => lead(state, name)])),
   } satisfies Handlers
 

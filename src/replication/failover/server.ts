@@ -29,10 +29,6 @@ import { heartbeatsVariant, serverVariant } from "./variants.ts"
  * A {@link primaryBackupServer} that also monitors its peers: the primary its replicas, and each replica the primary.
  * When it suspects one, it asks the manager to lead a view without it.
  *
- * @param definition - its name `self`; all `servers`; the name of the `manager`; the first `view`; the replicated
- *   `object`; the `heartbeat` timing, if failures are detected by heartbeats; the `safeguards` to turn off; and
- *   `maxSessions` ({@link SessionLimit}).
- *
  * @example A replica that suspects the primary asks to be promoted.
  * ```ts
  * import { react, register } from "touchstone"
@@ -50,12 +46,19 @@ import { heartbeatsVariant, serverVariant } from "./variants.ts"
  */
 export const failoverServer = (
   definition: SessionLimit & ReplicaRules & FailoverHeartbeatRules & {
+    /** Its own name. */
     readonly self: string
+    /** The names of all servers. */
     readonly servers: ReadonlyArray<string>
+    /** The name of the manager. */
     readonly manager: string
+    /** The first view. */
     readonly view: ReplicaView
+    /** The replicated object. */
     readonly object: SequentialObject<any, any, any>
+    /** The `period` and `timeout` in ticks, if failures are detected by heartbeats. */
     readonly heartbeat?: HeartbeatTiming
+    /** The safeguards to turn off, as `false`. */
     readonly safeguards?: Partial<Safeguards>
     /** @internal */
     readonly rejoinsAfterProbation?: boolean

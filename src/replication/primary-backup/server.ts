@@ -70,9 +70,6 @@ export const installState = (
 /**
  * A primary-backup server. It is the primary of the views whose first member it is, and a backup in its other views.
  *
- * @param definition - its name `self`; the name of the view service, `views`; the first `view`; the replicated
- *   `object`; and `maxSessions` ({@link SessionLimit}).
- *
  * @example The primary replicates a request before it responds.
  * ```ts
  * import { react, register } from "touchstone"
@@ -89,9 +86,13 @@ export const installState = (
  */
 export const primaryBackupServer = (
   definition: SessionLimit & ReplicaRules & {
+    /** Its own name. */
     readonly self: string
+    /** The name of the view service. */
     readonly views: string
+    /** The first view. */
     readonly view: ReplicaView
+    /** The replicated object. */
     readonly object: SequentialObject<any, any, any>
   },
 ) => {

@@ -152,9 +152,10 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
       start: wait,
       receive: {
         /**
-         * Reject an earlier `term`. If `votedFor` is null or the candidate, and the candidate's log is at least as up
-         * to date, set `votedFor`, grant the `Vote`, and restart the election timer. A log is *at least as up to date*
-         * if its last entry has a later term, or the same term and at least the same index.
+         * If `term < currentTerm`, respond with a `Vote` that is not granted. Otherwise, if `votedFor` is null or the
+         * candidate, and the candidate's log is at least as up to date, set `votedFor`, grant the `Vote`, and restart
+         * the election timer. In any other case, do not respond. A log is *at least as up to date* if its last entry
+         * has a later term, or the same term and at least the same index.
          *
          * @extension stickiness - As the leader, or while `isLoyal`, neither grant nor reject the vote.
          * @extension leases - While `isLoyal`, neither grant nor reject the vote.
@@ -172,8 +173,10 @@ export const election = (settings: Settings): ReadonlyArray<MachineRole<typeof s
           return andThen(next({ ...voter, votedFor: candidate }, vote(true)), wait)
         },
         /**
-         * As a candidate of this `term`, count a granted vote. With a majority, become the leader: set each `nextIndex`
-         * past the log and each `matchIndex` to 0, and send heartbeats. If `log` has unapplied entries, append a no-op.
+         * As a candidate of this `term`, count a granted vote. With a majority, become the leader: cancel the election
+         * timer, start `heartbeat`, set each `nextIndex` past the log and each `matchIndex` to 0, and send `NewView` to
+         * the `clients`, with the term as its number and itself as the only member. If `log` has uncommitted entries,
+         * append and send a no-op; otherwise send heartbeats.
          *
          * @extension membership - A new leader always appends a no-op.
          * @extension reads - A new leader always appends a no-op.

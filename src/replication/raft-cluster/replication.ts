@@ -188,9 +188,10 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       return isPending ? ignore : propose(settings, state, { request, members: null })
     },
     /**
-     * Reject if `term < currentTerm`, or `log` has no entry of `prevLogTerm` at `prevLogIndex`. Otherwise delete the
-     * entries from the first conflict on, append the new ones, and reply `Appended` with the last index received.
-     * Commit and apply up to that index or `leaderCommit`, whichever is less.
+     * If `term < currentTerm`, or `log` has no entry of `prevLogTerm` at `prevLogIndex`, respond `Appended` without
+     * `success`, and with `prevLogIndex` as its `index`. Indexes start at 1, and index 0 always matches. Otherwise
+     * delete the entries from the first conflict on, append the new ones, and respond with `success` and the last index
+     * received. Commit and apply up to that index or `leaderCommit`, whichever is less.
      */
     AppendEntries: (state, { entries, leaderCommit, prevLogIndex, prevLogTerm, term }, { from: leader }) => {
       const { currentTerm, log, snapshot } = state
@@ -218,9 +219,10 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
       )
     },
     /**
-     * As the leader of this `term`, on success, advance `matchIndex` and `nextIndex`, and send any unsent entries.
-     * Commit up to the last entry of this term that a majority stores, apply, and respond to the clients. If the entry
-     * before `nextIndex` is rejected, lower `nextIndex`, and retry.
+     * As the leader of this `term`, on success with `index > matchIndex`, raise the sender's `matchIndex` to `index`
+     * and its `nextIndex` past it, and send any unsent entries. Commit up to the last entry of this term that a
+     * majority stores, apply, and respond to the clients. If the entry before `nextIndex` is rejected, decrement
+     * `nextIndex`, and retry.
      *
      * @extension flow-control - To retry, and if a batch in flight is rejected, probe with an empty `AppendEntries`,
      *   and resend the entries when that succeeds.

@@ -32,10 +32,6 @@ import { membershipVariant, replacementsFor } from "./variants.ts"
  * Its timer `election` starts an election, or makes a leader check its quorum. The timers `heartbeat` and `lease` are
  * the leader's.
  *
- * @param definition - the {@link RaftOptions}, and: the server's name (`self`); the `clients` to which it announces
- *   itself as the leader; the last term in which it may be a candidate (`terms`, unbounded by default); and
- *   `leaderHints`, with which a follower redirects requests. Hints are off by default, since only a
- *   {@link raftClient} understands them.
  * @throws InvalidBudget, InvalidDefinition
  * @category Raft
  *
@@ -52,9 +48,13 @@ import { membershipVariant, replacementsFor } from "./variants.ts"
  */
 export const raftServer = (
   definition: RaftOptions & {
+    /** Its own name. */
     readonly self: string
+    /** The clients to which it announces itself as the leader. */
     readonly clients: ReadonlyArray<string>
+    /** The last term in which it may be a candidate. Unbounded by default. */
     readonly terms?: Budget | undefined
+    /** Whether a follower redirects requests. Defaults to false, since only a {@link raftClient} understands hints. */
     readonly leaderHints?: boolean
     /** @internal */
     readonly compactsByBytes?: boolean

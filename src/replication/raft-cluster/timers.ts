@@ -28,7 +28,11 @@ export const resetElectionTimer = ({ election, jitter, lastTerm, self }: Setting
 export const monitorLearner = (settings: Settings, state: State): Step =>
   state.role._tag === "Leader" && state.role.active !== undefined ? next(state) : resetElectionTimer(settings, state)
 
-/** Becomes a follower. A leader drops its lease and its pending reads; their clients retry. */
+/**
+ * Becomes a follower. A leader drops its lease and its pending reads; their clients retry.
+ *
+ * @term become a follower - Set `role` to `Follower`, cancel `heartbeat`, and restart the election timer.
+ */
 export const stepDown = (settings: Settings, state: State): Step =>
   andThen(
     next(

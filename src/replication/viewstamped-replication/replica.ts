@@ -27,10 +27,6 @@ import { viewChange } from "./view-change.ts"
 /**
  * A Viewstamped Replication replica.
  *
- * @param definition - its name `self`; all 2f + 1 `replicas`, the first being the primary of view 1; the `clients` to
- *   notify of new views; the replicated `object`; the `recovery` variant; `maxSessions` ({@link SessionLimit}); and, in
- *   a system with a clock, the `heartbeats`: their `period` and `timeout`, and a `viewChangeTimeout` (default: four
- *   times the timeout).
  * @throws InvalidReplicaSet when `self` is not a replica, one is listed twice, or their number is even or below 3.
  *
  * @example The primary logs a request and sends it to the backups.
@@ -49,10 +45,15 @@ import { viewChange } from "./view-change.ts"
  */
 export const viewstampedReplica = (
   definition: SessionLimit & ReplicaRules & {
+    /** Its own name. */
     readonly self: string
+    /** The names of all 2f + 1 replicas. The first is the primary of view 1. */
     readonly replicas: ReadonlyArray<string>
+    /** The clients to notify of new views. */
     readonly clients: ReadonlyArray<string>
+    /** The replicated object. */
     readonly object: SequentialObject<any, any, any>
+    /** The variant of the recovery protocol. */
     readonly recovery: ViewstampedRecovery
     /**
      * Whether backups acknowledge heartbeats, so that a primary that cannot receive is replaced. Default: true with the
@@ -64,6 +65,7 @@ export const viewstampedReplica = (
      * Default: true.
      */
     readonly dataCountsAsHeartbeat?: boolean | undefined
+    /** The timing in a system with a clock. `viewChangeTimeout` defaults to four times the `timeout`. */
     readonly heartbeats?: HeartbeatTiming & { readonly viewChangeTimeout?: number }
   },
 ) => {

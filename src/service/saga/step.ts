@@ -27,7 +27,9 @@ export class InvalidSaga extends Data.TaggedError("InvalidSaga")<{ readonly reas
  * @category Sagas
  */
 export interface SagaStep<S = any> {
+  /** The name that identifies it in messages. */
   readonly name: string
+  /** The name of the service that executes it. */
   readonly service: string
   /**
    * Returns the service's new data, `undefined` to reject the step, or `defer` to make the request wait. An exception

@@ -72,9 +72,7 @@ const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
  *
  * @param servers - the servers to route to.
  * @param balancer - a deterministic algorithm, such as `roundRobin` or `rendezvous`.
- * @param recovery - off by default. With `releasesFinished`, an algorithm that counts active requests, such as
- *   bounded-load hashing, releases each one on `Finished`. That is the default with recovery; without it, set the
- *   option if the servers send `Finished`.
+ * @param recovery - off by default.
  * @throws InvalidBudget; InvalidDefinition when `recoverAfter` is not a positive integer.
  *
  * @example
@@ -95,7 +93,13 @@ const unfinished = Schema.optionalKey(Schema.Array(Unfinished))
 export const loadBalancer = (
   servers: ReadonlyArray<string>,
   balancer: Balancer<any, null>,
-  recovery: OrderRecovery & { readonly releasesFinished?: boolean } = {},
+  recovery: OrderRecovery & {
+    /**
+     * Whether an algorithm that counts active requests, such as bounded-load hashing, releases each one on
+     * `Finished`. That is the default with recovery. Without recovery, set it if the servers send `Finished`.
+     */
+    readonly releasesFinished?: boolean
+  } = {},
 ) => {
   const { recoverAfter = 10, recoveries = 0, releasesFinished = recoveries !== 0, renewsRecoveries = false } =
     knownOptions("loadBalancer", recovery, ["recoveries", "recoverAfter", "renewsRecoveries", "releasesFinished"])

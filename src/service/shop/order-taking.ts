@@ -102,10 +102,6 @@ const taking = machine({
  * their keys are those of {@link shop}.
  *
  * @param self - the name of the service.
- * @param how - the {@link OrderTaking} options; the `balancer` to which it reports finished orders, if that recovers
- *   them; and the `keyScope` (default: `"client"`). `notices` names a balancer that counts requests or renews its
- *   recoveries: the service reports finished orders `to` it, and after a crash sends it `restartCopies` of `Restarted`.
- *   `sendsNotices: false` turns both off.
  *
  * @example
  * ```ts
@@ -125,9 +121,16 @@ const taking = machine({
 export const orderTaking = (
   self: string,
   how: OrderTaking & {
+    /** The balancer to which it reports finished orders, if that recovers them. */
     readonly balancer?: string
+    /** The scope in which a key is unique. Defaults to `"client"`. */
     readonly keyScope?: KeyScope
+    /**
+     * Names a balancer that counts requests or renews its recoveries. The service reports finished orders `to` it, and
+     * after a crash sends it `restartCopies` copies of `Restarted`.
+     */
     readonly notices?: { readonly to: string; readonly restartCopies: number }
+    /** With `false`, it sends neither of these notices. */
     readonly sendsNotices?: boolean
   },
 ) => {
