@@ -35,12 +35,19 @@ const EVENTS: { readonly [key: string]: string } = {
 const SEMANTICS =
   `A process handles one event at a time; inputs come from its application. The rules for an event run in order, and
 do nothing unless their conditions hold. A crash may interrupt a broadcast, and cancels all timers. Without a recovery
-rule, the start rule then runs again.`
+rule, the start rule then runs again. A response goes to the sender, and repeats the fields that identify the request. A
+deferred message stays in flight. Setting a running timer restarts it.`
+
+const BALANCER_SEMANTICS =
+  `Each request lists its candidates: the members that may serve it. One with a weight of 0 does not count. Without a
+candidate, no backend is chosen, and the state does not change.`
 
 /** A role with more rules has a heading for each of its files. */
 const MAX_UNGROUPED = 12
 
 const rankOf = ({ events }: Rule): number => Object.keys(EVENTS).indexOf(events[0].key)
+
+const isBalancer = ({ rules }: Role): boolean => rules.some(({ events }) => events[0].key === "choose")
 
 const eventWords = ({ events }: Rule): string =>
   Array.from(
@@ -94,7 +101,9 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
   const rules = own(role.rules)
   const timers = new Set(
     rules.flatMap(({ events }) => events).filter(({ key }) => key === "timers")
-      .map(({ name }) => name === undefined ? "one for each process or call that it waits for" : code(name)),
+      .map(({ name }) =>
+        name === undefined ? "one for each process or call that it waits for, named after it" : code(name)
+      ),
   )
   const isGrouped = id === undefined && role.rules.length > MAX_UNGROUPED
   const topics = Map.groupBy(rules, ({ topic }) => isGrouped ? topic : "")
@@ -110,6 +119,9 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
     fieldsMarkup("Messages received", own(role.messages), render),
     fieldsMarkup("Types", own(role.types), render),
     timers.size === 0 ? "" : `<h4>Timers <span>${[...timers].join(", ")}</span></h4>`,
+    id === undefined
+      ? fieldsMarkup("Definitions", role.terms.map((term) => ({ ...term, type: "", parts: [] })), render)
+      : "",
     ...[...topics].flatMap(([topic, rules]) => [
       `<h4>Rules${topics.size === 1 ? "" : `: ${topic.replaceAll("-", " ")}`}</h4>`,
       ...inPageOrder(rules).map((rule) => row(role, eventWords(rule), render(rule.text), rule.code)),
@@ -173,6 +185,7 @@ export const algorithmSection = ({ roles = [] }: Subject, links: Links): Section
     "Algorithm",
     roles.length === 1 && own.length === 1 ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
     own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : "",
+    own.some(isBalancer) ? `<p class="quiet">${BALANCER_SEMANTICS}</p>` : "",
     own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
     own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n"),
   )

@@ -13,6 +13,7 @@ import {
   ReferenceReflection,
   Reflection,
   ReflectionKind,
+  type SomeType,
 } from "typedoc"
 import ts from "typescript"
 import { signatureOf } from "./api-signature.ts"
@@ -167,24 +168,41 @@ const currentExports = (
   return children.filter((child) => !former.has(child.name) && isCurrent(child))
 }
 
-const memberOf = (reflection: DeclarationReflection, { categories, checker, declarations }: Conversion) => {
+/** The fields of the object types that are written out in a type. */
+const fieldsOf = (type: SomeType | undefined): ReadonlyArray<DeclarationReflection> => {
+  if (type?.type === "intersection" || type?.type === "union") return type.types.flatMap(fieldsOf)
+  return type?.type === "reflection" ? type.declaration.children ?? [] : []
+}
+
+/** The options of a function: the fields of each parameter that documents all of its fields. */
+const optionsOf = (reflection: DeclarationReflection): ReadonlyArray<DeclarationReflection> =>
+  (signaturesOf(reflection)[0]?.parameters ?? []).map(({ type }) => fieldsOf(type).filter(isCurrent))
+    .filter((fields) => fields.every((field) => documentation(field) !== "")).flat()
+
+const memberOf = (
+  reflection: DeclarationReflection,
+  { categories, checker, declarations }: Conversion,
+  options: ReadonlyArray<Reflection> = [],
+) => {
   const { id, kind, name } = reflection
   // A schema and its type share a name, and so a symbol.
   const isType = kind === ReflectionKind.TypeAlias || kind === ReflectionKind.Interface
   const node = declarations.get(reflection)?.find((node) =>
     (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
   )
-  const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker)
+  const listed = new Set(options.flatMap((option) => declarations.get(option) ?? []).map(({ parent }) => parent))
+  const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker, listed)
   return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
 }
 
 const exportOf = (reflection: DeclarationReflection, conversion: Conversion): ApiExport => {
   const isOurs = (member: Reflection) =>
     conversion.declarations.get(member)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/"))
+  const options = reflection.kind === ReflectionKind.TypeAlias ? [] : optionsOf(reflection)
   // The source of a type alias shows its members already.
-  const members = reflection.kind === ReflectionKind.TypeAlias ? [] : reflection.children ?? []
+  const members = reflection.kind === ReflectionKind.TypeAlias ? [] : reflection.children ?? options
   return {
-    ...memberOf(reflection, conversion),
+    ...memberOf(reflection, conversion, options),
     kind: KINDS[reflection.kind] ?? (signaturesOf(reflection).length > 0 ? "function" : "constant"),
     members: members.filter(isOurs).filter(isCurrent).map((member) => memberOf(member, conversion)),
   }

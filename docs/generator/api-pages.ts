@@ -5,11 +5,13 @@
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { ApiEntries, categoryPath, type Entry, slug } from "./api-entries.ts"
+import { guaranteesMarkup } from "./api-guarantees.ts"
 import type { ApiModule } from "./api-model.ts"
 import { ADVANCED, ADVANCED_CATEGORIES, ENTRY_POINTS, groupOfEntryPoint } from "./entry-points.ts"
 import { advancedSection, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import type { Page } from "./site-page.ts"
+import type { Subject } from "./subject.ts"
 
 /** The names that come first in the index of `touchstone`, in the order in which a new user needs them. */
 export const ESSENTIALS: ReadonlyArray<string> = [
@@ -110,14 +112,21 @@ const essentialsOf = ({ name }: ApiModule, entries: ReadonlyArray<Entry>): Reado
 const aboutOf = (api: ApiEntries, { categories }: ApiModule, category: string): string =>
   api.prose(new Map(categories).get(category) ?? "")
 
-const categoryPage = (api: ApiEntries, module: ApiModule, [category, entries]: Category): Page => {
+const categoryPage = (
+  api: ApiEntries,
+  module: ApiModule,
+  [category, entries]: Category,
+  subjects: ReadonlyArray<Subject>,
+): Page => {
   const { name } = module
   return {
     path: categoryPath({ module: name, category }),
     title: `${category} · ${name}`,
     description: `${category}: the API reference of ${name}.`,
     body: `<p class="quiet"><a href="../${modulePath(name)}">${name}</a></p><h1>${escaped(category)}</h1>
-<div class="prose">${aboutOf(api, module, category)}${entries.map((entry) => api.markup(entry)).join("\n")}</div>`,
+<div class="prose">${guaranteesMarkup(name, entries, subjects)}${aboutOf(api, module, category)}${
+      entries.map((entry) => api.markup(entry)).join("\n")
+    }</div>`,
     outline: entries.map(({ anchor, name }) => ({ id: anchor, title: name })),
     search: entries.flatMap((entry) => api.search(entry)),
   }
@@ -162,7 +171,7 @@ const indexPage = (
   }
 }
 
-const modulePages = (api: ApiEntries, module: ApiModule): ModulePages => {
+const modulePages = (api: ApiEntries, module: ApiModule, subjects: ReadonlyArray<Subject>): ModulePages => {
   const [{ name }, path] = [module, modulePath(module.name)]
   const categories = categorised(module, api.all.filter((entry) => entry.module === name))
   const advanced = categories.filter(([title]) => ADVANCED_CATEGORIES.includes(title))
@@ -176,7 +185,7 @@ const modulePages = (api: ApiEntries, module: ApiModule): ModulePages => {
     : [{ title: ADVANCED, path: `${path}#advanced`, children: advanced.map(linkOf) }]
   return {
     index: indexPage(api, module, main, advanced),
-    categories: categories.map((category) => categoryPage(api, module, category)),
+    categories: categories.map((category) => categoryPage(api, module, category, subjects)),
     link: { title: name, path, children: [...main.map(linkOf), ...folded] },
   }
 }
@@ -186,7 +195,10 @@ const modulePages = (api: ApiEntries, module: ApiModule): ModulePages => {
  *
  * @throws if `touchstone` lacks one of the {@link ESSENTIALS}, or an entry point belongs to no group.
  */
-export const apiReference = (modules: ReadonlyArray<ApiModule>): ApiReference => {
+export const apiReference = (
+  modules: ReadonlyArray<ApiModule>,
+  subjects: ReadonlyArray<Subject> = [],
+): ApiReference => {
   const api = new ApiEntries(modules)
-  return { ...groupedIndex(modules.map((module) => modulePages(api, module))), urls: api.urlsByName }
+  return { ...groupedIndex(modules.map((module) => modulePages(api, module, subjects))), urls: api.urlsByName }
 }

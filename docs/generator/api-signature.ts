@@ -5,7 +5,7 @@
  * @module
  */
 import ts from "typescript"
-import { descendants } from "./algorithm/sources.ts"
+import { descendants, isPublic } from "./algorithm/sources.ts"
 
 /** The inferred type of a process or a system can fill pages, so a longer one is abbreviated. */
 const MAX_TYPE_LENGTH = 100
@@ -51,8 +51,30 @@ const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
   }, node.getText())
 }
 
-/** A deprecated member of a type literal, with its comment. */
-const DEPRECATED_MEMBER = /^ *\/\*\* @deprecated .*\*\/\n.*[^{(\n]\n/gm
+/** The source of a node up to a position, without what is internal or deprecated, and with `listed` types abbreviated. */
+const publicText = (node: ts.Node, end: number, listed: ReadonlySet<ts.Node>): string => {
+  const { text } = node.getSourceFile()
+  let [shown, position] = ["", node.getStart()]
+  const replace = (from: number, to: number, replacement = ""): void => {
+    shown += text.slice(position, from) + replacement
+    position = to
+  }
+  const visit = (child: ts.Node): void => {
+    if (child.pos >= end) return
+    const isHidden = (ts.isParameter(child) || ts.isPropertySignature(child)) && !isPublic(child)
+    // The alternative of a renamed option has only the deprecated name.
+    const alternatives = ts.isParenthesizedTypeNode(child) && ts.isUnionTypeNode(child.type)
+      ? child.type.types
+      : [child]
+    const isListed = alternatives.some((type) => listed.has(type)) &&
+      alternatives.filter((type) => !ts.isTypeLiteralNode(type) || type.members.some(isPublic)).length === 1
+    if (isHidden) replace(child.pos, child.end + (text[child.end] === "," ? 1 : 0))
+    else if (isListed) replace(child.getStart(), child.end, "{ … }")
+    else ts.forEachChild(child, visit)
+  }
+  ts.forEachChild(node, visit)
+  return (shown + text.slice(position, end)).replaceAll(/(?<=\{ … \})\s+& \{ … \}/g, "")
+}
 
 /** Whether a name refers to an interface that its module does not export. */
 const isLocalInterface = (name: ts.Node, checker: ts.TypeChecker): boolean =>
@@ -60,12 +82,16 @@ const isLocalInterface = (name: ts.Node, checker: ts.TypeChecker): boolean =>
     ts.isInterfaceDeclaration(node) && node.modifiers === undefined && ts.isExternalModule(node.getSourceFile())
   ) === true
 
-/** A declaration's source without its body, its `export` and its indentation. */
-export const signatureOf = (node: ts.Node, checker: ts.TypeChecker): string => {
+/**
+ * A declaration's source without its body, its `export` and its indentation.
+ *
+ * @param listed - the object types whose fields the page lists below the signature.
+ */
+export const signatureOf = (node: ts.Node, checker: ts.TypeChecker, listed: ReadonlySet<ts.Node>): string => {
   const source = node.getSourceFile()
   const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
   const until = (end: number): string =>
-    source.text.slice(node.getStart(), end).replaceAll(DEPRECATED_MEMBER, "").replace(/^export /, "").replaceAll(
+    publicText(node, end, listed).replace(/^export /, "").replaceAll(
       `\n${indentation}`,
       "\n",
     ).trim()

@@ -54,7 +54,7 @@ if (unknown.length > 0) throw new Error(`unknown suite ${unknown.join(", ")}; gi
 
 const problems = [...missingRules(all.flatMap(({ roles = [] }) => roles))]
 if (isFullBuild) progress("reading the API")
-const api = apiReference(isFullBuild ? await readApi((problem) => problems.push(problem)) : [])
+const api = apiReference(isFullBuild ? await readApi((problem) => problems.push(problem)) : [], all)
 const links = linksOf(all, api.urls)
 
 const selected = all.filter(({ name }) => isFullBuild || wanted.includes(name))

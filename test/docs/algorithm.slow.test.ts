@@ -80,6 +80,13 @@ describe("the algorithms of the shipped protocols", () => {
     expect(html).toContain(`<a href="#paxosProposer.later">later</a>`)
   })
 
+  it("define shared steps, list options singly, and show borrowed and default rules", () => {
+    const failover = section("replication/failover")
+    expect(textOf(failover)).toMatch(/Definitions announce Store the view.* subscribers Other processes /)
+    expect(failover).toContain(`<a href="#failoverServer.respondToConfirmed">`)
+    expect(textOf(section("balance/round-robin"))).toContain("When a backend joins Append the backend")
+  })
+
   it("include shared roles, and link to those of another protocol", () => {
     expect(section("lock/fenced-lease")).toContain(`id="role-resource"`)
     expect(section("replication/raft-reads")).toContain(`href="replication-raft-cluster.html#role-raftServer"`)

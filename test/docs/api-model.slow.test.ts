@@ -16,12 +16,28 @@ const FILES = {
   "tsconfig.json": JSON.stringify({ compilerOptions: { module: "preserve", lib: ["es5"], types: [] } }),
   // The former name comes first, so TypeDoc takes it for the real one.
   "index.ts": `export * from "./deprecated"\nexport * from "./middle"`,
-  "middle.ts": `export { Messages, twice, type Options, type Result } from "./library"`,
+  "middle.ts": `export { Messages, server, twice, type Options, type Result } from "./library"`,
   "deprecated.ts": `export { twice as double } from "./library"`,
   "library.ts": `const shared = { Ping: 1 }
     export const Messages = { ...shared, Pong: 2 }
     export const twice = (count: number) => 2 * count
+    export const server = (
+      options: {
+        /** Its name. */
+        self: string
+      } & ({
+        /** Its peers. */
+        peers: number
+      } | {
+        /** @deprecated Use peers. */
+        others: number
+      }),
+      /** @internal */
+      earlier = false,
+    ) => 1
     export type Result = {
+      /** @internal */
+      cache?: true
       /** @deprecated Never set. */
       sampled?: true
       count: number
@@ -36,7 +52,7 @@ const FILES = {
     }`,
 }
 
-it("the API has inferred return types and expanded spreads, and nothing deprecated or private", async () => {
+it("the API has inferred return types, expanded spreads and listed options, and nothing deprecated or private", async () => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-api-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text)
@@ -44,6 +60,7 @@ it("the API has inferred return types and expanded spreads, and nothing deprecat
   const shown = module.exports.map((one) => [one.name, [one, ...one.members].map(({ signature }) => signature)])
   expect(Object.fromEntries(shown)).toEqual({
     Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
+    server: ["const server = (\n  options: { … },\n): number", "self: string", "peers: number"],
     twice: ["const twice = (count: number): number"],
     Result: ["type Result = {\n  count: number\n}"],
     Options: ["interface Options", "max: number", "min: number"],

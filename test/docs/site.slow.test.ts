@@ -44,8 +44,9 @@ const touchstone: ApiModule = {
 }
 const api = apiReference([touchstone])
 
+const subjects = readSubjects()
+
 describe("the search", () => {
-  const subjects = readSubjects()
   const pages = [...guidePages(subjects), specificationIndex(subjects), ...api.pages]
   const search = searcher(
     searchIndex([...pages.flatMap(({ search = [] }) => search), ...subjects.flatMap(searchEntries)]),
@@ -108,6 +109,10 @@ describe("the search", () => {
     expect(search(query).slice(0, 3).map(({ url }) => url)).toContain(url)
   })
 
+  it("does not take an acronym for the start of a word", () => {
+    expect(search("CI").map(({ url }) => url)).not.toContain("specifications/service-circuit-breaker.html")
+  })
+
   it("ranks an advanced entry below its equal, but still finds it", () => {
     const entry = { kind: "specification", title: "Paxos", context: "" } as const
     const entries = [{ ...entry, url: "ported", isAdvanced: true, text: "a" }, { ...entry, url: "ours", text: "b" }]
@@ -128,6 +133,14 @@ describe("the search", () => {
 
 describe("the API reference", () => {
   const index = api.pages.find(({ path }) => path === "api/touchstone.html")!
+
+  it("opens a protocol's page with its guarantee, and a link to its specification", () => {
+    const module = { ...touchstone, name: "touchstone/replication", exports: [exported("failoverServer", "Failover")] }
+    const { body } = apiReference([module], subjects).pages.at(-1)!
+    expect(body).toMatch(
+      /is linearizable.*href="..\/specifications\/replication-failover.html".*<section class="entry"/s,
+    )
+  })
 
   it("lists the twenty essential names first, then the categories, with errors folded at the end", () => {
     expect(index.outline?.map(({ title }) => title)).toEqual([

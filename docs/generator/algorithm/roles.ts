@@ -2,7 +2,8 @@
  * The roles of the shipped protocols, read from their sources: state, messages, and a rule for each handler.
  *
  * A rule is the doc comment on a handler's property. If there is none and the handler is a named function, it is the
- * doc comment of that function.
+ * doc comment of that function. A step that several rules share is defined once, in the comment of a rule or of a
+ * constant that it uses: `@term announce - Store the view, and …`.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { basename } from "node:path"
 import ts from "typescript"
 import { type Extension, extensionOf, EXTENSIONS } from "./extensions.ts"
 import { type Field, Schemas } from "./schemas.ts"
-import { calleeOf, codeOf, commentOf, descendants, type Member, type Sources, tagsOf } from "./sources.ts"
+import { calleeOf, codeOf, commentOf, descendants, isPublic, type Member, type Sources, tagsOf } from "./sources.ts"
 
 /** The keys of a process that hold a table of handlers. */
 const TABLES = ["inputs", "receive", "timers"]
@@ -53,6 +54,8 @@ export interface Role {
   readonly additions: ReadonlyArray<Field>
   /** In the order of the source, in which those for the same event run. */
   readonly rules: ReadonlyArray<Rule>
+  /** The definitions of the terms that its rules use. */
+  readonly terms: ReadonlyArray<{ readonly name: string; readonly meaning: string }>
   /** The constants that the code of its rules uses. */
   readonly helpers: ReadonlyArray<{ readonly name: string; readonly text: string; readonly code: string }>
 }
@@ -98,7 +101,7 @@ const rulesOf = (
   sources: Sources,
   all: ReadonlyArray<Handler>,
   extensions: ReadonlyArray<Extension>,
-): Pick<Role, "rules" | "helpers"> => {
+): Pick<Role, "rules" | "terms" | "helpers"> => {
   const handlers = all.map(({ node, value, ...handler }) => {
     const declaration = sources.declarationOf(value)
     const named = declaration !== undefined && ts.isVariableDeclaration(declaration) ? declaration : node
@@ -111,6 +114,7 @@ const rulesOf = (
     .flatMap((same) => [...Map.groupBy(same, ({ extension }) => extension).values()])
   const isHelper = ({ initializer }: ts.VariableDeclaration): boolean =>
     initializer !== undefined && !/^(machine\(|Schema\.)/.test(initializer.getText())
+  const helpers = sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
   return {
     rules: groups.map((events) => ({
       events: events.map(({ key, name }) => ({ key, name })),
@@ -121,9 +125,29 @@ const rulesOf = (
       changes: tagsOf(events[0].node, "extension"),
       place: placeOf(events[0].node),
     })),
-    helpers: sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
-      .map((helper) => ({ name: helper.name.getText(), text: commentOf(helper), code: codeOf(helper) })),
+    terms: [...new Set([...helpers, ...handlers.map(({ node }) => node)])].flatMap((node) => tagsOf(node, "term")),
+    helpers: helpers.map((helper) => ({ name: helper.name.getText(), text: commentOf(helper), code: codeOf(helper) })),
   }
+}
+
+/** The rules for joining and leaving that `balancer` supplies to an algorithm without its own. */
+const defaultHandlers = (sources: Sources, behaviour: ReadonlyArray<Member>): ReadonlyArray<Handler> =>
+  handlersOf(
+    sources,
+    sources.files.filter(({ fileName }) => fileName.endsWith("balance/balancer.ts")).flatMap(descendants)
+      .filter(ts.isVariableDeclaration).map((node) => ({ name: node.name.getText(), node, value: node.name }))
+      .filter(({ name }) => ["join", "leave"].includes(name) && !behaviour.some((own) => own.name === name)),
+  )
+
+/** The documented parameters of a constructor. An object without a `@param` tag stands for its fields. */
+const parametersOf = (sources: Sources, owner: ts.VariableDeclaration): ReadonlyArray<Field> => {
+  const tags = tagsOf(owner, "param")
+  const { initializer } = owner
+  const fields = (initializer !== undefined && ts.isArrowFunction(initializer) ? [...initializer.parameters] : [])
+    .filter(({ name }) => !tags.some((tag) => tag.name === name.getText()))
+    .flatMap(({ type }) => sources.fieldsOf(type)).filter(isPublic)
+    .map((field) => ({ name: field.name.getText(), meaning: commentOf(field).split("\n\n")[0] }))
+  return [...tags, ...fields].filter(({ meaning }) => meaning !== "").map((one) => ({ ...one, type: "", parts: [] }))
 }
 
 const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
@@ -145,13 +169,16 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
     // A balancer has one Schema for its whole state.
     volatile: [...membersAt("volatile"), ...at("state").flatMap((schema) => schemas.casesOf(schema))],
   }
-  const handlers = [...handlersOf(sources, behaviour), ...addedHandlers(sources, call)]
+  const handlers = [
+    ...handlersOf(sources, behaviour),
+    ...calleeOf(call) === "process" ? addedHandlers(sources, call) : defaultHandlers(sources, behaviour),
+  ]
   const received = new Set(handlers.filter(({ key }) => key === "receive").map(({ name }) => name))
   return {
     name: owner.name.getText(),
     path: call.getSourceFile().fileName,
     about: commentOf(owner).split("\n\n")[0],
-    parameters: tagsOf(owner, "param").map((parameter) => ({ ...parameter, type: "", parts: [] })),
+    parameters: parametersOf(sources, owner),
     state: Object.entries(fields).flatMap(([storage, members]) =>
       members.map((member) => ({ ...schemas.field(member), storage, initial: initial.get(member.name) }))
     ),
@@ -163,6 +190,19 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   }
 }
 
+/** Replaces code that only names another server's handler, such as `primaryBackup.restart`, by that handler's. */
+const withBorrowedCode = (role: Role, roles: ReadonlyArray<Role>): Role => {
+  const helpers = new Map(role.helpers.map((helper) => [helper.code, helper]))
+  const rules = role.rules.map((rule) => {
+    const [, event, protocol] = /^(\w+): (\w+)\.(?:\1|receive\["\1"\])$/.exec(rule.code) ?? []
+    const lender = protocol && roles.find(({ name }) => name === `${protocol}Server`)
+    if (!lender) return rule
+    for (const helper of lender.helpers) helpers.set(helper.code, helper)
+    return { ...rule, code: lender.rules.find(({ events }) => events.some(({ name }) => name === event))!.code }
+  })
+  return { ...role, rules, helpers: [...helpers.values()] }
+}
+
 /**
  * Every role in the sources.
  *
@@ -172,6 +212,7 @@ export const rolesIn = (sources: Sources): ReadonlyArray<Role> =>
   sources.files.flatMap(descendants).filter(ts.isCallExpression)
     .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "builtInBalancer")
     .map((call) => roleOf(sources, call))
+    .map((role, _, roles) => withBorrowedCode(role, roles))
 
 /** Those of the roles that the selected top-level constants are, or use. */
 export const rolesUsedBy = (

@@ -95,11 +95,13 @@ export const searcher = (json: string): (query: string) => ReadonlyArray<SearchR
   const index = MiniSearch.loadJSON(json, OPTIONS)
   return (query) => {
     const words = essenceOf(query)
+    // "CI" is a whole word, and not the start of "circuit".
+    const isAcronym = /^[A-Z]{2}$/.test(words.at(-1) ?? "")
     const search = (text: string, leniency: SearchOptions) =>
       index.search(text, {
         boost: { title: 5, keywords: 5, context: 0.5 },
         boostDocument: (_, __, stored) => weightOf(stored as SearchResult),
-        prefix: (_, at, terms) => at === terms.length - 1,
+        prefix: (_, at, terms) => at === terms.length - 1 && !isAcronym,
         processTerm: (word) => termsOf([word]),
         ...leniency,
       })
