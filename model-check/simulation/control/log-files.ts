@@ -13,11 +13,11 @@ const LOG_PATH = /\.log(?:[.-][^\\/]*)?$|(?:^|[\\/])logs?(?:[\\/][^\\/]*)?$/
 /** The logs that were opened, by descriptor. A package may keep its logger for all executions. */
 const descriptors = new Map<number, { readonly path: string; readonly identity: string | undefined }>()
 
-/** Identifies the file behind a descriptor, if that is open. A new file may get the inode of a deleted one. */
+/** Identifies the file behind a descriptor, if that is open. */
 const identityOf = (descriptor: number): string | undefined => {
   try {
-    const { birthtimeNs, dev, ino } = outside(() => fstatSync(descriptor, { bigint: true }))
-    return `${dev} ${ino} ${birthtimeNs}`
+    const { dev, ino } = outside(() => fstatSync(descriptor, { bigint: true }))
+    return `${dev} ${ino}`
   } catch {
     return undefined
   }
