@@ -2,12 +2,13 @@ import { Effect } from "effect"
 import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { largeEnough } from "../../docs/generator/evidence.ts"
-import { type Reference, REFERENCES, referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
+import { referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
 import { CORE_SUITES, isCore } from "../../model-check/cli/check/core-selection.ts"
 import { flagConflict } from "../../model-check/cli/check/flag-options.ts"
 import { plainCheck } from "../../model-check/cli/check/plain-check.ts"
 import { plan } from "../../model-check/cli/load/selection.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
+import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofs } from "../../model-check/suites/proofs.ts"
 
@@ -16,8 +17,10 @@ const readme = readFileSync("README.md", "utf8")
 /** On the site, a link to a protocol's source leads to its page. */
 const IN_REPOSITORY: Urls = { ofSuite: (name) => `src/${name}.ts`, ofGuide: (file) => file }
 
-const cellsOf = (reference: Reference): ReadonlyArray<string> =>
-  referenceTable(IN_REPOSITORY, [reference]).split("\n")[2].slice(2, -2).split(" | ")
+/** The cells after the name, in the row of a suite with these main properties. */
+const cellsOf = (name: string, ...properties: ReadonlyArray<string>): ReadonlyArray<string> =>
+  referenceTable(IN_REPOSITORY, { [name]: { ...CORE_PROTOCOLS[name], properties } })
+    .split("\n")[2].slice(2, -2).split(" | ").slice(1)
 
 describe("the README", () => {
   it("has the current table of reference protocols; --update=all rewrites it", async () => {
@@ -38,7 +41,8 @@ describe("the README", () => {
 describe("--core", () => {
   const selected = Effect.runSync(plan(suites, CORE_SUITES, {}, false)).planned.filter(isCore)
 
-  it.each(REFERENCES)("fuzzes %s, and searches each listed property where it could fail", (name, _, ...properties) => {
+  it.each(CORE_SUITES)("fuzzes %s, and searches each listed property where it could fail", (name) => {
+    const { properties } = CORE_PROTOCOLS[name]
     const suite = suites.find((suite) => suite.name === name)!
     const own = selected.filter(({ suite }) => suite === name)
     const searched = own.filter(({ expected }) => !isFuzzed(expected)).map(({ configuration }) => configuration)
@@ -53,32 +57,30 @@ describe("--core", () => {
 })
 
 describe("the table of reference protocols", () => {
-  it("claims fuzzing and proofs only for the properties that have them", () => {
-    const [, checked, fuzzed, proved, kit] = cellsOf(["commit/two-phase-commit", "2PC", "agreement", "terminates"])
-    expect(checked).toMatch(/^`agreement` \(\d\d\), `terminates` \(\d\)$/)
-    expect(fuzzed).toBe("5 participants: `agreement`")
-    expect(proved).toBe("`agreement`, `validity`, `stability`, `truthful`")
-    expect(kit).toBe("[`assertAtomicCommit`](docs/conformance-clusters.md#atomic-commit)")
-    expect(cellsOf(["service/circuit-breaker", "Breaker", "closes"])[2]).toBe("no")
-    expect(cellsOf(["service/deadline", "Deadline", "notInVain"]).slice(3)).toEqual(["no", "none"])
+  it("ticks fuzzing, proofs and kits only where they exist", () => {
+    expect(cellsOf("commit/two-phase-commit", "agreement", "terminates"))
+      .toEqual(["✓", "✓", "✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
+    expect(cellsOf("service/circuit-breaker", "closes")[1]).toBe("–")
+    expect(cellsOf("service/deadline", "notInVain").slice(2)).toEqual(["–", "–"])
+    expect(cellsOf("service/saga", "whole")[2]).toBe("[partly](docs/proofs.md#shipped-proofs)")
   })
 
   it("counts only the configurations that check a property and are large enough for it to fail", () => {
-    const { configurations } = suites.find(({ name }) => name === "commit/two-phase-commit")!
-    const explored = configurations.filter(({ constants, expected, model }) =>
+    const suite = suites.find(({ name }) => name === "commit/two-phase-commit")!
+    const explored = suite.configurations.filter(({ constants, expected, model }) =>
       expected.verdict === "holds" && expected.fuzz === undefined && "agreement" in model(constants).properties
     )
     const { length } = explored.filter(({ constants }) => constants["participants"] !== 1)
     expect(length).toBeLessThan(explored.length)
-    expect(cellsOf(["commit/two-phase-commit", "2PC", "agreement"])[1]).toBe(`\`agreement\` (${length})`)
+    expect(largeEnough(suite, "agreement").filter(({ expected }) => !isFuzzed(expected))).toHaveLength(length)
   })
 
-  it.each<readonly [Reference, string]>([
-    [["commit/one-phase-commit", "1PC"], "commit/one-phase-commit, which is not a suite"],
-    [["commit/two-phase-commit", "2PC", "fast"], "fast, but commit/two-phase-commit has no exhaustive"],
-    [["commit/two-phase-commit", "2PC", "mayCommit"], "mayCommit, but commit/two-phase-commit has no"],
-    [["lock/redlock", "Redlock"], "name a configuration of lock/redlock in test/fuzz/references.ts"],
-  ])("rejects the row %j", (reference, message) => {
-    expect(() => cellsOf(reference)).toThrow(message)
+  it.each([
+    ["commit/one-phase-commit", [], "commit/one-phase-commit, which is not a suite"],
+    ["commit/two-phase-commit", ["fast"], "fast, but commit/two-phase-commit has no exhaustive"],
+    ["commit/two-phase-commit", ["mayCommit"], "mayCommit, but commit/two-phase-commit has no"],
+    ["lock/redlock", [], "name a configuration of lock/redlock in core-protocols.ts"],
+  ])("rejects the row of %s with %j", (name, properties, message) => {
+    expect(() => cellsOf(name, ...properties)).toThrow(message)
   })
 })

@@ -1,0 +1,153 @@
+/**
+ * The core protocols: those that the README lists, `--core` checks and `npm run fuzz` fuzzes. It imports no suite, so
+ * that the command starts quickly.
+ *
+ * @module
+ */
+import type { ConstantsOf } from "../suite-definition/constant.ts"
+
+/** The configurations of a suite that `--core` checks: the small ones, with exceptions. */
+interface Share {
+  /** The most states that a search may generate. It is lower where a state costs more. */
+  readonly maxGenerated?: number
+  /** A fuzzed configuration, and any larger ones that the suite's main properties need. */
+  readonly plus: ReadonlyArray<string>
+  /** Small configurations that are slow. */
+  readonly minus?: ReadonlyArray<string>
+}
+
+/** A configuration of a suite, and the size at which `npm run fuzz` runs it with fast-check. */
+interface Plan {
+  readonly configuration: string
+  /** The one constant that the protocol's page shows. It replaces the configuration's own. */
+  readonly size: ConstantsOf
+  /** The noun for the size, if that is not the name of its constant. */
+  readonly unit?: string
+  /** The maximum number of steps in a behaviour. */
+  readonly depth: number
+}
+
+/** A core protocol. */
+export interface CoreProtocol {
+  /** Its name in the README. */
+  readonly label: string
+  /** Its main properties, on which its ticks in the README rest. */
+  readonly properties: ReadonlyArray<string>
+  /** Whether its proof leaves out a main feature or guarantee, such as changes of membership. */
+  readonly isProvedInPart?: boolean
+  readonly share: Share
+  readonly plan: Plan
+}
+
+/** The core protocols by suite name, in the README's order. */
+export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
+  "commit/two-phase-commit": {
+    label: "Two-phase commit (2PC)",
+    properties: ["agreement", "validity", "terminates"],
+    share: { plus: ["all-faults-4"], minus: ["all-faults-1"] },
+    plan: { configuration: "all-faults-4", size: { participants: 5 }, depth: 80 },
+  },
+  "consensus/single-decree-paxos": {
+    label: "Paxos",
+    properties: ["agreement", "validity", "decides"],
+    share: { plus: ["all-faults-5", "majority"] },
+    plan: { configuration: "all-faults-5", size: { acceptors: 5 }, depth: 120 },
+  },
+  "consensus/multi-paxos": {
+    label: "Multi-Paxos",
+    properties: ["prefixAgreement", "linearizable"],
+    isProvedInPart: true,
+    share: {
+      maxGenerated: 9_000,
+      plus: ["all-faults-client-disks", "fifo-crash", "one-leader"],
+      minus: ["outbid-forever", "outbid-forever-deployed"],
+    },
+    plan: { configuration: "all-faults-5", size: { servers: 5 }, depth: 120 },
+  },
+  "replication/raft-cluster": {
+    label: "Raft",
+    properties: ["electionSafety", "leaderCompleteness", "linearizable"],
+    isProvedInPart: true,
+    share: { maxGenerated: 1_000, plus: ["basic-all-faults-3", "defaults-three-candidates-one-term", "defaults-lost"] },
+    plan: { configuration: "store-all-faults-5", size: { terms: [9, 9, 9, 9, 9] }, unit: "servers", depth: 120 },
+  },
+  "lock/optimistic-lock": {
+    label: "Optimistic lock",
+    properties: ["noLostUpdate", "oneSucceeds"],
+    share: { plus: ["loses-and-crashes-5"] },
+    plan: { configuration: "loses-and-crashes-5", size: { updates: [1, 2, 4, 8, 16] }, depth: 80 },
+  },
+  "lock/pessimistic-lock": {
+    label: "Pessimistic lock",
+    properties: ["exclusive", "becomesFree"],
+    share: { plus: ["all-faults-5"] },
+    plan: { configuration: "all-faults-5", size: { clients: 5 }, depth: 100 },
+  },
+  "balance/round-robin": {
+    label: "Round robin",
+    properties: ["onlyHealthy", "evenly"],
+    isProvedInPart: true,
+    share: { plus: ["anything-10"] },
+    plan: { configuration: "anything", size: { backends: 10 }, depth: 60 },
+  },
+  "balance/uniform-random": {
+    label: "Random balancing",
+    properties: ["onlyHealthy", "asLikelyAsWeighted"],
+    isProvedInPart: true,
+    share: { plus: ["anything-10"] },
+    plan: { configuration: "anything", size: { backends: 10 }, depth: 60 },
+  },
+  "replication/redundant-workers": {
+    label: "Redundant workers",
+    properties: ["once", "inTheEnd"],
+    share: { plus: ["all-faults-5"] },
+    plan: { configuration: "all-faults-5", size: { workers: 4 }, depth: 100 },
+  },
+  "replication/failover": {
+    label: "Failover",
+    properties: ["linearizable", "keepsAcknowledged"],
+    share: { maxGenerated: 12_000, plus: ["all-faults-5"] },
+    plan: { configuration: "all-faults-5", size: { servers: 4 }, depth: 100 },
+  },
+  "service/idempotency-key": {
+    label: "Idempotency key",
+    properties: ["once", "ownResult"],
+    isProvedInPart: true,
+    share: { plus: ["all-faults-5"] },
+    // Keys do not expire here. If they do, a retry that waits out a long outage of the service takes effect again.
+    plan: { configuration: "crashes", size: { clients: 4 }, depth: 100 },
+  },
+  "service/transactional-outbox": {
+    label: "Transactional outbox",
+    properties: ["onlyCommitted", "once"],
+    isProvedInPart: true,
+    share: { plus: ["all-faults"] },
+    plan: { configuration: "all-faults", size: { orders: 5 }, depth: 120 },
+  },
+  "service/saga": {
+    label: "Saga",
+    properties: ["whole", "once", "ends"],
+    isProvedInPart: true,
+    share: { plus: ["all-faults-5"] },
+    plan: { configuration: "all-faults-5", size: { steps: 3 }, depth: 100 },
+  },
+  "service/circuit-breaker": {
+    label: "Circuit breaker",
+    properties: ["refusesWhileOpen", "closes"],
+    share: { plus: ["all-faults-5"] },
+    plan: { configuration: "all-faults-5", size: { callers: 3 }, depth: 100 },
+  },
+  "service/retry-budget": {
+    label: "Retry budget",
+    properties: ["bounded", "callsEnd"],
+    isProvedInPart: true,
+    share: { plus: ["all-features-5"] },
+    plan: { configuration: "all-features-5", size: { callers: 2 }, depth: 100 },
+  },
+  "service/deadline": {
+    label: "Deadline propagation",
+    properties: ["notInVain"],
+    share: { plus: ["chain-5"] },
+    plan: { configuration: "chain-5", size: { timeouts: [12, 8, 6, 4] }, depth: 80 },
+  },
+}
