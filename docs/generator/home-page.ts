@@ -91,8 +91,8 @@ ${LIVE_FIGURE}
 <ul class="cards">${PATHS.map(([id, title, text]) => `<li><a href="#${id}">${title}</a>${text}</li>`).join("\n")}</ul>
 </div>
 <h2 id="read">Read a protocol</h2>
-<p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the main
-properties of the core protocols; the index has <a href="specifications/index.html">all ${
+<p>Each page has the algorithm, the evidence, and the assumptions under which each property holds. These are the
+core protocols; the index has <a href="specifications/index.html">all ${
     subjects.filter(({ suite }) => suite !== undefined).length
   } protocols and specifications</a>.</p>
 <div class="references">${render(referenceTable({ ofSuite: (name) => pathOf({ name }), ofGuide: guidePath }))}</div>
@@ -103,16 +103,16 @@ Here a lock server fails before it has replicated a grant, and <a href="${
 <div class="shown">${traceMarkup(shownDiagram(subjects))}</div>
 <h2 id="test">Test your code</h2>
 <p id="install">After <code>npm ci</code> in a checkout of Touchstone, create a project, and run the commands below in it: the npm package named
-<code>touchstone</code> is unrelated. The ${link("installation", "installation guide")} covers existing projects.</p>
+<code>touchstone</code> is unrelated. The ${link("getting-started", "installation guide")} covers existing projects.</p>
 ${quoted(guides, "touchstone init", 1)}
 <p>A ${
     link("conformance", "conformance kit")
-  } runs your code under faults. This coordinator takes a missing vote for a yes:</p>
-${quoted(guides, "my-commit.mts", 2)}
-<p>For a port, the reference can be your ${link("model-based-testing", "oracle")}. For any other async code, ${
-    link("simulation", "<code>simulate</code>")
-  } explores its interleavings and faults. For a history
-that you recorded from a running system, ${link("linearizability", "<code>judge</code>")} checks linearizability.</p>
+  } runs your code under faults. This lock deletes its key without checking the owner:</p>
+${quoted(guides, "my-lock.mts", 2)}
+<p>You can also ${link("simulating-applications", "find races in an unmodified application")}, or use a reference as the
+${link("model-based-testing", "oracle for your port")}. See <a href="${
+    guidePath("getting-started")
+  }#which-technique">which technique fits</a>.</p>
 <h2 id="check">Check a design</h2>
 <p>A model has variables, actions and properties, and the checker tries every order of the actions. Is a lease that expires
 still mutually exclusive?</p>

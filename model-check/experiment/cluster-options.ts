@@ -36,6 +36,10 @@ export interface RealClusterOptions<Port extends string = "client" | "peer"> {
   /**
    * The program and arguments that start or restart a node, in its `directory`. It must stay in the foreground. Use
    * `["env", "NAME=value", …]` to set a variable, and `["sh", "-c", "one & other"]` for a node of two processes.
+   *
+   * Give a program of your own by its absolute path. If a server listens on the address that the member list has for
+   * it, put its `listen` port in its own entry. If it refuses to run as root, let the command `chown` its directory,
+   * and switch users with `setpriv`.
    */
   readonly command: (node: ClusterNode<Port>, nodes: ReadonlyArray<ClusterNode<Port>>) => ReadonlyArray<string>
   /** The texts of files in a node's directory, by relative path. They are written once, since a server may edit them. */

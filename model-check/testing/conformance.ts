@@ -71,7 +71,12 @@ export interface ConformanceOptions<
    * The implementation of each action. A failure is a divergence, because the model says that the action is enabled.
    */
   readonly actions: F & SystemActions<NoInfer<V>, NoInfer<S>>
-  /** Maps the system's observable state to the model's variables. It is called after each step. */
+  /**
+   * Maps the system's observable state to the model's variables. It is called after each step.
+   *
+   * For a system of processes, it may return the messages in flight as `network`, or some fields of a process, as in `{
+   * state: { coordinator: { committed } } }`. A field that it has returned is compared for the rest of the walk.
+   */
   readonly observe: (system: S) => SystemResult<ObservedState<V>, Q>
   /** The number of walks; 100 by default. */
   readonly walks?: number

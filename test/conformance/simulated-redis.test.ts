@@ -1,11 +1,10 @@
 /**
- * Runs the scenario of the Redis guide, and a plain remote, on a real server.
+ * Runs `world.redis`, and a plain remote, on a real server.
  *
  * @module
  */
 import { createClient } from "@redis/client"
-import { transform } from "esbuild"
-import { readFileSync } from "node:fs"
+import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, expect, it } from "vitest"
 import { type Scenario, simulate } from "../../model-check/simulation/index.ts"
 import { redisServer } from "./servers/redis.ts"
@@ -25,12 +24,24 @@ const outcomeOf = async (scenario: Scenario): Promise<string> => {
   return violation?.message ?? verdict
 }
 
-it("finds the guide's release of another owner's lock, and none in its repair", async () => {
-  const guide = readFileSync(new URL("../../docs/simulating-redis.md", import.meta.url), "utf8")
-  const { code } = await transform(/```ts redis.mts\n([^]*?)\n```/.exec(guide)![1], { loader: "ts" })
-  const { comparesFirst, deletes, handover } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
-  expect(await outcomeOf(handover(client, deletes))).toBe("the final check returns false")
-  expect(await outcomeOf(handover(client, comparesFirst))).toBe("holds")
+it("finds the release of another owner's lock, and none in its repair", async () => {
+  const handover = (release: () => Promise<unknown>): Scenario => async (world) => {
+    world.redis(client)
+    await client.del("lock")
+    world.process("slow", async () => {
+      await client.set("lock", "slow", { NX: true, PX: 30_000 })
+      await sleep(45_000)
+      await release()
+    })
+    world.process("next", async () => {
+      await sleep(40_000)
+      await client.set("lock", "next", { NX: true, PX: 30_000 })
+    })
+    return async () => await client.get("lock") === "next"
+  }
+  const script = `if redis.call("get", KEYS[1]) == ARGV[1] then redis.call("del", KEYS[1]) end`
+  expect(await outcomeOf(handover(() => client.del("lock")))).toBe("the final check returns false")
+  expect(await outcomeOf(handover(() => client.eval(script, { keys: ["lock"], arguments: ["slow"] })))).toBe("holds")
 })
 
 it("finds a lost update of a client behind world.remote, and none in its repairs", async () => {

@@ -5,7 +5,7 @@ import { promisify } from "node:util"
 import { beforeAll, describe, expect, it } from "vitest"
 import { install, pack } from "../package/packed-package.ts"
 
-const guides = globSync(["docs/conformance*.md", "docs/appendix/simulation-reference.md"])
+const guides = globSync("docs/conformance*.md")
   .map((path) => readFileSync(path, "utf8")).join("\n")
 const examples = Array.from(
   guides.matchAll(/^```ts (\S+\.test\.ts)\n([^]*?)^```/gm),

@@ -14,7 +14,7 @@ describe("the home page", async () => {
     const [, read, test, check] = homePage([subject], quotedGuides()).body.split("<h2 ")
     expect(read).toMatch(/^id="read"[^]*<td><a href="specifications\/commit-two-phase-commit.html">/)
     expect(read).toMatch(/class="says">c1 [^]*class="says">c2 /)
-    expect(test).toMatch(/^id="test"[^]*touchstone init[^]*assertAtomicCommit\([^]*\$ node my-commit/)
+    expect(test).toMatch(/^id="test"[^]*touchstone init[^]*assertLock\([^]*\$ node my-lock/)
     expect(check).toMatch(/^id="check"[^]*variables\([^]*\$ npx touchstone check/)
   })
 

@@ -103,8 +103,8 @@ describe("the search", () => {
     ["network partitions", "guides/systems.html"],
     ["too many states", "guides/state-explosion.html"],
     ["proving invariants", "guides/proofs.html"],
-    ["installing", "guides/installation.html"],
-    ["chaos testing", "guides/fault-injection.html"],
+    ["installing", "guides/getting-started.html"],
+    ["chaos testing", "guides/real-clusters.html"],
   ])("for %s has %s among the first three", (query, url) => {
     expect(search(query).slice(0, 3).map(({ url }) => url)).toContain(url)
   })

@@ -29,7 +29,11 @@ export const MAX_DELAY = 30_000
 export interface KitOptions {
   /** The seed of random workloads and schedules. The default is 1. */
   readonly seed?: number
-  /** Multiplies the budget, which counts steps, so that a verdict does not depend on the machine. The default is 1. */
+  /**
+   * Multiplies the budget, which counts steps, so that a verdict does not depend on the machine. The default is 1.
+   *
+   * A step on a real server costs more, so a kit then uses a fifth or an eighth of its budget.
+   */
   readonly effort?: number
   /** The virtual milliseconds that `progress` allows. The default is 60,000. */
   readonly timeout?: number

@@ -54,6 +54,9 @@ const ignoreConnectionErrors = (world: World, pool: Pool): void => {
  * How the store is called: the options of `world.remote` for a fake. A real server takes `volatile`; PostgreSQL also
  * `virtualTime`, and a client of ioredis `resend`.
  *
+ * A fake with `transaction(async (tx) => …)` needs `{ callbacks: false }`. In a store that is an array or has the form
+ * `{ redis, pool }`, each member is a server of its own.
+ *
  * @category Options and results
  */
 export type StoreOptions = RemoteOptions & Pick<RedisOptions, "resend"> & Pick<PostgresOptions, "virtualTime">

@@ -73,7 +73,13 @@ export interface LockSubject<Store extends object | string, Handle, Created = St
   readonly store: () => Created
   /** Creates a client of the store. Each has its own `id`. */
   readonly client: (store: Store, id: string) => Client
-  /** The milliseconds for which a holder may rely on the lock. Without it, no client crashes and no message is lost. */
+  /**
+   * The milliseconds for which a holder may rely on the lock. Without it, no client crashes and no message is lost.
+   *
+   * A released lock must be free immediately, and an abandoned one within 10 leases. If `acquire` sleeps between the
+   * grant and its return, subtract that time. A leader that resigns should do so within two leases, so that a fault can
+   * hit the resignation.
+   */
   readonly lease?: number
   /** Whether a holder renews its lease in the background, and so keeps the lock until a fault hits it. */
   readonly renews?: boolean
@@ -81,13 +87,21 @@ export interface LockSubject<Store extends object | string, Handle, Created = St
   readonly token?: (handle: Handle) => number | bigint
   /** How many clients may hold a semaphore at the same time: at most 10, and by default 1. */
   readonly permits?: number
-  /** Whether a holder calls the client's `isHeld`, which must not return `true` while another client holds the lock. */
+  /**
+   * Whether a holder calls the client's `isHeld`, which must not return `true` while another client holds the lock.
+   *
+   * Without faults, it must return `true` in the first half of a lease. After a fault, a holder may step down early.
+   */
   readonly detectsLoss?: boolean
   /** Whether it is a reader–writer lock, whose readers use the client's `shared`. */
   readonly sharedMode?: boolean
   /** Whether one client may serve concurrent callers, as a singleton in a server does. By default each has its own. */
   readonly sharedClient?: boolean
-  /** How the store is called. */
+  /**
+   * How the store is called.
+   *
+   * For a lock within one process, return the lock itself from `store`, and pass `{ callbacks: false }`.
+   */
   readonly remote?: StoreOptions
 }
 

@@ -61,7 +61,7 @@ const programOf = (connection: Connection, stderr: number, stallSeconds: number)
 
 /**
  * Runs a program in any language as the nodes of a kit, and ends it afterwards. It reads one JSON event per line, and
- * prints one line of commands for each: see the guide *Kits for any language*. If it exits during a search, as after a
+ * prints one line of commands for each: see `docs/conformance-clusters.md`. If it exits during a search, as after a
  * failed assertion, the kit reports a violation of `noUncaughtError`.
  *
  * @param command - the executable and its arguments.

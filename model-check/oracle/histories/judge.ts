@@ -77,6 +77,14 @@ export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly li
  * If a limit is reached, the verdict is `unknown`, never a guess. An object with partitions, such as the keys of a
  * store, is checked per partition where that is sound: for linearizability, but not for sequential consistency.
  *
+ * Values are compared by their contents. They may be plain data, including `Set`, `Map` and `Date`, instances of a
+ * `Schema.Class`, or Effect's data types such as `Option`. Equal times make operations of different processes
+ * concurrent.
+ *
+ * The worst case is exponential. Reads and writes of a built-in register or store take little more time than parsing.
+ * Slow cases include queues with repeated values, counters with many processes, many concurrent appends, locks that
+ * reject clients, and weaker models on long histories that are not linearizable.
+ *
  * @param object - the sequential specification.
  * @param operations - the recorded operations, in any order.
  * @throws {@link InvalidHistory} if the history is malformed; {@link InvalidLimit}; InvalidDefinition for an unknown

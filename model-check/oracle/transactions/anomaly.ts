@@ -28,6 +28,13 @@ export type CyclePhenomenon = "G0" | "G1c" | "G-single" | "G-nonadjacent" | "G2"
 /**
  * The common name of a transaction anomaly, such as `lost update` or `write skew`.
  *
+ * - `read-uncommitted` forbids a garbage read, a duplicate write, incompatible orders, an internal inconsistency and a
+ *   write cycle.
+ * - `read-committed` also forbids an aborted or intermediate read, a dirty update and circular information flow.
+ * - `snapshot-isolation` also forbids a non-repeatable read, a lost update, read skew and a long fork.
+ * - `serializable` also forbids write skew and an anti-dependency cycle.
+ * - The strict levels also forbid a stale read and a real-time violation.
+ *
  * @category Transactions
  */
 export type AnomalyName =

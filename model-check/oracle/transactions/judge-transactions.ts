@@ -115,6 +115,9 @@ const verdictOn = (
  * Each value may be written to a key only once, so that a read identifies its writer. At snapshot isolation and above,
  * histories with blind writes to registers can be slow to check.
  *
+ * Record `Append` only for an append by the database, as in `SET x = x || ',3'`. A read-modify-write in the client is a
+ * `Read` and a `Write`. The strict levels need times from one clock.
+ *
  * @param level - the isolation level that the database claims.
  * @param transactions - the recorded transactions, in any order.
  * @throws {@link InvalidHistory} if the history is malformed or writes a value twice; {@link InvalidLimit};

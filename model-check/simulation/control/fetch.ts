@@ -24,7 +24,13 @@ import { expectStragglers } from "./stragglers.ts"
  * @category Scenarios
  */
 export interface FetchOptions {
-  /** Such as `"https://payments.example"`. By default it receives the requests for all origins without a handler. */
+  /**
+   * Such as `"https://payments.example"`. By default it receives the requests for all origins without a handler.
+   *
+   * Such a default handler gets every request of the global `fetch`. Other clients can still reach a real server that
+   * it has not served: from behind `world.remote`, from a handler's raw socket or `node:http2`, and from the setup or
+   * the final check, where `node:http` reaches only `localhost`.
+   */
   readonly origin?: string
   /** The name of the remote in reports. The default is the host of `origin`, or `"http"`. */
   readonly name?: string

@@ -87,6 +87,10 @@ export interface World {
    * abortable, and a lost one fails as it does in Node. The handler can crash and pause. Its own calls are scheduled, and
    * continue after the client gives up.
    *
+   * A function that throws gives the status 500. An error that leaves a listener of a Node server is a violation. There
+   * is no TLS handshake, WebSocket or `requestTimeout`. An aborted request may still arrive, and a streamed response
+   * arrives in ordered parts. undici, `node:http2` and a `fetch` that was saved earlier are not routed.
+   *
    * @returns the same `fetch`, for a client that takes it as an option.
    */
   readonly fetch: (handler: FetchHandler, options?: FetchOptions) => typeof fetch
@@ -94,17 +98,34 @@ export interface World {
    * Schedules the statements of a `pg` Pool, which run on its real server, and returns the same pool. Each process gets
    * connections of its own. A crash or the fault `lost` closes them, which rolls their transactions back. `now()` follows
    * virtual time.
+   *
+   * The pool changes in place until the execution ends, so it may belong to a module or an ORM. Create it once, and
+   * reset its data in the setup. `totalCount`, `idleCount` and `waitingCount` count the caller's connections, and in
+   * the final check those of all surviving processes. Cursors, streams and `LISTEN` are rejected.
    */
   readonly postgres: <Pool extends PostgresPool>(pool: Pool, options?: PostgresOptions) => Pool
   /**
    * Schedules the commands of an ioredis or node-redis client, and returns the same client. They run on its real server
    * (Redis 7 or later), where keys expire in virtual time. Each process gets a connection of its own.
+   *
+   * Connect once, with version 4 to 6 of either package, and reset the data in the setup. The client changes in place
+   * until the execution ends. A pipeline or `multi()` is one request. Subscriptions, `SELECT` and pools need `server`.
    */
   readonly redis: <Client extends object>(client: Client, options?: RedisOptions) => Client
   /**
    * Declares the address of a real PostgreSQL or Redis server. Every socket that the execution opens to it from now on
    * stays in memory, and each request on it is a scheduled call, whatever the client. Create the clients in the
    * scenario, or load them with `load`.
+   *
+   * - **Login:** The server must accept plain TCP, even if the client has TLS on. Declare one URL for each user of
+   *   PostgreSQL, whose password may also come from `PGPASSWORD`.
+   * - **The test's own client** sees real time in the setup, and virtual time in the final check.
+   * - **PostgreSQL:** In a deadlock, each waiter is tried as the victim. `lock_timeout` and `statement_timeout` follow
+   *   virtual time, but the server enforces them in real time too, so they must outlast an execution.
+   * - **Redis:** A TTL that the test has seeded is virtual from the end of the setup. Afterwards, a key keeps the time
+   *   that it had left. `EVALSHA` fails with `NOSCRIPT` until a simulation has seen the script's source.
+   * - **Notifications:** Each message of `LISTEN` or `SUBSCRIBE` is a step, and can be late or lost.
+   * - **Unsupported:** Unix sockets, `COPY FROM STDIN`, Redis Cluster, Sentinel, `MONITOR` and client-side caching.
    *
    * @param url - a `postgres://` or `redis://` URL, with the password if the server needs one. It is an error
    *   if it is `undefined`, as an environment variable may be.
@@ -113,21 +134,34 @@ export interface World {
   /**
    * Evaluates a module afresh, with all modules of the project that it imports, and returns its exports. Each call starts
    * a new program. The processes that use the same one crash together.
+   *
+   * Packages are evaluated only once, and so are the files that they import: give an ORM its entities as classes. A
+   * process with `restart` calls `load` itself.
    */
   readonly load: <Exports = any>(url: string | URL) => Promise<Exports>
   /**
    * Runs the entry point of an HTTP application as the main module of a new program, whose packages are fresh too.
    * Returns its server for `fetch`, once it has called `listen` and is idle; of several, the one on the port
    * `process.env.PORT`, or else the first. No port is opened. Its periodic timers do not keep an execution alive.
+   *
+   * Decorators need TypeScript 5 or 6 in the project; beside version 7, install `@typescript/typescript6`. Files are
+   * compiled separately, so the decorator metadata of an imported enum is `Object`.
    */
   readonly start: (url: string | URL) => Promise<FetchHandler>
-  /** Starts a history, and returns the function that records operations in it. It must be linearizable. */
+  /**
+   * Starts a history, and returns the function that records operations in it. It must be linearizable.
+   *
+   * The `owner` of a lock's operation defaults to the calling process. A crashed process's lock may go to another.
+   */
   readonly record: <Operation, Result>(object: JudgedObject<Operation, Result>) => RecordedCall<Operation, Result>
   /** Runs a cleanup after this execution, however it ends. Cleanups run in reverse order, and each is awaited. */
   readonly teardown: (cleanup: () => unknown) => void
 
   /**
    * Adds a node: a daemon whose methods can be called, and which restarts after a crash with only its disk.
+   *
+   * It can crash between two steps, or between a send and a later disk write. An execution waits for its messages but
+   * not for its timers, so a process must wait for as long as the test should last.
    *
    * @param start - runs before the first step, and at each restart. It may set timers and call other nodes.
    */
@@ -185,6 +219,14 @@ export interface World {
 /**
  * Sets up one execution, and runs again for each: it must create all state afresh. It may return a check, which runs
  * after all processes have ended and throws, or returns `false`, if the outcome is wrong.
+ *
+ * Within a scenario, these are simulated:
+ *
+ * - **Timers:** the global ones, those of `node:timers`, and `AbortSignal.timeout`.
+ * - **Clocks:** `Date`, `Temporal.Now`, `Intl.DateTimeFormat`, `performance.now`, `process.hrtime` and
+ *   `process.uptime`. The date starts at 2035-01-01, or with PostgreSQL at the present.
+ * - **Randomness:** `Math.random` and the random values of `crypto`, but not generated keys.
+ * - **The thread pool:** asynchronous crypto and zlib give their real results, and each completion is a step.
  *
  * @category Scenarios
  */

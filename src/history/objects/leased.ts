@@ -106,6 +106,8 @@ const ANY_TIME: During = { from: -Infinity, until: Infinity }
  * The history needs real timestamps. Record it with `recorded(leased(…), …)`, or with
  * `new HistoryRecorder({ clock: () => performance.now() })`.
  *
+ * With several clocks or lock servers, subtract the skew and the time to reach all servers from the duration.
+ *
  * @param object - an exclusive lock: `mutex()`, `fencedLock()`, or your own object with `owned`.
  * @throws InvalidDefinition if the object has no owner, or the duration is not a positive number.
  *

@@ -6,15 +6,13 @@
 import { eq } from "drizzle-orm"
 import { drizzle } from "drizzle-orm/node-postgres"
 import { integer, pgTable } from "drizzle-orm/pg-core"
-import { transform } from "esbuild"
 import knex from "knex"
 import { Kysely, PostgresDialect, sql } from "kysely"
 import assert from "node:assert"
-import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Client, DatabaseError, Pool, type PoolClient, type PoolConfig, Query } from "pg"
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
-import { simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
+import { type Scenario, simulate, type SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { postgresServer } from "../servers/postgres.ts"
 
 const used = new AsyncDisposableStack()
@@ -114,14 +112,25 @@ describe.each(Object.entries(WITHDRAWALS))("two withdrawals with %s", (_, withdr
   })
 })
 
-it("runs the recipe of the guide", async () => {
-  const guide = readFileSync(new URL("../../../docs/simulating-postgresql.md", import.meta.url), "utf8")
-  const { code } = await transform(/```ts postgres.mts\n([^]*?)\n```/.exec(guide)![1]!, { loader: "ts" })
-  const { withdrawals } = await import(`data:text/javascript,${encodeURIComponent(code)}`)
+it("finds a lost update under isolated, and needs few executions for its repair", async () => {
+  const withdraw = async (lock: string) => {
+    const client = await pool.connect()
+    await client.query("begin")
+    const { rows } = await client.query(`select balance from wallet ${lock}`)
+    await client.query("update wallet set balance = $1", [rows[0].balance - 10])
+    await client.query("commit")
+    client.release()
+  }
+  const withdrawals = (lock = ""): Scenario => async (world) => {
+    world.postgres(pool)
+    await pool.query("delete from wallet; insert into wallet values (100)")
+    for (const name of ["a", "b"]) world.process(name, () => withdraw(lock))
+    return async () => (await pool.query("select balance from wallet")).rows[0].balance === 80
+  }
   await pool.query("create table wallet (balance int)")
   const options = { isolated: true, ...LIMITS }
-  expect((await simulate(withdrawals(pool), options)).violation?.kind).toBe("check")
-  const { executions, verdict } = await simulate(withdrawals(pool, "for update"), options)
+  expect((await simulate(withdrawals(), options)).violation?.kind).toBe("check")
+  const { executions, verdict } = await simulate(withdrawals("for update"), options)
   expect(verdict).toBe("holds")
   expect(executions).toBeLessThanOrEqual(30)
 })

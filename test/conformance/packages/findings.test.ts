@@ -3,14 +3,14 @@ import { expect, it } from "vitest"
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), "utf8")
 
-it("docs/appendix/npm-packages.md names the versions that are tested", () => {
-  const page = read("../../../docs/appendix/npm-packages.md")
+it("docs/case-studies.md names the versions that are tested", () => {
+  const page = read("../../../docs/case-studies.md")
   const tested = Object.entries<string>({
     ...JSON.parse(read("package.json")).dependencies,
     effect: JSON.parse(read("../../../package.json")).devDependencies.effect,
   }).map(([name, version]) => version.startsWith("npm:") ? version.slice("npm:".length) : `${name}@${version}`)
   const named = Array.from(
-    page.matchAll(/npmjs\.com\/package\/(.+)\/v\/([\w.-]+)\)/g),
+    page.matchAll(/npmjs\.com\/package\/(\S+)\/v\/([\w.-]+)\)/g),
     ([, name, version]) => [name, version],
   )
   expect(named).toHaveLength(13)
@@ -20,8 +20,8 @@ it("docs/appendix/npm-packages.md names the versions that are tested", () => {
   }
 })
 
-it("docs/appendix/npm-packages.md names the affected and fixed versions that are simulated", () => {
-  const rows = read("../../../docs/appendix/npm-packages.md").matchAll(
+it("docs/case-studies.md names the affected and fixed versions that are simulated", () => {
+  const rows = read("../../../docs/case-studies.md").matchAll(
     /^\| `([\w-]+)` \| [^|]* \| ([\d.]+) \| ([\d.]+) \|/gm,
   )
   const named = Array.from(rows).flatMap(([, name, affected, fixed]) => [

@@ -1,5 +1,5 @@
 /**
- * Races that were reported in public, each in the version that has it and in one that has the fix. `docs/appendix/npm-packages.md`
+ * Races that were reported in public, each in the version that has it and in one that has the fix. `docs/case-studies.md`
  * links the reports. A scenario is the same for both versions, and names no schedule.
  *
  * @module
@@ -139,7 +139,7 @@ const reports: ReadonlyArray<Report> = [
 ]
 
 describe.each(reports)("the reported race of $name", ({ name, options, scenario, violation }) => {
-  const row = readFileSync(new URL("../../../docs/appendix/npm-packages.md", import.meta.url), "utf8").split("\n")
+  const row = readFileSync(new URL("../../../docs/case-studies.md", import.meta.url), "utf8").split("\n")
     .find((line) => line.startsWith(`| \`${name}\` |`))!
   const [untilFound, forHolds] = row.split("|").slice(-3, -1).map((cell) => Number(cell.replace(",", "")))
   const resultOf = async (version: string) =>

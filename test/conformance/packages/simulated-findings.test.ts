@@ -1,5 +1,5 @@
 /**
- * Rediscovers the findings of `docs/appendix/npm-packages.md` that concern ordering or timing. Each scenario states a guarantee and
+ * Rediscovers the findings of `docs/case-studies.md` that concern ordering or timing. Each scenario states a guarantee and
  * a fault budget; the search finds the schedule.
  *
  * @module

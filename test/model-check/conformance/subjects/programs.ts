@@ -14,7 +14,7 @@ export const python = (
   edit?: Edit,
 ): Array<string> => ["python3", "-c", edit ? source.replace(...edit) : source]
 
-const guide = readFileSync(new URL("../../../../docs/any-language.md", import.meta.url), "utf8")
+const guide = readFileSync(new URL("../../../../docs/conformance-clusters.md", import.meta.url), "utf8")
 
 /** The example of the guide. */
 export const PAXOS = /```python.*\n([^]*?)```/.exec(guide)![1]
