@@ -6,7 +6,6 @@
 import { posix } from "node:path"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { SearchEntry } from "./browser/search.ts"
-import { ADVANCED } from "./entry-points.ts"
 import { codeMarkup, markdownRenderer, textOf } from "./markup.ts"
 import { type Guide, guidePath, GUIDES } from "./navigation.ts"
 import { type Page, rootOf } from "./site-page.ts"
@@ -45,7 +44,6 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
     },
   })(markdown.replace(FRONT_MATTER, ""))
   const texts = body.split(/<h\d id=.*?<\/h\d>/s).slice(1).map(textOf)
-  const isAdvanced = GUIDES[ADVANCED].some((guide) => guide.file === file)
   const search = headings.map(({ depth, id, title }, index): SearchEntry =>
     depth === 1
       ? {
@@ -70,7 +68,7 @@ export const guidePage = ({ file, keywords, label }: Guide, markdown: string, pa
     description: textOf(/<p>.*?<\/p>/s.exec(body)?.[0] ?? label),
     body: `<div class="prose">${body}</div>`,
     outline: headings.filter(({ depth }) => depth === 2),
-    search: search.map((entry) => ({ ...entry, isAdvanced })),
+    search,
   }
 }
 
