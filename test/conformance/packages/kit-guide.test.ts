@@ -50,6 +50,7 @@ it("the simulated rate limiter fails as the guide shows, until it is fixed", asy
   const guide = readFileSync(join(DOCS, "simulation.md"), "utf8")
   const [code, shown, fix] = ["js limiter.mjs", "text", "diff limiter.mjs"]
     .map((info) => guide.split(`\`\`\`${info}\n`)[1].split("\n```")[0])
-  expect(await outputOf(code)).toSatisfy((output: string) => agrees(shown.split("\n"), output))
+  const output = (await outputOf(code)).replaceAll(/\S*\[eval\d*\]/g, "limiter.mjs")
+  expect(agrees(shown.split("\n"), output), output).toBe(true)
   expect(await outputOf(patched(code, fix))).toMatch(/^holds/)
 })
