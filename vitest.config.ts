@@ -93,7 +93,7 @@ export default defineConfig({
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
-    setupFiles: ["test/support/replay.ts", "test/support/globals.ts"],
+    setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
     testTimeout: 600_000,
     hookTimeout: 600_000,
     maxConcurrency: 3,

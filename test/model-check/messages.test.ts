@@ -2,6 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { check } from "../../model-check/check/check.ts"
 import { type AnyModel, machine, named, set, struct, system, unordered, variables } from "../../src/index.ts"
+import { slow } from "../support/slow.ts"
 
 /** Bypasses the type checker, as plain JavaScript would. */
 const untyped = (of: unknown) => of as never
@@ -287,7 +288,7 @@ describe("an impure function ends the search and trace reconstruction", () => {
     })
   }
 
-  it("if its result changes", async () => {
+  slow("if its result changes", async () => {
     expect(await errorOf(counting((calls) => calls % 7 === 6 ? 2 : 1))).toMatchObject({ _tag: "ImpureFunction" })
   })
 

@@ -174,7 +174,7 @@ describe("an odd model is checked", () => {
     expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f]/)
   })
 
-  it("with zeros of both signs, NaN, bigints, dates, sets, maps and instances", async () => {
+  slow("with zeros of both signs, NaN, bigints, dates, sets, maps and instances", async () => {
     class Point extends Schema.Class<Point>("Point")({ x: Schema.Int }) {}
     const all = [
       0,
@@ -218,7 +218,7 @@ describe("an odd model is checked", () => {
     expect(text).toContain("42 distinct states")
   })
 
-  it("with more interned values than a small field holds", async () => {
+  slow("with more interned values than a small field holds", async () => {
     const { action, always, model } = variables({ n: Schema.Int, m: Schema.Array(Schema.Int) })
     const text = await run(model({
       name: "interned",

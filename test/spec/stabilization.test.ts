@@ -38,7 +38,7 @@ const verdicts = (retries: boolean, assumptions: Partial<Stabilization> = {}) =>
   return Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict]))
 }
 
-it("accepts a system that retransmits", () => {
+slow("accepts a system that retransmits", () => {
   expect(verdicts(true, { holdsFor: 2 })).toEqual({
     recovers: "incomplete",
     recoversInTime: "incomplete",

@@ -3,6 +3,7 @@ import { expect, it } from "vitest"
 import { checkStream } from "../../../model-check/check/check-stream.ts"
 import { CheckFailed } from "../../../model-check/report/outcome/check-failed.ts"
 import { range, variables } from "../../../src/index.ts"
+import { slow } from "../../support/slow.ts"
 
 const { action, always, model } = variables({ n: Schema.Int })
 const counter = (last: number) =>
@@ -14,7 +15,7 @@ const counter = (last: number) =>
   })
 const endless = counter(Infinity)
 
-it("emits progress updates, and then the report", async () => {
+slow("emits progress updates, and then the report", async () => {
   const seen = await Effect.runPromise(Stream.runCollect(checkStream(counter(300), { slice: 0 })))
   const [first] = seen
   expect(first).not.toHaveProperty("verdict")

@@ -50,7 +50,7 @@ slow("a TypeError is a warning, which a passing assertion prints", async () => {
   expect(emitWarning.mock.calls).toEqual([[warnings![0].message, "SimulationWarning"]])
 })
 
-it("a pass reports the errors that need no fault", async () => {
+slow("a pass reports the errors that need no fault", async () => {
   const refuse = () => Promise.reject(new Error(`taken at ${Date.now()}`))
   const { errors, report, warnings } = await checkLock(lock(refuse), QUICK)
   expect([errors?.length, warnings]).toEqual([1, undefined])

@@ -163,7 +163,7 @@ describe("assertConforms on a system", () => {
     expect(await counting((count) => ({ count }))).toMatchObject({ steps: 30 })
   })
 
-  it("starts each default walk with the 20 steps that its seed gives at that depth", async () => {
+  slow("starts each default walk with the 20 steps that its seed gives at that depth", async () => {
     const walksOf = async (options: { depth?: number }) => {
       const walks: Array<Array<unknown>> = []
       await assertConforms(paxos.model(), {

@@ -65,7 +65,7 @@ describe("a trace that was written as JSON", () => {
     expect(json([2, 10, 1])).toBe(json([1, 2, 10]))
   })
 
-  it("replays without a difference on random models", () => {
+  slow("replays without a difference on random models", () => {
     let steps = 0
     fc.assert(
       fc.property(valueModelDescription, fc.array(fc.nat(), { maxLength: 8 }), (description, choices) => {

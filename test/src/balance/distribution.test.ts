@@ -11,6 +11,7 @@ import {
   weightedRandom,
 } from "../../../src/balance/index.ts"
 import { encode, names } from "../../../src/index.ts"
+import { slow } from "../../support/slow.ts"
 import { fits } from "./chi-squared.ts"
 import { seededRandom } from "./seeded-random.ts"
 
@@ -141,7 +142,7 @@ describe("a chi-squared test (significance 0.005, 20,000 requests, seed 7)", () 
     ...simulate(balancer, weights, requests, 7).values(),
   ]
 
-  it("finds uniform random unbiased among 20 backends", () => {
+  slow("finds uniform random unbiased among 20 backends", () => {
     expect(fits(observed(uniformRandom, equal(20)), Array(20).fill(requests / 20))).toBe(true)
   })
 

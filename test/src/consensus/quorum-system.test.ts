@@ -13,6 +13,7 @@ import {
   unanimous,
 } from "../../../src/consensus/index.ts"
 import { InvalidDefinition, names, range, subsets } from "../../../src/index.ts"
+import { slow } from "../../support/slow.ts"
 
 const intersects = ({ phase1, phase2 }: QuorumSystem): boolean =>
   phase1.every((one) => phase2.every((other) => one.some((name) => other.includes(name))))
@@ -99,7 +100,7 @@ describe("quorum systems", () => {
     }))
   })
 
-  it("tolerate the documented numbers of failures", () => {
+  slow("tolerate the documented numbers of failures", () => {
     const same = (count: number) => ({ any: count, some: count })
     fc.assert(fc.property(members, fc.nat(6), fc.nat(6), (acceptors, one, other) => {
       const n = acceptors.length

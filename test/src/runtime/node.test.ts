@@ -311,7 +311,7 @@ describe("with a lossless network model", () => {
   })
 })
 
-it("a Raft register elects a new leader after a crash, and keeps its value", async () => {
+slow("a Raft register elects a new leader after a crash, and keeps its value", async () => {
   const [write, read] = [{ _tag: "Write", value: 1 }, { _tag: "Read" }] as const
   const cluster = raftCluster({
     object: register(0),
@@ -442,7 +442,7 @@ describe("an application", () => {
     expect(done.slice(0, 4)).toEqual([`${first} begins`, `${first} ends`, `${second} begins`, `${second} ends`])
   })
 
-  it("may pass any value of a sampled domain", async () => {
+  slow("may pass any value of a sampled domain", async () => {
     const clients = [{
       operations: sampled(RegisterRequest, [{ _tag: "Write", value: 1 }]),
       requests: "unbounded",

@@ -5,6 +5,7 @@ import { afterAll, expect, it, vi } from "vitest"
 import { connections } from "../../../src/index.ts"
 import { queueLock } from "../../../src/lock/index.ts"
 import { run, type RunOptions } from "../../../src/runtime/index.ts"
+import { slow } from "../../support/slow.ts"
 import { freePorts } from "./free-ports.ts"
 import { capturedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
@@ -89,7 +90,7 @@ it("a process does not start on an empty folder or an old backup while a peer re
   expect(log).toContainEqual(expect.stringMatching(/WARN .* p1 starts with acceptDataLoss; remove it/))
 })
 
-it("processes that restart together lose no message, and check each other's logs", async () => {
+slow("processes that restart together lose no message, and check each other's logs", async () => {
   const names = ["coordinator", "p1", "p2"] as const
   const ports = await freePorts(3)
   const peers = Object.fromEntries(names.map((name, index) => [name, `127.0.0.1:${ports[index]}`]))

@@ -16,6 +16,7 @@ import {
 } from "../../support/random-system.ts"
 import { reaching } from "../../support/reaching.ts"
 import { models, replay } from "../../support/replay.ts"
+import { slow } from "../../support/slow.ts"
 import { type Core, inOrder, reach, simulator, type SystemGraph, text } from "../../support/system-simulator.ts"
 
 /** The simulator and the twin are slow. */
@@ -121,7 +122,7 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   }
 }
 
-it("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
+slow("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
   let large = 0
   fc.assert(
     fc.property(systemDescription, (description) => {
@@ -169,7 +170,7 @@ const faultless = (description: SystemDescription): SystemDescription => ({
   detector: description.detector && { ...description.detector, wrongSuspicions: 0 },
 })
 
-it("adding faults never hides a deadlock", () => {
+slow("adding faults never hides a deadlock", () => {
   let deadlocks = 0
   let found = 0
   const verdictOf = (description: SystemDescription, property: string, maxStates: number) => {

@@ -34,7 +34,7 @@ slow("creates parent folders, and lets only the owner read", async () => {
   expect(modes).toEqual(IS_WINDOWS ? names.map(() => "666") : ["700", "700", "600", "600", "600", "600"])
 })
 
-it("accepts a fresh volume, but rejects a folder with other files", async () => {
+slow("accepts a fresh volume, but rejects a folder with other files", async () => {
   fs.mkdirSync(join(root, "volume/lost+found"), { recursive: true })
   expect(await checked(join(root, "volume"), Infinity)).toMatchObject({ verdict: "holds" })
   fs.mkdirSync(join(root, "used/photos"), { recursive: true })

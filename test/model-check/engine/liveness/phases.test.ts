@@ -23,7 +23,7 @@ const phased = (model: AnyModel, options: SearchOptions, firstCheck = 2 ** 20) =
     { headStart: 2, alone: 0, width: 0, firstCheck },
   )
 
-it("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
+slow("two phases agree with one search on random symmetric models, and keep the safety verdicts at a limit", () => {
   let kept = 0
   fc.assert(
     fc.property(symmetricModels, fc.constantFrom(2, 8), (model, firstCheck) => {

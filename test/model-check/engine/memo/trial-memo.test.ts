@@ -76,7 +76,7 @@ slow("finds a dependence that needs certain answers to look-ups, and one order",
   )
 })
 
-it("does not try the orders again for another set that gives the same answers", () => {
+slow("does not try the orders again for another set that gives the same answers", () => {
   const runs = (isFlagged: (flags: ReadonlySet<string>) => boolean): number => {
     let count = 0
     expect(outcomeOf((s) => (count++, isFlagged(s.flags) && [...s.queue].length === 3))).toBe("holds")

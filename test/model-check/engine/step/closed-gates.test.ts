@@ -4,8 +4,9 @@ import { check } from "../../../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import { bag, fair, range, set, variables } from "../../../../src/index.ts"
 import { naiveTwin } from "../../../support/naive-twin.ts"
+import { slow } from "../../../support/slow.ts"
 
-it("evaluates gated instances whose count field widens long after the tables were built", () => {
+slow("evaluates gated instances whose count field widens long after the tables were built", () => {
   const { action, each, model } = variables({
     hour: range(0, 15),
     minute: range(0, 15),

@@ -232,7 +232,7 @@ describe("an action in groups is rejected if it", () => {
     expect(resultOf({ push })).toContain("push")
   })
 
-  it("is impure from the start, after many splits", () => {
+  slow("is impure from the start, after many splits", () => {
     let calls = 0
     const random = action({ a: range(1, 20), b: range(1, 4), c: BITS }, (_, p) => p.a + p.b > 0 && { x: calls++ % 2 })
     const made = model({ name: "impure", initial, actions: { random }, properties: {} })

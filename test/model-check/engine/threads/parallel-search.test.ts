@@ -8,7 +8,7 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import type { AnyModel } from "../../../../src/index.ts"
 import { naiveReplay, naiveTwin } from "../../../support/naive-twin.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { isSlice, replay } from "../../../support/replay.ts"
+import { replay } from "../../../support/replay.ts"
 import { slowRows } from "../../../support/slow.ts"
 import { everyKind, isDivisible, load, options } from "./random-source.ts"
 import { outcome, runToEnd, verdicts, withFallback } from "./report-summary.ts"
@@ -103,7 +103,7 @@ it.each(
 
 const RUNS = { grids: 30, graphs: 4, models: 4, "models of rich values": 1, "symmetric models": 1, systems: 1 }
 
-it.each(everyKind(RUNS).filter(({ kind }) => kind === "grids" || !isSlice))(
+it.each(slowRows(everyKind(RUNS)))(
   "reports the same shortest counterexamples with 1, 2 and 3 threads, in $runs random $kind",
   ({ described, kind, runs }) => {
     let chosen = 0

@@ -4,6 +4,7 @@ import { check, type CheckOptions } from "../../../../model-check/check/check.ts
 import { checkResult, outcomeText } from "../../../../model-check/index.ts"
 import { fuzz } from "../../../../model-check/testing/testing.ts"
 import { type AnyModel, fault, range, variables } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 import { capturedWarnings } from "../../../support/warnings.ts"
 
 const fuzzed = (model: AnyModel, options: CheckOptions) => Effect.runSync(check(model, { search: "walk", ...options }))
@@ -51,7 +52,7 @@ describe("the walks that reach a property", () => {
     }
   })
 
-  it("include every walk if the first step reaches the property", () => {
+  slow("include every walk if the first step reaches the property", () => {
     const started = { ...counter, properties: { started: reachable((s) => s.n > 0) } }
     expect(fuzzed(started, { walks: 2_000, depth: 10 }).properties[0].reachedBy).toBe(2_000)
   })

@@ -84,7 +84,7 @@ describe("the scheduler profiles", () => {
     }
   })
 
-  it("counts the walks that reach a witness, and repeats them for a seed", () => {
+  slow("counts the walks that reach a witness, and repeats them for a seed", () => {
     const witnessed = model({
       starts: reachable((s) => s.state["p"].n === 0),
       crashes: reachable((s) => s.status["p"] === "down"),

@@ -100,7 +100,7 @@ describe("the frugal search for replay numbers", () => {
     )
   })
 
-  it("makes fewer calls where many steps are enabled", () => {
+  slow("makes fewer calls where many steps are enabled", () => {
     const raft = wholeLogRaft({ servers: 5, candidates: 5, terms: 100, entries: 100, loss: 20, crashes: 5 })
     const choices = range(0, 40).map((step) => 7_919 * step)
     const [usual, frugal] = [numbered(raft, choices, false), numbered(raft, choices, true)]

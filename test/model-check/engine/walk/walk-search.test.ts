@@ -87,7 +87,7 @@ describe("a search by walks", () => {
     )
   }, 600_000)
 
-  it("finds most of the violations that the naive twin finds in small models", () => {
+  slow("finds most of the violations that the naive twin finds in small models", () => {
     let [found, wrong] = [0, 0]
     fc.assert(
       fc.property(soundDescription, (description) => {

@@ -185,7 +185,7 @@ const withoutWaiting = ({ behaviours }: SystemDescription): SystemDescription["b
   )
 
 describe("clock readings", () => {
-  it("are accepted from a conforming system, under drift and skew", () => {
+  slow("are accepted from a conforming system, under drift and skew", () => {
     const clocks = fc.constantFrom<Partial<Clock>>(
       { skew: 1 },
       { rate: { min: 1, max: 2 } },

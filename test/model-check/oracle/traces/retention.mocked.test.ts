@@ -141,7 +141,7 @@ slow("recognises the same duplicates event by event as in a whole log, and beyon
   }
 })
 
-it("gives no verdict on a copy of a message whose first delivery has left the window, and states its size", () => {
+slow("gives no verdict on a copy of a message whose first delivery has left the window, and states its size", () => {
   const { eventsOf, model } = longTraces["late duplicates"]
   const events = [1, 2, 3, 4, 5, 6, 7, 8].flatMap(eventsOf)
   const oracle = new Oracle(model(), withWindow(8))

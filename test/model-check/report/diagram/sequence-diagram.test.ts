@@ -16,6 +16,7 @@ import {
 } from "../../../../src/index.ts"
 import type { PlainState, Trace } from "../../../../src/model/trace.ts"
 import { naiveTrace, type TakenStep } from "../../../support/naive-twin.ts"
+import { slow } from "../../../support/slow.ts"
 import { hello, plainHello } from "../../fixtures/hello.ts"
 import { counter } from "../../fixtures/models.ts"
 
@@ -314,7 +315,7 @@ describe("Mermaid", () => {
     return () => void vi.unstubAllGlobals()
   })
 
-  it("parses the diagram", async () => {
+  slow("parses the diagram", async () => {
     const restarted = [step("a.call"), step("crash", { process: "a" }), step("restart", { process: "a" })]
     for (const [model, steps] of [[hello, everything], [hello, cutShort], [restarting, restarted]] as const) {
       expect(await parse(sequenceDiagram(model, naiveTrace(model, steps)))).toMatchObject({ diagramType: "sequence" })

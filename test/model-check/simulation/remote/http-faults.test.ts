@@ -132,7 +132,7 @@ describe.each(STREAMS)("the streamed response of %s", (_, create) => {
   })
 })
 
-it("sends a response that is complete within one step as one message", async () => {
+slow("sends a response that is complete within one step as one message", async () => {
   const executions = async (handler: FetchHandler, send: () => Promise<unknown>): Promise<number> =>
     (await simulate((world: World) => {
       world.fetch(handler, { origin })

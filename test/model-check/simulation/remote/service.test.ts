@@ -142,7 +142,7 @@ describe("a stateless handler", () => {
     return () => count === 8
   }
 
-  it("needs as many executions as the same calls in processes", async () => {
+  slow("needs as many executions as the same calls in processes", async () => {
     const { executions } = await simulate(counter(undefined), { isolated: true })
     expect(await simulate(counter({ stateless: true }), { isolated: true }))
       .toMatchObject({ verdict: "holds", executions })

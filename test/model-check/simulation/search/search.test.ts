@@ -79,7 +79,7 @@ describe("the exhaustive search", () => {
     expect((await simulate(counter(2, "atomic"), limits)).verdict).toBe("holds")
   })
 
-  it("is incomplete if a polling loop is cut off in any schedule, and says where", async () => {
+  slow("is incomplete if a polling loop is cut off in any schedule, and says where", async () => {
     const result = await simulate((world) => {
       let isReady = false
       const db = world.remote("db", { isReady: async () => isReady, prepare: async () => void (isReady = true) })
@@ -146,7 +146,7 @@ describe("partial-order reduction", () => {
     expect((await simulate(forbidding(/^aab.*a$/), { isolated: true })).report).toContain("with 1 deviation:")
   })
 
-  it("finds a deep violation without a needless fault, and replays it", async () => {
+  slow("finds a deep violation without a needless fault, and replays it", async () => {
     const found = await simulate(forbidding(/babababa/), { isolated: true, faults: { late: 1 }, maxExecutions: 100 })
     expect(found.replay).toMatch(/^5:4:cd:/)
     expect(found.report).not.toContain("FAULT")
@@ -155,7 +155,7 @@ describe("partial-order reduction", () => {
 })
 
 describe("the random search", () => {
-  it("finds a violation, shrinks it, and gives a token for it", async () => {
+  slow("finds a violation, shrinks it, and gives a token for it", async () => {
     const result = await simulate(counter(6, "racy"), { search: "random" })
     expect(result.report).toMatch(/with [1-3] deviation/)
     expect((await simulate(counter(6, "racy"), { replay: result.replay! })).verdict).toBe("violated")

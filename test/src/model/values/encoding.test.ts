@@ -8,6 +8,7 @@ import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { isSameInOrder } from "../../../../src/model/values/insertion-order.ts"
 import { hasChanged } from "../../../../src/runtime/real-step.ts"
 import { reaching } from "../../../support/reaching.ts"
+import { slow } from "../../../support/slow.ts"
 
 /** Random values of every kind that the encoding supports. */
 const { value } = fc.letrec<{ value: unknown }>((tie) => ({
@@ -67,7 +68,7 @@ const shuffled = (value: unknown): unknown => {
 }
 
 describe("the encoding", () => {
-  it("is canonical: two values have the same encoding if and only if they are equal", () => {
+  slow("is canonical: two values have the same encoding if and only if they are equal", () => {
     fc.assert(
       fc.property(value, value, (one, other) => {
         expect(encode(one) === encode(other)).toBe(equal(one, other))
@@ -79,7 +80,7 @@ describe("the encoding", () => {
     }))
   })
 
-  it("is prefix-free: no encoding begins with another one", () => {
+  slow("is prefix-free: no encoding begins with another one", () => {
     fc.assert(
       fc.property(value, value, (one, other) => {
         const [first, second] = [encode(one), encode(other)]

@@ -14,6 +14,7 @@ import {
   unordered,
 } from "../../../../src/index.ts"
 import { explore } from "../../../support/explore.ts"
+import { slow } from "../../../support/slow.ts"
 
 const Note = Schema.TaggedStruct("Note", { n: Schema.Int })
 const { input, next, process, reply, cancelTimer, send, setTimer } = machine({
@@ -417,7 +418,7 @@ describe("a timer", () => {
     expect(last(setTimer("t", 1), cancelTimer("t"))).toEqual([])
   })
 
-  it("fires at any time without a clock, and exactly at its deadline with one", () => {
+  slow("fires at any time without a clock, and exactly at its deadline with one", () => {
     const sets: Partial<Behaviour> = { start: (state) => next(state, setTimer("t", 1)) }
     expect(after(modelOf({}, sets)).can).toEqual(["timeout(p.t)"])
     const timed = modelOf({ clock: { horizon: 2 } }, sets)

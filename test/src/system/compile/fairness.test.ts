@@ -22,6 +22,7 @@ import {
   variables,
   variant,
 } from "../../../../src/index.ts"
+import { slow } from "../../../support/slow.ts"
 
 /**
  * The verdict on the only property of a model. A lasso must also pass the replay, which checks fairness independently.
@@ -73,7 +74,7 @@ const listening: Definition = { receive: { Ping: finish } }
 const pausing = { faults: { pause: { total: "unbounded", of: ["a"] } } }
 
 describe("a message", () => {
-  it("may take the longest delay every time", () => {
+  slow("may take the longest delay every time", () => {
     // `a` times out after 5 ticks, and accepts only the response of its current round.
     const round = Schema.Literals([0, 1])
     const rounds = Schema.TaggedUnion({ Request: { round }, Response: { round } })

@@ -105,7 +105,7 @@ describe("eventual synchrony", () => {
     expect(verdictOf(eventuallySynchronous(trusting)).verdict).toBe("holds")
   })
 
-  it("is preserved by variants and by withProperties", () => {
+  slow("is preserved by variants and by withProperties", () => {
     const { eventually, model } = system({
       name: "impatient",
       ...impatient(),

@@ -59,7 +59,7 @@ describe("a timing assumption", () => {
     ])
   })
 
-  it("survives other properties, variants and eventual synchrony", () => {
+  slow("survives other properties, variants and eventual synchrony", () => {
     const guarded = timersWhen(waiting(), "quiet", isQuiet)
     const derived = [
       guarded.withProperties?.(guarded.properties) as AnyModel,

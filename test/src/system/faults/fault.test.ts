@@ -16,6 +16,7 @@ import {
   variant,
 } from "../../../../src/index.ts"
 import { explore } from "../../../support/explore.ts"
+import { slow } from "../../../support/slow.ts"
 import { distinct, enabledWhere, seen, steps } from "../../explored.ts"
 
 const Note = Schema.TaggedStruct("Note", {})
@@ -293,7 +294,7 @@ describe("a crash in the middle of sending", () => {
     expect(finalDeliveries(sending(network, {}, toAll))).toEqual(["123"])
   })
 
-  it("loses a suffix of an ordered channel", () => {
+  slow("loses a suffix of an ordered channel", () => {
     expect(finalDeliveries(sending(fifo(), stops, thrice))).toEqual(["", "1", "12", "123"])
     // An unordered network delivers any subset in any order: 1 + 3 + 3 · 2 + 3 · 2 · 1.
     expect(finalDeliveries(sending(unordered(), stops, thrice))).toHaveLength(16)

@@ -92,7 +92,7 @@ describe("Raft under unbounded duplication", () => {
       ...options,
     }).model()
 
-  it("has as many states as in version 0.6.0", async () => {
+  slow("has as many states as in version 0.6.0", async () => {
     const report = await Effect.runPromise(check(modelWith({ profile: "full" }), { maxStates: 5_000 }))
     expect(report).toMatchObject({ verdict: "holds", distinct: 2_524 })
   })

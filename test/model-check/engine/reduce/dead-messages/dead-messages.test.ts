@@ -18,6 +18,7 @@ import {
   unordered,
   variant,
 } from "../../../../../src/index.ts"
+import { slow } from "../../../../support/slow.ts"
 
 const Ballot = Schema.TaggedStruct("Ballot", { n: Schema.Int })
 const { next, process, send, setTimer } = machine({ durable: { n: Schema.Int }, messages: Ballot, timers: ["t"] })
@@ -62,7 +63,7 @@ it("searches again if a removed message was only early", () => {
   expect(actionsOf(model({ low: always((s: any) => s.state.a.n < 4) }))).toHaveLength(4)
 })
 
-it("applies to the safety phase of a liveness check, also under unbounded duplication", () => {
+slow("applies to the safety phase of a liveness check, also under unbounded duplication", () => {
   const { always, eventually, model } = ballots(unordered({ duplication: "unbounded", loss: "unbounded" }), [
     1,
     2,
