@@ -43,8 +43,8 @@ const DEAD_MESSAGES = ["dead-messages", "reaction-memo", "random-systems.slow", 
 /** The tests for all other mutants, mostly on random models. Those that kill the most come first. */
 const TESTS = [
   "small-thresholds.slow",
-  "step/successors",
-  "step/abandoned-trees",
+  "step/successors.slow",
+  "step/abandoned-trees.slow",
   "step/instance-groups",
   "step/outcome-tables",
   "check/step-table",
