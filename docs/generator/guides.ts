@@ -20,9 +20,7 @@ export const MEASURED: Guide = { file: "measured.md", label: "Mutation and fuzzi
  */
 export const guidePages = (subjects: ReadonlyArray<Subject>): ReadonlyArray<Page> => {
   const guides = Object.values(GUIDES).flat()
-  const unlisted = matchingFiles("docs/{,appendix/,internals/}*.md").filter((path) =>
-    !guides.some(({ file }) => file === path)
-  )
+  const unlisted = matchingFiles("docs/{,internals/}*.md").filter((path) => !guides.some(({ file }) => file === path))
   if (unlisted.length > 0) throw new Error(`add ${unlisted.join(", ")} to docs/generator/navigation.ts`)
   const known = new Map([
     ...subjects.flatMap((subject) => subject.files.map(({ path }) => [path, pathOf(subject)] as const)),

@@ -78,7 +78,7 @@ export const GUIDES = {
       "chaos testing",
       "nemesis",
     ),
-    guide("ci", "Vitest and CI", "CI", "Vitest", "Jest", "GitHub Actions"),
+    guide("ci", "Vitest and CI", "CI", "continuous integration", "Vitest", "Jest", "GitHub Actions"),
   ],
   "Check a design": [
     guide(
@@ -100,7 +100,6 @@ export const GUIDES = {
       "out of memory",
       "checkpoint",
       "symmetry reduction",
-      "partial-order reduction",
       "BDD",
       "fuzzing",
       "fast-check",

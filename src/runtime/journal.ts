@@ -46,7 +46,7 @@ const identityOf = ({ log, replaces, writes }: Stamp, rejected?: string): string
 
 const keyOf = (kind: Kind, name: string): string => `${kind}/${encodeURIComponent(name)}`
 
-/** Encodes sets, maps and bigints as the guide to traces specifies. */
+/** Encodes sets and maps as arrays, and bigints as strings, as traces have them. */
 const toJson = (_: string, value: unknown): unknown =>
   value instanceof Set || value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value
 

@@ -106,7 +106,7 @@ describe("the packed package", () => {
   it("contains only the build, its types, the sources and the documentation", () => {
     const superfluous = files.filter((file) =>
       !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json)$/.test(file) &&
-      !/^docs\/((appendix|internals)\/)?[\w-]+\.(md|svg|schema\.json)$/.test(file) &&
+      !/^docs\/(internals\/)?[\w-]+\.(md|svg|schema\.json)$/.test(file) &&
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
     )
     expect(superfluous).toEqual([])
