@@ -119,7 +119,7 @@ export const GUIDES = {
   Contributing: [
     guide("CONTRIBUTING.md", "Contributing", "mutation testing"),
     guide("internals/engine", "Engine internals", "engine", "architecture"),
-    guide("internals/measurements", "Measurements"),
+    guide("internals/simulation", "Simulation internals"),
   ],
   [ADVANCED]: [],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }

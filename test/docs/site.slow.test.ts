@@ -121,9 +121,9 @@ describe("the search", () => {
     }
   })
 
-  it("marks errors, experiments and ported specifications as advanced", () => {
-    const found = ["CheckpointFailed", "nemesis", "Peterson", "Paxos"].map((query) => search(query)[0].isAdvanced)
-    expect(found).toEqual([true, true, true, false])
+  it("marks errors and ported specifications as advanced", () => {
+    const found = ["CheckpointFailed", "Peterson", "Paxos"].map((query) => search(query)[0].isAdvanced)
+    expect(found).toEqual([true, true, false])
   })
 
   it.each(["", "   ", "the", "zzzzqqq", "(*"])("for %j gives nothing", (query) => {
