@@ -52,7 +52,7 @@ const mutates = (name: string, [file, flags]: Array<any>): boolean =>
 
 /** The look-ahead skips a synchronous deletion that would be permitted, since its date is years ahead. */
 const isPremature = ({ environment }: Actor, name: string): boolean =>
-  /^(?:rm|rmdir|unlink)$/.test(name) && (environment as Network).distantRound !== undefined
+  /^(?:rm|rmdir|unlink)$/.test(name) && (environment as Network).dryRun !== undefined
 
 const requestIn = (args: Array<any>): any => args.find((arg) => typeof arg?.oncomplete === "function")
 

@@ -6,6 +6,7 @@
  */
 import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "../base/actor.ts"
 import type { Delay } from "../base/delay.ts"
+import type { DryRun } from "../base/dry-run.ts"
 import type { SimulatedViolation } from "../base/ending.ts"
 import type { EventLoop } from "../base/event-loop.ts"
 import type { Granularity } from "../base/granularity.ts"
@@ -25,7 +26,7 @@ import { Agenda, type Choice, type Hazard } from "../scheduling/agenda.ts"
 import { NO_FAULTS } from "../scheduling/fault-profile.ts"
 import { Monitors } from "../scheduling/monitors.ts"
 import { FAULTS, type Settings } from "../scheduling/options.ts"
-import type { PackageTimer, PackageTimers } from "../scheduling/package-timers.ts"
+import type { Effects, PackageTimer, PackageTimers } from "../scheduling/package-timers.ts"
 import type { Sample } from "../scheduling/sample.ts"
 import type { TableUse } from "../scheduling/tables.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
@@ -47,6 +48,8 @@ export interface Session {
   readonly packageTimers: PackageTimers
   readonly timeline: Timeline
   readonly sharing: Sharing
+  /** The real time at which `maxSeconds` ends. */
+  readonly deadline: number
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -95,12 +98,12 @@ export class Execution implements Controller {
   unfired: ReadonlyArray<PackageTimer> = []
   /** The time at which nothing but such timers first kept the execution alive. */
   settledAt: number | undefined
-  /** Those of them that have work beyond the end of the execution. */
-  distant: ReadonlyArray<PackageTimer> = []
+  /** The unfired timers that have work beyond the end of the execution, with its effects. */
+  distant: ReadonlyMap<PackageTimer, Effects> = new Map()
   /** The number of short timeouts that packages have set, by place. */
   readonly shortTimeouts = new Map<string, number>()
   isLookingAhead = false
-  distantRound: { readonly tablesRead: Set<string> } | undefined
+  dryRun: DryRun | undefined
   /** Whether the scenario has ended the execution early. */
   isStopped = false
   /** Whether the strategy gave up in the middle of a step. */

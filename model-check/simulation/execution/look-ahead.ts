@@ -7,15 +7,26 @@
  *
  * @module
  */
-import { HORIZON, isExpiry, isPackageTimer, MAX_TIMERS, type PackageTimer } from "../scheduling/package-timers.ts"
+import {
+  codeIn,
+  type Effects,
+  HORIZON,
+  isExpiry,
+  isPackageTimer,
+  MAX_TIMERS,
+  type PackageTimer,
+} from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
-import { byDueTime, fire, lookingAhead, type Round } from "./round.ts"
+import { byDueTime, fire, lookingAhead, rollBack, type Round } from "./round.ts"
 
 /** A little over a year, in milliseconds. */
 export const YEAR = 400 * 86_400_000
 
-/** For how many years a timer is followed, and how many of the last count as idle. Queues retry up to 25 times. */
+/** For how many years a timer is followed, and how many of the last count as idle. */
 const YEARS = { all: 36, idle: 8 }
+
+/** The user's code counts as idle only after this many rounds. It may be a job that adds itself again, or a backlog. */
+const ROUNDS_OF_CODE = 128
 
 /** A chain of timers is abandoned after this many in a row have had no effect. */
 const QUIET_TIMERS = 4
@@ -37,12 +48,21 @@ interface Work {
 
 const hasEffects = ({ effects }: Round): boolean => effects.size > 0
 
+const effectsOf = (rounds: ReadonlyArray<Round>): Effects => new Set(rounds.flatMap(({ effects }) => [...effects]))
+
 const workOf = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): Array<Round> =>
   rounds.filter(({ effects }) => session.packageTimers.workIn(first, effects).size > 0)
 
-const addIdle = ({ session }: Execution, { first, near }: Chain, effects: Iterable<string>): void => {
+const needsMoreRounds = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): boolean =>
+  rounds.length < ROUNDS_OF_CODE &&
+  codeIn(session.packageTimers.workIn(first, effectsOf(rounds.slice(-YEARS.idle)))).size > 0
+
+const isQuiet = (rounds: ReadonlyArray<Round>): boolean =>
+  rounds.length - rounds.findLastIndex(hasEffects) > QUIET_TIMERS
+
+const addIdle = ({ session }: Execution, { first, near }: Chain, effects: Effects): void => {
   for (const timer of [first, ...near.filter(hasEffects).map((round) => round.timer)]) {
-    session.packageTimers.addIdle(timer, new Set(effects))
+    session.packageTimers.addIdle(timer, effects)
   }
 }
 
@@ -61,10 +81,11 @@ const follow = async (
   for (let next; !execution.hasFailed && (next = pending().toSorted(byDueTime).at(0));) {
     near.push(await fire(execution, next, agenda.now, horizon))
     // Keys without a subscriber say nothing about those that expire later.
-    const isQuiet = !isExpiry(first) && near.length - near.findLastIndex(hasEffects) > QUIET_TIMERS
-    if (near.length >= MAX_TIMERS || isQuiet) break
+    if (!isExpiry(first) && isQuiet(near)) break
+    if (near.length >= MAX_TIMERS && !(isBrief && needsMoreRounds(execution, first, near))) break
     if (isBrief && packageTimers.isEndless(first) && workOf(execution, first, near).length === 0) break
   }
+  await rollBack(execution)
   const active = [first, ...near.filter(hasEffects).map(({ timer }) => timer)]
   const loop = pending().find((timer) =>
     active.some(({ housekeeper }) => housekeeper.place === timer.housekeeper.place)
@@ -76,18 +97,18 @@ const follow = async (
 const followFar = async (execution: Execution, chain: Chain, start: number): Promise<Array<Round>> => {
   const { first, near, next } = chain
   // Some effects are idle only in the present, as the renewal of a lease is.
-  const late = near.slice(MAX_TIMERS / 2).filter(hasEffects).map(({ effects }) => effects)
+  const late = isQuiet(near) ? [] : near.slice(MAX_TIMERS / 2).filter(hasEffects).map(({ effects }) => effects)
   const steady = late.reduce((all, one) => all.intersection(one), late[0] ?? new Set())
   if (near.some(hasEffects)) addIdle(execution, chain, steady)
   const far: Array<Round> = []
   for (let timer = next; timer && execution.agenda.events.includes(timer) && !execution.hasFailed;) {
     far.push(await fire(execution, timer, start + YEAR * (far.length + 1), start + HORIZON))
-    if (far.length === YEARS.all) {
-      addIdle(execution, chain, far.slice(-YEARS.idle).flatMap(({ effects }) => [...effects]))
-    }
-    if (far.length === YEARS.all || workOf(execution, first, [...near, ...far]).length === 0) break
+    const isDone = far.length >= YEARS.all && !needsMoreRounds(execution, first, far)
+    if (isDone) addIdle(execution, chain, effectsOf(far.slice(-YEARS.idle)))
+    if (isDone || workOf(execution, first, [...near, ...far]).length === 0) break
     timer = far.at(-1)!.timers[0]
   }
+  await rollBack(execution)
   return far
 }
 
@@ -99,8 +120,7 @@ const findWork = async (execution: Execution): Promise<Work> => {
     chains.push(await follow(execution, timer, now, { horizon: now + HORIZON, isBrief: true }))
   }
   const work: Work = { finite: [], polled: new Map() }
-  // Pollers come first, since the maintenance of a queue deletes old jobs.
-  for (const chain of chains.toSorted((one, other) => one.first.timer.delay - other.first.timer.delay)) {
+  for (const chain of chains) {
     const { first, near, next } = chain
     const { name } = first.housekeeper
     if (next === undefined && !packageTimers.isEndless(first)) {
@@ -125,17 +145,17 @@ const findWork = async (execution: Execution): Promise<Work> => {
  * Restarts the search if the execution has ended before work that it can wait for. Otherwise returns the timers that have
  * work further away.
  */
-export const lookAhead = async (execution: Execution): Promise<Array<PackageTimer>> => {
+export const lookAhead = async (execution: Execution): Promise<Execution["distant"]> => {
   const { session, settledAt } = execution
   const { packageTimers, timeline } = session
   const { finite, polled } = await lookingAhead(execution, () => findWork(execution))
-  if (session.error !== undefined) return []
+  if (session.error !== undefined) return new Map()
   timeline.repeatsJitter ||= polled.size > 0
   const times = [...polled.values()].flat().map(({ time }) => Math.ceil(time - settledAt!))
   const wait = Math.max(...times.filter((time) => time <= HORIZON))
   if (wait > (packageTimers.plan.wait ?? -1)) packageTimers.restartWith(finite, wait)
   if (finite.length > 0) packageTimers.restartWith(finite)
-  return [...polled.keys()]
+  return new Map(polled.entries().map(([timer, rounds]) => [timer, effectsOf(rounds)]))
 }
 
 /** Fires all remaining timers, idle or not. */

@@ -5,9 +5,16 @@
  * @module
  */
 import { promiseHooks } from "node:v8"
-import { currentActor, type PendingEvent, receiverOf } from "../base/actor.ts"
+import { currentActor, outside, type PendingEvent, receiverOf } from "../base/actor.ts"
 import { callingProject } from "../base/source-place.ts"
-import { type Effects, isExpiry, isPackageTimer, MAX_TIMERS, type PackageTimer } from "../scheduling/package-timers.ts"
+import {
+  type Effects,
+  FAILED_ATTEMPT,
+  isExpiry,
+  isPackageTimer,
+  MAX_TIMERS,
+  type PackageTimer,
+} from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
 
 /** A round with more steps is endless. */
@@ -54,7 +61,7 @@ const take = async (execution: Execution, event: PendingEvent): Promise<void> =>
 /**
  * Fires a timer at a time, or when it is due if that is later. The clock may move back for it.
  *
- * @param horizon - the time after which a round must not sweep the user's tables or delete files.
+ * @param horizon - the time after which a round starts a dry run, which lasts until {@link rollBack}.
  */
 export const fire = async (
   execution: Execution,
@@ -67,16 +74,19 @@ export const fire = async (
   const isAhead = earliest > timer.timer.due
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
-  execution.distantRound = time > horizon ? { tablesRead: new Set() } : undefined
+  if (time > horizon) execution.dryRun ??= { rollbacks: [] }
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
   const effects = new Set<string>()
   const [places, findings] = [new Set<string>(), new Set<string>()]
   const taken = { requests: 0, timers: 0, steps: 0 }
+  let handler: Promise<unknown> | undefined
   // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
-  const stop = promiseHooks.onInit(() => {
+  const stop = promiseHooks.onInit((promise) => {
     const place = currentActor() && callingProject()
     if (place === undefined) return
+    // A queue fetches a job before it calls the user's code, whereas a cron job calls that first.
+    if (places.size === 0 && taken.requests > 0) handler = promise
     places.add(place)
     if (isAhead && next !== undefined) makeCurrent(execution, next, true)
   })
@@ -97,14 +107,22 @@ export const fire = async (
     }
   } finally {
     stop()
-    execution.distantRound = undefined
   }
+  const isRejected = await Promise.race([handler, undefined]).then(() => false, () => true)
+  if (isRejected && !effects.has("real I/O")) effects.add(FAILED_ATTEMPT)
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
   const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
   const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
   return { timer, time, effects, timers }
+}
+
+/** Ends the dry run, if there is one. */
+export const rollBack = async (execution: Execution): Promise<void> => {
+  const rollbacks = execution.dryRun?.rollbacks ?? []
+  while (rollbacks.length > 0) await outside(rollbacks.pop()!)
+  execution.dryRun = undefined
 }
 
 /** Runs code that fires timers. The execution keeps its time, its trace and its violation. */
@@ -114,7 +132,7 @@ export const lookingAhead = async <A>(execution: Execution, body: () => Promise<
   const earlier = new Set(agenda.events)
   execution.violation = undefined
   execution.isScheduling = execution.isLookingAhead = true
-  const result = await body()
+  const result = await body().finally(() => rollBack(execution))
   for (const event of agenda.events.filter((one) => !earlier.has(one))) agenda.remove(event)
   execution.isScheduling = execution.isLookingAhead = false
   execution.violation = violation

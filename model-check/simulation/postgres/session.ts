@@ -73,11 +73,19 @@ export interface Outcome {
   readonly isTerminated: boolean
 }
 
+/** Sends a session's query on another connection than its own, perhaps with another text. */
+export type Detour = (own: PoolClient, send: (client: PoolClient, text: string) => Promise<Outcome>) => Promise<Outcome>
+
+/** A `SET` of a name with a dot, such as `app.tenant`. */
+const CUSTOM_SETTING = /^\s*set\s+(?:session\s+)?("?\w+\.[\w."]+)[^;]*;?\s*$/i
+
 /** Runs one statement at a time. */
 export class Session {
   /** Whether it is releasing its locks. */
   isResetting = false
   state: SessionState = CLEAN
+  /** The last statement that has set each custom setting. The server does not list these. */
+  readonly customSettings = new Map<string, string>()
   readonly #pool: RealPool
   readonly #busy: Set<Session>
   readonly #timeouts = new Timeouts()
@@ -112,11 +120,20 @@ export class Session {
     statements: ReadonlyArray<Tokens>,
     prepare: (client: PoolClient) => Promise<Epilogue>,
     startTimer?: (timeout: Timeout) => void,
+    detour?: Detour,
   ): Promise<Outcome> {
     this.#busy.add(this)
     this.#cancellation = undefined
     this.#mayHaveLock ||= statements.some(mayLock)
     return this.#run(async (client) => {
+      if (detour !== undefined) {
+        const outcome = await detour(client, async (other, text) => {
+          const epilogue = await prepare(other)
+          return this.#send(other, { ...config, text }).finally(epilogue)
+        })
+        this.state = outcome.state
+        return outcome
+      }
       const epilogue = await prepare(client)
       const timeout = await this.#timeouts.before(client, config)
       if (timeout !== undefined) startTimer?.(timeout)
@@ -171,6 +188,8 @@ export class Session {
       return { error: error.code === QUERY_CANCELED ? Object.assign(error, this.#cancellation) : error }
     })
     client.off("notice", onNotice).connection.off("readyForQuery", onReady)
+    const setting = response.error === null && CUSTOM_SETTING.exec(config.text ?? "")
+    if (setting) this.customSettings.set(setting[1], `${config.text}\n`)
     // Within a transaction, this query would take the snapshot that belongs to the user's next statement.
     if (this.#mayHaveLock && status === "I") {
       hasLock = this.#mayHaveLock = await client.query(ADVISORY_LOCKS).then(({ rows }) => rows.length > 0, () => false)

@@ -59,12 +59,13 @@ export class Backend {
   /** Runs a job outside of any actor. If a real connection fails, the simulation ends with an error. */
   enqueue(job: (now: number) => Promise<unknown>, settled?: () => void): void {
     const network = this.#network
+    const { dryRun } = network
     const [now, isSeeded] = [this.#now, network.isScheduling || network.step > 0]
     const run = async (): Promise<void> => {
       try {
         Object.assign(
           this.#clock,
-          { isSeeded, isObserved: this.onNextDeadline !== undefined },
+          { dryRun, isSeeded, isObserved: this.onNextDeadline !== undefined },
           !isSeeded && { seededAt: now },
         )
         await this.#expire(now)

@@ -11,6 +11,7 @@
 import { EPOCH } from "../scheduling/timeline.ts"
 import { HEX } from "./deadlines.ts"
 import { STREAMS } from "./lua-streams.ts"
+import { SAVE } from "./undo-log.ts"
 
 /** The commands that use the server's clock in a way that cannot be rewritten. */
 export const REAL_CLOCK = new Set(
@@ -31,12 +32,13 @@ export const IDLE_TIME = ["XCLAIM", "XAUTOCLAIM", "XPENDING"]
  * - `due KEY DEADLINE DB FIELD`: it has given a key or a hash field a virtual deadline;
  * - `moved KEY DEADLINE DB FIELD`: it has renamed or copied one that has a deadline;
  * - `seen KEY DEADLINE DB FIELD`: it has used one that already had a deadline, which may be a real one;
+ * - `saved KEY DB DEADLINE DUMP`: it has written a key in a dry run;
  * - `real COMMAND`: it has called a command of {@link REAL_CLOCK};
  * - `outdated`: it has not run, because the server is older than Redis 7.
  *
  * Keys and fields are hexadecimal. The database is empty unless the script has named one.
  */
-export type NoteKind = "clock" | "due" | "moved" | "seen" | "real" | "outdated"
+export type NoteKind = "clock" | "due" | "moved" | "seen" | "saved" | "real" | "outdated"
 
 // On one line, so that errors keep their line numbers, and in a scope of its own, so that a script's undefined variable
 // stays an error. An argument that is not valid is left as it is, for the server to reject.
@@ -44,6 +46,7 @@ const PRELUDE = `
 if not redis.REDIS_VERSION_NUM then return { { "outdated" } } end
 local redis, __notes = redis, {}
 do
+local saved = table.remove(ARGV)
 local seededAt = tonumber(table.remove(ARGV))
 local shift = tonumber(table.remove(ARGV))
 local real, now, notes, db = redis, tonumber(table.remove(ARGV)), __notes, ""
@@ -138,11 +141,13 @@ local function onFields(name, args)
   return reply
 end
 ${STREAMS}
+${SAVE}
 local function run(call, ...)
   local args = { ... }
   for index = 1, select("#", ...) do
     if type(args[index]) ~= "string" and type(args[index]) ~= "number" then return call(...) end
   end
+  if saved ~= "" and #args > 0 then save(args) end
   local name, key = string.upper(tostring(args[1])), args[2]
   if name == "TIME" and #args == 1 then
     return { text(math.floor((clock() - shift) / 1000)), text((now - shift) % 1000 * 1000) }
@@ -203,8 +208,8 @@ end
 return { __notes, result }`
 
 /**
- * Makes a script run in virtual time, and return its notes and its result. Its last arguments are the time, the shift, and
- * the time at which stream entries without a stamp count as delivered.
+ * Makes a script run in virtual time, and return its notes and its result. Its last arguments are the time, the shift,
+ * the time at which stream entries without a stamp count as delivered, and the saved keys if it is part of a dry run.
  */
 export const inVirtualTime = (source: string): string => {
   const [shebang = ""] = /^#!.*\n/.exec(source) ?? []

@@ -6,15 +6,16 @@
  * the same when its timer is set. The rule is: **what a timer does forever is idle, and whatever else it does is work.**
  *
  * `look-ahead.ts` applies that rule after each execution. If it finds work, the search restarts, and its executions
- * continue until that work is done: in ordinary steps if it is near, and otherwise with a leap (`leap.ts`). The result
- * names each package whose timers were ignored.
+ * continue until that work is done: in ordinary steps if it is near, and otherwise with a leap (`leap.ts`), which
+ * `review.ts` plans. The result names each package whose timers were ignored.
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { PendingEvent, PendingTimer } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
 import { mix, mixText } from "../base/hash.ts"
-import type { PackageSite } from "../base/source-place.ts"
+import { atPlace, type PackageSite } from "../base/source-place.ts"
 
 /** A chain of more timers than this is endless. */
 export const MAX_TIMERS = 25
@@ -38,6 +39,12 @@ export const isExpiry = ({ housekeeper }: PackageTimer): boolean => housekeeper.
 /** What a timer has caused: its requests, its errors, and the places of the user's code that have run. */
 export type Effects = ReadonlySet<string>
 
+/** The effect of a handler that rejects a job. It is never idle, since a queue may retry that job a thousand times. */
+export const FAILED_ATTEMPT = "failed attempt"
+
+/** The effects that are places of the user's code. */
+export const codeIn = (effects: Effects): Effects => new Set(effects.values().filter((one) => one.includes(":")))
+
 /** Skips `length` milliseconds, after which the timers with that {@link loopOf} fire. */
 export type Leap = readonly [length: number, loop: number]
 
@@ -55,7 +62,7 @@ export interface TimerPlan {
 }
 
 /** Ends a search whose executions have ended too early. */
-class Restart extends Error {}
+export class Restart extends Error {}
 
 /** It leaves the folder out, so that a token also fits on another machine. */
 const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, place.replace(/^.*[\\/]/, "")) >>> 0
@@ -65,8 +72,6 @@ export const keyOf = ({ housekeeper, timer }: PackageTimer): number => mix(hashO
 
 /** Equal for the pollers that a leap wakes together. They may race, even if they run different code. */
 export const loopOf = ({ housekeeper, timer }: PackageTimer): number => mixText(timer.delay, housekeeper.name) >>> 0
-
-const isMixed = (endings: ReadonlySet<Ending["type"]>): boolean => endings.has("passed") && endings.has("violated")
 
 /** What the executions of a simulation have learnt about the timers of packages. */
 export class PackageTimers {
@@ -79,8 +84,10 @@ export class PackageTimers {
   readonly punctual = new Set<string>()
   /** Whether the delayed work seems to be the recovery from a fault, since the plain schedule has none. */
   isRecovery = false
+  /** Why executions leap to each sweeper, if they do, by {@link loopOf}. See `sweeper.ts`. */
+  readonly sweepers = new Map<number, "needed" | "concurrent" | "ignored">()
   /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
-  readonly #earlyEndings = new Map<string, Set<Ending["type"]>>()
+  readonly #earlyEndings = new Map<string, Set<string>>()
   /** The effects that each endless timer repeats. */
   readonly #idle = new Map<number, Effects>()
 
@@ -92,9 +99,9 @@ export class PackageTimers {
       { work: new Map(), endless: new Set(), heartbeats: new Set(), wait: undefined, leaps: [] }
   }
 
-  /** Whether executions that must agree have failed and passed without their delayed work. */
+  /** Whether executions that must agree have ended differently without their delayed work. */
   get isSuspect(): boolean {
-    return this.#earlyEndings.values().some(isMixed)
+    return this.#earlyEndings.values().some(({ size }) => size > 1)
   }
 
   /** Whether executions wait for the keyspace event `expired`. */
@@ -121,14 +128,19 @@ export class PackageTimers {
     return this.plan.endless.has(keyOf(timer))
   }
 
-  /** The effects of a timer that are not known to be idle. */
+  /** The effects that a timer is known to repeat forever. */
+  idleOf(timer: PackageTimer): Effects {
+    return this.#idle.get(keyOf(timer)) ?? new Set()
+  }
+
+  /** The other effects of a round. */
   workIn(timer: PackageTimer, effects: Effects): Effects {
-    return effects.difference(this.#idle.get(keyOf(timer)) ?? new Set())
+    return effects.difference(this.idleOf(timer))
   }
 
   addIdle(timer: PackageTimer, effects: Effects): void {
     this.plan.endless.add(keyOf(timer))
-    this.#idle.set(keyOf(timer), effects.union(this.#idle.get(keyOf(timer)) ?? new Set()))
+    this.#idle.set(keyOf(timer), effects.union(this.idleOf(timer)).difference(new Set([FAILED_ATTEMPT])))
   }
 
   isHeartbeat(site: PackageSite): boolean {
@@ -155,11 +167,12 @@ export class PackageTimers {
   }
 
   /** Records how an execution ends without its delayed work, and returns whether a comparable one disagrees. */
-  noteEarly(losses: string, { type }: Ending): boolean {
-    const group = this.isRecovery ? losses : ""
-    const endings = new Set(this.#earlyEndings.get(group)).add(type)
-    this.#earlyEndings.set(group, endings)
-    return isMixed(endings)
+  noteEarly(losses: string, ending: Ending): boolean {
+    const endings = getOrInsert(this.#earlyEndings, this.isRecovery ? losses : "", () => new Set<string>())
+    if (ending.type === "passed") endings.add("passed")
+    // A loss may fail one assertion in every schedule, while a race fails another.
+    if (ending.type === "violated") endings.add(this.isRecovery ? atPlace(Object(ending.violation.error).stack) : "")
+    return endings.size > 1
   }
 
   /** Runs an execution that neither leaps nor waits for an expiry. */
@@ -176,7 +189,3 @@ export class PackageTimers {
     throw new Restart()
   }
 }
-
-/** Runs a search until it has found all timers that do work. */
-export const withRestarts = <A>(search: () => Promise<A>): Promise<A> =>
-  search().catch((error) => error instanceof Restart ? withRestarts(search) : Promise.reject(error))

@@ -7,7 +7,6 @@
  * @module
  */
 import { outside } from "../base/actor.ts"
-import { SimulationError } from "../base/simulation-error.ts"
 
 /** Fixed, so that executions repeat; in the future, so that a real server does not treat a deadline as expired. */
 export const EPOCH = Date.UTC(2035, 0, 1)
@@ -191,19 +190,10 @@ export class Timeline {
     this.restart()
   }
 
-  /** Repeats a search until none of its executions calls for a restart. */
-  async settle<A>(search: () => Promise<A>): Promise<A> {
-    for (;;) {
-      this.lateReading = undefined
-      try {
-        return await search()
-      } catch (error) {
-        // A client whose write was refused waits for the reply forever, and would stall the next setup.
-        if (this.#next === undefined || (error instanceof SimulationError && error.reason === "escaped")) throw error
-        for (const prepare of this.#preparations.splice(0)) await prepare()
-        this.#enter(this.#next)
-      }
-    }
+  /** Enters the mode for which an execution has restarted the search. */
+  async prepareRestart(): Promise<void> {
+    for (const prepare of this.#preparations.splice(0)) await prepare()
+    this.#enter(this.#next!)
   }
 
   /** Runs a search in which the real clock is slightly ahead of virtual time, instead of behind it. */

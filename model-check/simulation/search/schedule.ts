@@ -8,9 +8,11 @@ import { COARSE, type Granularity } from "../base/granularity.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
 import { Execution, type Session, type Strategy } from "../execution/execution.ts"
-import { type Probe, reviewed } from "../execution/leap.ts"
+import type { Probe } from "../execution/leap.ts"
 import { runExecution } from "../execution/phases.ts"
+import { reviewed } from "../execution/review.ts"
 import type { Sample } from "../scheduling/sample.ts"
+import { Losses } from "./losses.ts"
 
 /** At this step, take this choice instead of the first. */
 type Deviation = readonly [step: number, choice: number]
@@ -58,17 +60,14 @@ export const execute = async (
   const schedule: Array<Deviation> = []
   const signatures: Array<number> = []
   const widths: Array<number> = []
-  let losses = ""
+  const losses = new Losses()
   const execution: Execution = new Execution(
     session,
     (choices) => {
       const choice = strategy(choices, execution)
       if (choice === undefined) return undefined
       if (choice > 0) schedule.push([execution.step, choice])
-      const { action, actor, event } = choices[choice]
-      if (action === "lost" || action === "crash" || action === "drop") {
-        losses += `${action} ${actor.name} ${event?.kind} ${event?.serial ?? actor.progress}\n`
-      }
+      if (session.packageTimers.isRecovery) losses.note(choices[choice])
       signatures.push(execution.signature)
       widths.push(choices.length)
       return choice
@@ -85,7 +84,10 @@ export const execute = async (
     const plain = new Execution(session, following([], []), false, granularity, undefined)
     return { execution: plain, ending: await runExecution(plain) }
   }
-  return { run: { ...run, ending: await reviewed(execution, ending, { losses, repeat, runPlain }) }, execution }
+  return {
+    run: { ...run, ending: await reviewed({ execution, ending, losses: losses.key, repeat, runPlain }) },
+    execution,
+  }
 }
 
 /** Follows a schedule. It abandons an execution that departs from the expected signatures or lacks a choice. */

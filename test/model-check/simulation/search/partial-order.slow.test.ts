@@ -43,6 +43,7 @@ const outcomesOf = (
     packageTimers: new PackageTimers(),
     timeline: new Timeline(),
     sharing,
+    deadline: Infinity,
   }
   const progress = new Progress(session, undefined)
   return underControl(loop, async () => {

@@ -1,0 +1,94 @@
+/**
+ * Decides whether the ending of an execution stands, given the timers that it has left and the leaps that it has made.
+ *
+ * @module
+ */
+import type { Ending } from "../base/ending.ts"
+import { realTime } from "../base/event-loop.ts"
+import { isExpiry, type Leap, loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
+import { firstWork, type Review, selectorOf } from "./leap.ts"
+import { fireAll } from "./look-ahead.ts"
+import { awaitsSweep, dismissSweeper } from "./sweeper.ts"
+
+/** A job that is retried needs one for each attempt. */
+const MAX_LEAPS = 32
+
+const namesOf = (timers: Iterable<PackageTimer>): string =>
+  [...new Set(Array.from(timers, ({ housekeeper }) => housekeeper.name))].join(" and ")
+
+/** The leap to the first work of a timer that executions must wait for. The sweeps before that become idle. */
+const leapFor = async (review: Review, timer: PackageTimer): Promise<Leap | undefined> => {
+  const { execution, repeat } = review
+  const { distant, session: { packageTimers } } = execution
+  let hasSwept = false
+  for (let work; (work = await firstWork(selectorOf(execution, timer), repeat)); hasSwept = true) {
+    if (!work.isSweep || await awaitsSweep(review, timer, work)) return [Math.ceil(work.busy), loopOf(timer)]
+    packageTimers.addIdle(timer, work.effects)
+  }
+  // The look-ahead has seen all sweeps in one round, which has more requests than any of them.
+  if (hasSwept) packageTimers.addIdle(timer, distant.get(timer)!)
+  return undefined
+}
+
+/**
+ * Whether the final check fails before the delayed work in one schedule, and passes there in another. That work may have
+ * removed the evidence of a race, as a job does that releases a seat which was booked twice. A check that needs the work
+ * fails before it in all schedules or, if the work is a retry, at one assertion in all that have the same losses.
+ */
+const hidesViolation = async (review: Review): Promise<boolean> => {
+  const { execution: { agenda, session: { packageTimers } }, losses, repeat } = review
+  const { awaitsExpiry, mayLeap, plan } = packageTimers
+  if (!mayLeap || (plan.leaps.length === 0 && !awaitsExpiry)) return false
+  const hasWaited = agenda.hasLeapt || awaitsExpiry
+  const early: Ending = hasWaited
+    ? await packageTimers.withoutDelayedWork(() => repeat(async () => {}))
+    : { type: "passed" }
+  if (!packageTimers.noteEarly(losses(), early)) return false
+  await dismissSweeper(review, early.type === "passed")
+  return true
+}
+
+/** Learns from the plain schedule whether delayed work needs a fault. A swarm may never take that schedule. */
+const classifyWork = async ({ execution, runPlain }: Review): Promise<void> => {
+  const { faults, session: { packageTimers } } = execution
+  if (faults.length === 0 || packageTimers.awaitsExpiry) return
+  const plain = await runPlain()
+  packageTimers.isRecovery = plain.execution.distant.size === 0
+  packageTimers.noteEarly("", plain.ending)
+}
+
+/** Restarts the search if an execution has left work for which it needs a leap. Otherwise returns its ending. */
+export const reviewed = async (review: Review): Promise<Ending> => {
+  const { ending, execution, repeat } = review
+  const { distant, session: { deadline, packageTimers, settings }, unfired } = execution
+  const leaps: Array<Leap | undefined> = []
+  for (const timer of packageTimers.mayLeap ? distant.keys() : []) leaps.push(await leapFor(review, timer))
+  const [first] = leaps.filter((leap) => leap !== undefined).toSorted(([one], [other]) => one - other)
+  if (first !== undefined) {
+    const { length } = packageTimers.plan.leaps
+    if (length === 0) await classifyWork(review)
+    if (length < MAX_LEAPS && realTime() < deadline) packageTimers.restartAfter(first)
+    const limit = length < MAX_LEAPS ? `${settings.maxSeconds} s (maxSeconds)` : `${MAX_LEAPS} leaps of the clock`
+    const reason = `the timers of ${namesOf(distant.keys())} still find work after ${limit}; call world.stop() to ` +
+      "check earlier"
+    return { type: "cut", reason }
+  }
+  if (ending.type === "passed" && await hidesViolation(review)) {
+    const reason =
+      "in some schedules, the final check fails before the clock leaps to a job or an expiry, and passes " +
+      "afterwards; call world.stop() to check before that work, or let the check always require that it is done"
+    return { type: "cut", reason }
+  }
+  if (ending.type !== "violated") return ending
+  if (execution.agenda.hasLeapt && packageTimers.punctual.size > 0) {
+    const reason = "an execution fails, perhaps because the clock has leapt past the heartbeats of " +
+      `${[...packageTimers.punctual].join(" and ")}; leave these out of the scenario, or shorten the delay of the job`
+    return { type: "cut", reason }
+  }
+  // The look-ahead misses some work, such as a synchronous change of memory.
+  const mayHaveWork = unfired.some((timer) => !isExpiry(timer) || packageTimers.isEndless(timer))
+  if (!mayHaveWork || (await repeat(fireAll)).type !== "passed") return ending
+  const reason = `the final check passes only after the timers of ${namesOf(unfired)} have fired, which seem to be ` +
+    "idle; let a process await their outcome, or call world.stop() to check without them"
+  return { type: "cut", reason }
+}

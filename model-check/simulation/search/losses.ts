@@ -1,0 +1,32 @@
+/**
+ * Names the lost messages and the crashes of an execution, so that other schedules with the same ones can be found.
+ *
+ * @module
+ */
+import type { PendingMessage } from "../base/actor.ts"
+import type { Choice } from "../scheduling/agenda.ts"
+
+const nameOf = ({ actor, message }: PendingMessage): string => `${actor.name} ${message.remote.name} ${message.label()}`
+
+/** The losses of one execution. */
+export class Losses {
+  readonly #requests = new Set<PendingMessage>()
+  readonly #losses: Array<() => string> = []
+
+  /** Is called for each step. */
+  note({ action, actor, event }: Choice): void {
+    if (event?.kind === "request") this.#requests.add(event)
+    if (action !== "lost" && action !== "crash" && action !== "drop") return
+    const serial = event?.serial ?? actor.progress
+    this.#losses.push(() => {
+      const earlier = [...this.#requests].filter((request) => request.actor === actor && request.serial <= serial)
+      const call = event && earlier.find((request) => request.serial === serial)
+      // A race may add a request before the lost one, so a call is counted only among those of its name.
+      const position = call && `${nameOf(call)} ${earlier.filter((one) => nameOf(one) === nameOf(call)).length}`
+      return `${action} ${actor.name} ${event?.kind} ${position ?? serial}`
+    })
+  }
+
+  /** Equal for executions with the same losses, in any order. */
+  readonly key = (): string => this.#losses.map((describe) => describe()).toSorted().join("\n")
+}

@@ -1,0 +1,197 @@
+import type { Redis } from "ioredis"
+import assert from "node:assert"
+import { join } from "node:path"
+import { runInThisContext } from "node:vm"
+import type { Pool } from "pg"
+import { describe, expect, it } from "vitest"
+import type { Scenario } from "../../../../model-check/simulation/index.ts"
+import { increment, useServers } from "./servers.ts"
+
+const { explore, newPool, newRedis, real } = useServers(`
+  create table holds (id serial, until timestamptz);
+  create schema shop;
+  create table shop.accounts (id int primary key, plan text, until timestamptz);
+  create table shop.orders (account int references shop.accounts on delete cascade)`)
+
+const [HOUR, DAY] = [3_600_000, 86_400_000]
+
+/** Schedulers, and a queue that retries a job until it succeeds. Their frames are those of an installed package. */
+const { addJob, cron, every, work }: Record<string, (...args: Array<unknown>) => Promise<void>> = runInThisContext(
+  `({
+    every: (period, run) => void setInterval(run, period),
+    cron: (period, run, start = Date.now(), last = 0) => void setInterval(() => {
+      if (last < (last = Math.floor((Date.now() - start) / period))) run()
+    }, 1_000),
+    addJob: (redis, delay) => redis.zadd("jobs", Date.now() + delay, "job"),
+    work: (redis, period, handle) => void setInterval(async () => {
+      if (await redis.zremrangebyscore("jobs", 0, Date.now()) === 0) return
+      await handle().catch(() => redis.zadd("jobs", Date.now(), "job"))
+    }, period),
+  })`,
+  join(import.meta.dirname, "node_modules", "jobs", "index.js"),
+)
+
+describe("the look-ahead", () => {
+  const EXPIRE = "update accounts set plan = 'free' where until < now()"
+  const inTransaction = async (pool: Pool): Promise<void> => {
+    const client = await pool.connect()
+    await client.query("begin isolation level serializable")
+    await client.query("savepoint attempt")
+    await client.query("select 1 / 0").catch(() => client.query("rollback to attempt"))
+    await client.query({ name: "expire", text: EXPIRE })
+    await client.query("commit")
+    client.release()
+  }
+
+  it.each<[string, (pool: Pool) => Promise<unknown>]>([
+    ["an update", (pool) => pool.query(EXPIRE)],
+    ["a cascade", (pool) => pool.query("delete from accounts where until < now() returning id")],
+    ["a script", (pool) => pool.query(`begin; ${EXPIRE}; commit; ${EXPIRE}`)],
+    ["a transaction", inTransaction],
+    ["an update after an error", (pool) => pool.query("select 1 / 0").catch(() => pool.query(EXPIRE))],
+  ])("sees %s on another connection, and rolls it back", async (_, sweep) => {
+    await real.sql.query(`delete from shop.accounts; insert into shop.accounts values (1, 'paid', now() + '90 days');
+      insert into shop.orders values (1)`)
+    const PAID = "select count(*)::int as n from shop.accounts, shop.orders where plan = 'paid'"
+    const seen = new Set<number>()
+    const { verdict } = await explore((world) => {
+      const [shop, other] = [newPool({ options: "-c search_path=shop" }), newPool()]
+      void every(DAY, async () => seen.add((await other.query(PAID)).rows[0].n) && await sweep(shop))
+      world.process("a", () => increment(other))
+    })
+    expect([verdict, [...seen], (await real.sql.query(PAID)).rows]).toEqual(["holds", [1, 0], [{ n: 1 }]])
+  })
+
+  const SCRIPT = "redis.call('del', 'sessions', 'token') redis.call('set', 'swept', 1)"
+
+  it.each<[string, (redis: Redis) => Promise<unknown>]>([
+    ["a command", (redis) => redis.zremrangebyscore("sessions", 0, Date.now())],
+    ["a transaction", (redis) => redis.multi().del("token", "sessions").set("swept", 1, "EX", 60).exec()],
+    ["a script", (redis) => redis.eval(SCRIPT, 0)],
+    ["a flush", (redis) => redis.flushdb()],
+  ])("undoes %s in Redis", async (_, sweep) => {
+    const seen = new Set<number>()
+    const { verdict } = await explore(async (world) => {
+      await real.keys.zadd("sessions", 1, "ann")
+      const redis = newRedis()
+      void every(DAY, async () => seen.add(await redis.zcard("sessions")) && await sweep(redis))
+      world.process("a", () => newRedis().set("token", "t", "PX", 3 * DAY))
+    })
+    expect([verdict, [...seen], (await real.keys.keys("*")).toSorted()]).toEqual(["holds", [1, 0], [
+      "sessions",
+      "token",
+    ]])
+    expect(Math.round(await real.keys.pttl("token") / DAY)).toBe(3)
+  })
+})
+
+describe("an hourly sweeper", () => {
+  const HOLD = "insert into holds (until) select now() + $1"
+  const holds = async (): Promise<number> => (await real.sql.query("table holds")).rows.length
+  const racy = async (pool: Pool, time: string) =>
+    (await pool.query("select from holds")).rowCount || pool.query(HOLD, [time])
+  const atomic = (pool: Pool, time: string) => pool.query(`${HOLD} where not exists (table holds)`, [time])
+
+  const booking = (
+    book: typeof racy,
+    isRight: (holds: number, refunds: number) => boolean,
+    { isConcurrent = false, schedule = every, sweepers = 1, time = "2 days" } = {},
+  ): Scenario =>
+  async (world) => {
+    await real.sql.query("delete from holds; select setval('holds_id_seq', 1)")
+    let refunds = 0
+    for (const pool of Array.from({ length: sweepers }, () => newPool())) {
+      void schedule(HOUR, async () => {
+        for (const { id } of (await pool.query("select id from holds where until < now() order by id")).rows) {
+          await pool.query("delete from holds where id = $1", [id])
+          refunds++
+        }
+      })
+    }
+    const request = () => book(newPool(), time)
+    if (isConcurrent) world.process("both", () => Promise.all([request(), request()]))
+    else for (const name of "ab") world.process(name, request)
+    return async () => isRight(await holds(), refunds)
+  }
+
+  describe.each([
+    ["on an interval", {}],
+    ["on the ticks of a scheduler", { schedule: cron, time: "15 minutes" }],
+    ["in two instances", { sweepers: 2 }],
+    ["beside concurrent requests", { isConcurrent: true }],
+  ])("%s", (_, options) => {
+    it("does not fail a check of the state before it", async () => {
+      expect((await explore(booking(atomic, (n) => n === 1, options), { isolated: true })).report).toMatch(/^holds/)
+    })
+
+    it("does not hide a race of requests", async () => {
+      const { report } = await explore(booking(racy, (n) => n <= 1, options), { maxDeviations: 2, maxExecutions: 40 })
+      expect(report).toMatch(/^violated/)
+    })
+  })
+
+  it("is awaited if the check needs it", async () => {
+    const { report } = await explore(booking(atomic, (_, refunds) => refunds === 1), { isolated: true })
+    expect(report).toMatch(/^holds[^]*The clock leaps/)
+  })
+
+  it("is awaited if it can race with another", async () => {
+    const { report } = await explore(booking(atomic, (_, refunds) => refunds <= 1, { sweepers: 2 }))
+    expect(report).toMatch(/^violated[^]*the clock leaps/)
+  })
+})
+
+describe("a job with many attempts", () => {
+  /** It does harm in its last attempt. */
+  const retrying = (attempts: number, retry: (redis: Redis) => Promise<void>): Scenario => (world) => {
+    const redis = newRedis()
+    let made = 0
+    void work(redis, HOUR, async () => void (++made < attempts && await retry(redis)))
+    world.process("a", () => addJob(newRedis(), 0))
+    return () => made < attempts
+  }
+  const fail = (): Promise<void> => Promise.reject(new Error("the bank is closed"))
+
+  it("is followed to the 30th", async () => {
+    expect((await explore(retrying(30, fail))).verdict).toBe("violated")
+  })
+
+  it.each([
+    ["fails", 1_000, fail],
+    ["adds itself again", 100, (redis: Redis) => addJob(redis, 0)],
+  ])("is no cron job if it %s %d times, and gets no leap after maxSeconds", async (_, attempts, retry) => {
+    const { reason } = await explore(retrying(attempts, retry), { maxSeconds: 1e-6 })
+    expect(reason).toMatch(/the timers of jobs still find work after .* \(maxSeconds\)/)
+  })
+})
+
+describe("a job that only a fault causes", () => {
+  const recovering = (isDetour: boolean): Scenario => (world) => {
+    const redis = newRedis()
+    const state = { order: "", isDirty: false, isPending: false }
+    void work(redis, HOUR, async () => Object.assign(state, { isDirty: false, isPending: false }))
+    const bank = world.remote("bank", { audit: async () => {}, pay: async () => {} })
+    world.process("a", async () => {
+      const hasRaced = state.order === "b"
+      if (hasRaced && isDetour) await bank.audit().catch(() => {})
+      await bank.pay().catch(() => {
+        Object.assign(state, { isDirty: hasRaced, isPending: !isDetour })
+        return addJob(redis, HOUR)
+      })
+    })
+    world.process("b", () => state.order = "b")
+    return () => {
+      assert(!state.isDirty, "dirty")
+      assert(!state.isPending, "pending")
+    }
+  }
+
+  it.each([
+    ["adds a request before the lost one", true],
+    ["fails another assertion than the fault does", false],
+  ])("does not hide a race that %s", async (_, isDetour) => {
+    expect((await explore(recovering(isDetour), { faults: { lost: 1 } })).report).toMatch(
+      /check fails before the clock/,
+    )
+  })
+})
