@@ -45,7 +45,9 @@ export class Framer {
       // A message without a type is short, so its length starts with a zero.
       const start = Number(this.#rest[0] !== 0)
       const [type, length] = [this.#rest.toString("latin1", 0, start), this.#rest.readInt32BE(start)]
-      if (length < 4 || length > MAX_LENGTH || /\W/.test(type)) throw new ProtocolError()
+      // With the bytes of another protocol, it would wait forever for the rest of a message.
+      const isMalformed = length < 4 || length > MAX_LENGTH || /\W/.test(type)
+      if (isMalformed) throw new ProtocolError()
       const end = start + length
       if (end > this.#rest.length) break
       messages.push({ type, body: this.#rest.subarray(start + 4, end) })

@@ -51,7 +51,9 @@ class PostgresRelay implements Relay {
 
   /** Returns whether the request could be relayed. */
   async #run(messages: ReadonlyArray<Message>): Promise<boolean> {
-    if (this.#skipsToSync && messages.at(-1)!.type !== "S") return true
+    // After an error, the server ignores all messages up to a `Sync`.
+    const isSkipped = this.#skipsToSync && messages.at(-1)!.type !== "S"
+    if (isSkipped) return true
     const [client, response] = [this.#client, new Array<Message>()]
     // This fails in an aborted transaction, which evaluates nothing.
     await this.#requests.learnPrepared(messages, client).catch(ignore)

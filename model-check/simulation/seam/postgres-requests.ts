@@ -38,15 +38,20 @@ export class Requests {
   /** Yields the requests that a message completes. */
   *add(received: Message): Generator<Array<Message>> {
     const { type } = received
-    if ("PBEQ".includes(type) && this.#messages.some((other) => other.type === "E")) yield this.#messages.splice(0)
+    // A pipeline has no `Sync` between its statements, so one ends at its `Execute`.
+    const startsNextStatement = "PBEQ".includes(type) && this.#messages.some((other) => other.type === "E")
+    if (startsNextStatement) yield this.#messages.splice(0)
     if (type !== "H") this.#messages.push(received)
-    if ("QSH".includes(type) && this.#messages.length > 0) yield this.#messages.splice(0)
+    // `Query`, `Sync` and `Flush` make the server respond.
+    const awaitsResponse = "QSH".includes(type) && this.#messages.length > 0
+    if (awaitsResponse) yield this.#messages.splice(0)
   }
 
   /** Reads the session's prepared statements, if a request binds one whose text is not known. */
   async learnPrepared(messages: ReadonlyArray<Message>, client: PoolClient): Promise<void> {
     const first = messages.find(({ type }) => type === "P" || type === "B")
-    if (first?.type !== "B" || this.#prepared.has(first.body.toString().split("\0", 2)[1])) return
+    const bindsUnknown = first?.type === "B" && !this.#prepared.has(first.body.toString().split("\0", 2)[1])
+    if (!bindsUnknown) return
     for (const { name, text, types } of await rowsOf<Record<"name" | "text" | "types", string>>(client, PREPARED)) {
       this.#prepared.set(name, { text, types: Buffer.from(types, "hex") })
     }

@@ -35,8 +35,10 @@ const ALLOW_PLAIN = "accept connections without TLS; your clients may keep it on
 
 /** @param code - of Node, or PostgreSQL's SQLSTATE. */
 const remedyFor = ({ code, message, syscall }: NodeJS.ErrnoException, product: string): string => {
-  if (syscall === "connect" || syscall === "getaddrinfo") return "Start the server, or correct the address"
-  if (code === "28P01" || /^(?:NOAUTH|WRONGPASS) /.test(message)) {
+  const isUnreachable = syscall === "connect" || syscall === "getaddrinfo"
+  if (isUnreachable) return "Start the server, or correct the address"
+  const isUnauthenticated = code === "28P01" || /^(?:NOAUTH|WRONGPASS) /.test(message)
+  if (isUnauthenticated) {
     return "Put the user and the password in the URL of world.server"
   }
   if (/no encryption|\b(?:SSL|TLS)\b/.test(message)) return `Let the server ${ALLOW_PLAIN}`

@@ -38,8 +38,11 @@ const decode = (bytes: Buffer, start: number): readonly [unknown, number] | unde
   let end = bytes.indexOf("\r\n", start) + 2
   if (end === 1) return undefined
   const head = bytes.toString("utf8", start + 1, end - 2)
-  if (type === "_" || ("$*".includes(type) && head === "-1")) return [null, end]
-  if (type === ":" ? !/^[+-]?\d+$/.test(head) : "$=!*%~>".includes(type) && !/^\d+$/.test(head)) {
+  // Version 2 writes null as a string or an array of length -1.
+  const isNull = type === "_" || ("$*".includes(type) && head === "-1")
+  if (isNull) return [null, end]
+  const lacksNumber = type === ":" ? !/^[+-]?\d+$/.test(head) : "$=!*%~>".includes(type) && !/^\d+$/.test(head)
+  if (lacksNumber) {
     throw new ProtocolError()
   }
   const size = Number(head)

@@ -85,7 +85,10 @@ const tap = (socket: Socket, relays: Relays): () => Promise<unknown> => {
 export const tapFinalCheck = (network: Controller, address: string, relays: Relays): void =>
   void tapsIn(network).set(address, (socket, chunk) => {
     const isChecking = network.step > 0 && !network.isScheduling && !network.isTearingDown
-    if (!isChecking || tapped.has(socket) || !relays.start.test(String(Buffer.from(chunk.slice(0, 1))))) return false
+    if (!isChecking || tapped.has(socket)) return false
+    // A relay cannot take over in the middle of a login.
+    const startsRequest = relays.start.test(String(Buffer.from(chunk.slice(0, 1))))
+    if (!startsRequest) return false
     network.didIo(network.scenario, "writes to a real socket")
     const end = outside(() => tap(socket, relays))
     network.teardown(() => {
