@@ -17,7 +17,7 @@ import {
   type PackageTimer,
 } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
-import { byDueTime, fire, lookingAhead, rollBack, type Round } from "./round.ts"
+import { byDueTime, fire, lookingAhead, REAL_IO, rollBack, type Round } from "./round.ts"
 
 /** A little over a year, in milliseconds. */
 export const YEAR = 400 * 86_400_000
@@ -53,9 +53,11 @@ const effectsOf = (rounds: ReadonlyArray<Round>): Effects => new Set(rounds.flat
 const workOf = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): Array<Round> =>
   rounds.filter(({ effects }) => session.packageTimers.workIn(first, effects).size > 0)
 
-const needsMoreRounds = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): boolean =>
-  rounds.length < ROUNDS_OF_CODE &&
-  codeIn(session.packageTimers.workIn(first, effectsOf(rounds.slice(-YEARS.idle)))).size > 0
+const needsMoreRounds = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): boolean => {
+  const work = session.packageTimers.workIn(first, effectsOf(rounds.slice(-YEARS.idle)))
+  // Refused I/O eventually stops throwing, which would look like the end of a job.
+  return rounds.length < ROUNDS_OF_CODE && codeIn(work).size > 0 && !work.has(REAL_IO)
+}
 
 const isQuiet = (rounds: ReadonlyArray<Round>): boolean =>
   rounds.length - rounds.findLastIndex(hasEffects) > QUIET_TIMERS

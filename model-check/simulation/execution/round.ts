@@ -20,6 +20,9 @@ import type { Execution } from "./execution.ts"
 /** A round with more steps is endless. */
 const MAX_STEPS = 1_000
 
+/** The effect of real I/O that a round has tried to do. */
+export const REAL_IO = "real I/O"
+
 /** A timer of a package, and all that follows from it up to the next such timers. */
 export interface Round {
   readonly timer: PackageTimer
@@ -71,7 +74,7 @@ export const fire = async (
 ): Promise<Round> => {
   const { agenda, session } = execution
   // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
-  const isAhead = earliest > timer.timer.due
+  const isAhead = earliest > timer.timer.due || timer.timer.due > horizon
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
   if (time > horizon) execution.dryRun ??= { rollbacks: [] }
@@ -96,7 +99,7 @@ export const fire = async (
       makeCurrent(execution, next, isAhead && places.size > 0)
       await take(execution, next)
       if (isAhead && session.error?.reason === "escaped") {
-        effects.add("real I/O")
+        effects.add(REAL_IO)
         delete session.error
       }
       if (next.kind === "request") effects.add(`request ${++taken.requests}`)
@@ -109,7 +112,7 @@ export const fire = async (
     stop()
   }
   const isRejected = await Promise.race([handler, undefined]).then(() => false, () => true)
-  if (isRejected && !effects.has("real I/O")) effects.add(FAILED_ATTEMPT)
+  if (isRejected && !effects.has(REAL_IO)) effects.add(FAILED_ATTEMPT)
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
