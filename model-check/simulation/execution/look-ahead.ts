@@ -56,7 +56,7 @@ const workOf = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArr
 const needsMoreRounds = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): boolean => {
   const work = session.packageTimers.workIn(first, effectsOf(rounds.slice(-YEARS.idle)))
   // Refused I/O eventually stops throwing, which would look like the end of a job.
-  return rounds.length < ROUNDS_OF_CODE && codeIn(work).size > 0 && !work.has(REAL_IO)
+  return rounds.filter(hasEffects).length < ROUNDS_OF_CODE && codeIn(work).size > 0 && !work.has(REAL_IO)
 }
 
 const isQuiet = (rounds: ReadonlyArray<Round>): boolean =>

@@ -50,7 +50,7 @@ describe("the look-ahead", () => {
     ["a transaction", inTransaction],
     ["an update after an error", (pool) => pool.query("select 1 / 0").catch(() => pool.query(EXPIRE))],
   ])("sees %s on another connection, and rolls it back", async (_, sweep) => {
-    await real.sql.query(`delete from shop.accounts; insert into shop.accounts values (1, 'paid', now() + '90 days');
+    await real.sql.query(`delete from shop.accounts; insert into shop.accounts values (1, 'paid', now() + '30 days');
       insert into shop.orders values (1)`)
     const PAID = "select count(*)::int as n from shop.accounts, shop.orders where plan = 'paid'"
     const seen = new Set<number>()
