@@ -80,6 +80,7 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "lock/pessimistic-lock": {
     label: "Pessimistic lock",
     properties: ["exclusive", "becomesFree"],
+    isProvedInPart: true,
     share: { plus: ["all-faults-5"] },
     plan: { configuration: "all-faults-5", size: { clients: 5 }, depth: 100 },
   },

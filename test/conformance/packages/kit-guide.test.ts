@@ -50,7 +50,8 @@ it("the simulated rate limiter fails as the guide shows, until it is fixed", asy
   const guide = readFileSync(join(DOCS, "simulation.md"), "utf8")
   const [code, shown, fix] = ["js limiter.mjs", "text", "diff limiter.mjs"]
     .map((info) => guide.split(`\`\`\`${info}\n`)[1].split("\n```")[0])
-  const output = (await outputOf(code)).replaceAll(/\S*\[eval\d*\]/g, "limiter.mjs")
-  expect(agrees(shown.split("\n"), output), output).toBe(true)
+  const output = await outputOf(code)
+  // A script that is passed with -e has no source lines to report.
+  expect(agrees(shown.replaceAll(/limiter\.mjs:\d+/g, "").split("\n"), output), output).toBe(true)
   expect(await outputOf(patched(code, fix))).toMatch(/^holds/)
 })
