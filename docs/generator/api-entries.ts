@@ -134,8 +134,9 @@ export class ApiEntries {
       : `<p><code>const { ${name} } = <a href="../${urlOf(this.#byName.get(from)![0])}">${from}</a>(…)</code></p>`
     const parts = declarations.map((declaration) => {
       const members = declaration.members.map((member) => this.#member(entry, member))
+      const heading = declaration.kind === "function" ? "<p><b>Options</b></p>" : ""
       return `${this.#signature(declaration, module)}${this.prose(declaration.markdown)}${
-        members.length === 0 ? "" : `<dl>${members.join("\n")}</dl>`
+        members.length === 0 ? "" : `${heading}<dl>${members.join("\n")}</dl>`
       }`
     })
     const kinds = declarations.map(({ kind }) => `<span class="badge">${kind}</span>`).join(" ")

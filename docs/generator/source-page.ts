@@ -27,7 +27,7 @@ const literate = ({ text }: Pick<DocumentedFile, "text">, links: Links): string 
       // `split` puts the comments at the odd positions.
       return index % 2 === 1
         ? `<div class="prose">${proseMarkup(linked(markdownOf(part), links))}</div>`
-        : codeMarkup(part)
+        : codeMarkup(part.replaceAll("* @internal", "* Not part of the public API."))
     })
     .join("\n")
 

@@ -84,6 +84,7 @@ describe("the algorithms of the shipped protocols", () => {
     const failover = section("replication/failover")
     expect(textOf(failover)).toMatch(/Definitions announce Store the view.* subscribers Other processes /)
     expect(failover).toContain(`<a href="#failoverServer.respondToConfirmed">`)
+    expect(textOf(section("service/saga"))).toMatch(/Definitions.* proceed If doing/)
     expect(textOf(section("balance/round-robin"))).toContain("When a backend joins Append the backend")
   })
 

@@ -58,6 +58,8 @@ describe("the search", () => {
     ["linearizability", "guides/linearizability.html"],
     ["linearisability", "guides/linearizability.html"],
     ["checkpoint", "guides/state-explosion.html"],
+    ["oracle", "guides/model-based-testing.html"],
+    ["ci", "guides/ci.html"],
     ["2pc", "specifications/commit-two-phase-commit.html"],
     ["two phase commit", "specifications/commit-two-phase-commit.html"],
     ["dual write", "specifications/service-transactional-outbox.html"],
@@ -135,7 +137,7 @@ describe("the API reference", () => {
   const index = api.pages.find(({ path }) => path === "api/touchstone.html")!
 
   it("opens a protocol's page with its guarantee, and a link to its specification", () => {
-    const module = { ...touchstone, name: "touchstone/replication", exports: [exported("failoverServer", "Failover")] }
+    const module = { ...touchstone, name: "touchstone/replication", exports: [exported("failover", "Failover")] }
     const { body } = apiReference([module], subjects).pages.at(-1)!
     expect(body).toMatch(
       /is linearizable.*href="..\/specifications\/replication-failover.html".*<section class="entry"/s,

@@ -125,7 +125,9 @@ const rulesOf = (
       changes: tagsOf(events[0].node, "extension"),
       place: placeOf(events[0].node),
     })),
-    terms: [...new Set([...helpers, ...handlers.map(({ node }) => node)])].flatMap((node) => tagsOf(node, "term")),
+    terms: [...new Set([...helpers, ...handlers.flatMap(({ named, node }) => [named, node])])].flatMap((node) =>
+      tagsOf(node, "term")
+    ),
     helpers: helpers.map((helper) => ({ name: helper.name.getText(), text: commentOf(helper), code: codeOf(helper) })),
   }
 }

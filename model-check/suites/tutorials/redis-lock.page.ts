@@ -15,7 +15,7 @@ export const tutorialLockPage: ProtocolPage = {
   idea: "SET acquires the lock, and DEL releases it. The key has a time to live, in case the client crashes.",
   surprise: "A client can delete another client's lock.",
   promises:
-    "With every fix on this page, at most one client believes that it holds the lock, provided that no client is paused.",
+    "With every fix applied, at most one client believes that it holds the lock, provided that no client is paused.",
   assumes: "The work finishes before the key expires, and every client checks the response to SET.",
   doesNotPromise: "There is no mutual exclusion if a client is paused, or works for longer than expected.",
   good: {

@@ -16,7 +16,7 @@ export const tutorialRoundRobinPage: ProtocolPage = {
     "The first version picks a random server, the second uses a counter, and the third uses a counter over the healthy servers.",
   surprise: "A tutorial's “round robin” is often random selection.",
   promises:
-    "With every fix on this page, the request counts of any two servers differ by at most one. Unhealthy servers receive no requests.",
+    "With every fix applied, the request counts of any two servers differ by at most one. Unhealthy servers receive no requests.",
   assumes: "Requests cost about the same, and the servers are equally fast.",
   doesNotPromise: "Without the last fix, these guarantees do not hold.",
   good: {

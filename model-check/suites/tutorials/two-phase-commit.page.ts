@@ -17,7 +17,7 @@ export const tutorialCommitPage: ProtocolPage = {
   idea: "The coordinator gathers the votes of all participants. If all vote yes, it tells them to commit.",
   surprise: "All participants prepare, and none ever commits.",
   promises:
-    "With every fix on this page, all participants eventually reach the same decision, even if one of them crashes permanently.",
+    "With every fix applied, all participants eventually reach the same decision, even if one of them crashes permanently.",
   assumes: "The coordinator never crashes. Channels are FIFO.",
   doesNotPromise:
     "It does not survive a crash of the coordinator, which has no log and forgets what it told the client.",

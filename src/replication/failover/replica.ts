@@ -47,7 +47,8 @@ export const replica = (definition: {
 
   const handlers = {
     /**
-     * Outside the first view, *rejoin*. Then *monitor*. The first primary starts with a `copied` of 0 for each replica.
+     * Start with the initial object, a `count` of 0, and as the primary, a `copied` of 0 for each replica. Outside the
+     * first view, *rejoin*. Then *monitor*.
      */
     start: (): Next<State> => andThen(primaryBackup.start, watch),
     /**
