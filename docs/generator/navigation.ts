@@ -124,9 +124,9 @@ export const GUIDES = {
   [ADVANCED]: [],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }
 
-/** The page of a Markdown file: `guides/tutorial.html`. */
+/** The page of a Markdown file: `guides/tutorial.html`, or `guides/internals-engine.html`. */
 export const guidePath = (file: string): string =>
-  `guides/${file.replace(/^.*\/|\.md$/g, "").replace("README", "overview").toLowerCase()}.html`
+  `guides/${file.replace(/^docs\/|\.md$/g, "").replaceAll("/", "-").replace("README", "overview").toLowerCase()}.html`
 
 /** The sidebar: each group's guides, followed by its generated pages. */
 export const navigation = (
