@@ -16,6 +16,10 @@ export interface OrderedStep {
 
 const bit = (position: number): bigint => 1n << BigInt(position)
 
+/** Whether one of some steps is the step at a position, or happens after it. */
+export const follows = (steps: ReadonlyArray<OrderedStep>, some: ReadonlyArray<number>, position: number): boolean =>
+  some.some((one) => one === position || (steps[one].past & bit(position)) !== 0n)
+
 /**
  * Orders the last step after the others.
  *

@@ -20,6 +20,9 @@ interface PlainUse {
  */
 export type TableUse = PlainUse | "borrow" | "lend"
 
+/** The order of the writes to a shared Redis connection decides that of the commands, and of their replies. */
+export const REDIS_WRITE: ReadonlyArray<TableUse> = [{ table: "redis connections", how: "write" }]
+
 const plainUses = (use: TableUse, process: number, processes: number): Array<PlainUse> => {
   if (use === "borrow") return [{ table: `borrower ${process}`, how: "write" }]
   if (use !== "lend") return [use]

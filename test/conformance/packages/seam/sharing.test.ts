@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { createClient } from "@redis/client"
 import { Client, type Pool } from "pg"
 import { describe, expect, it, onTestFinished } from "vitest"
 import type { Scenario, SimulationOptions } from "../../../../model-check/simulation/index.ts"
@@ -70,6 +71,51 @@ it("lets the commands on a shared Redis connection commute with statements", asy
     }, ISOLATED)
   expect(await search(6, true)).toMatchObject({ verdict: "holds", executions: (await search(2, true)).executions })
   expect((await search(6, false)).verdict).toBe("violated")
+})
+
+it("reverses commands that nobody awaits, and that the client writes in a later turn", async () => {
+  const { verdict } = await explore(async (world) => {
+    const [pool, cache] = [newPool(), await createClient({ url: real.redisUrl }).connect()]
+    world.fetch(async ({ method }) => {
+      if (method === "GET") void cache.set("n", (await pool.query("select n from counter")).rows[0].n)
+      else await increment(pool).then(() => void cache.del("n"))
+      return new Response()
+    }, { stateless: true })
+    for (const method of ["GET", "PUT"]) world.process(method, () => fetch("http://shop.test", { method }))
+    return async () => await real.keys.get("n") !== "0"
+  }, ISOLATED)
+  expect(verdict).toBe("violated")
+})
+
+describe("a setting of a pooled connection", () => {
+  const search = (set: string, reads: number, isReserved: boolean) =>
+    explore(async (world) => {
+      const [pool, redis] = [newPool(), newRedis()]
+      await redis.ping()
+      let tenant: unknown
+      world.process("b", async () => {
+        await readSettings(pool, 2)
+        await redis.get("n")
+        tenant = (await pool.query("select current_setting('app.tenant', true) as name")).rows[0].name
+      })
+      world.process("a", async () => {
+        await readSettings(pool, reads)
+        const client = isReserved ? await pool.connect() : undefined
+        await (client ?? pool).query(set)
+        await new Promise((resolve) => setImmediate(resolve))
+        await (client ?? pool).query("set app.tenant = ''")
+        client?.release()
+      })
+      return () => tenant !== "a"
+    }, ISOLATED)
+
+  it.each([["set app.tenant = 'a'", 0], ["select set_config('app.tenant', 'a', false)", 6]])(
+    "reaches another request after %s, unless the connection is reserved",
+    async (set, reads) => {
+      expect((await search(set, reads, false)).verdict).toBe("violated")
+      expect((await search(set, reads, true)).verdict).toBe("holds")
+    },
+  )
 })
 
 describe("a statement that can get into the transaction of another request", () => {
