@@ -48,13 +48,20 @@ export class ModuleInstance {
     }
   }
 
+  /** The result of `require`, which an ES module can choose with an export named "module.exports". */
+  get required(): any {
+    const { exports } = this
+    return this.#isNamespace && "module.exports" in exports ? exports["module.exports"] : exports
+  }
+
   /** The value of an import. Without a name, it is the namespace. */
   read(linkage: CompiledModule["linkage"], name?: string): any {
-    const { exports } = this
+    const exports = linkage === "commonjs" ? this.required : this.exports
     if (name !== undefined && name !== "default") return exports?.[name]
     // Node ignores the mark that compilers leave on CommonJS.
     const isMarked = linkage !== "node" && exports?.__esModule && (linkage === "commonjs" || "default" in exports)
-    if (this.#isNamespace || isMarked || types.isModuleNamespaceObject(exports)) return name ? exports[name] : exports
+    const isNamespace = (this.#isNamespace && exports === this.exports) || types.isModuleNamespaceObject(exports)
+    if (isNamespace || isMarked) return name ? exports[name] : exports
     if (name !== undefined) return exports
     // Without `esModuleInterop`, a namespace may be called.
     return typeof exports === "function" && linkage === "commonjs"
