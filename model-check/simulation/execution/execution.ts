@@ -75,7 +75,7 @@ export class Execution implements Controller {
   signature = 0
   /** The events that the last step scheduled and did not cancel. */
   fresh: Array<PendingEvent> = []
-  tableUses: Array<ReadonlyArray<TableUse> | undefined> = []
+  tableUses: Array<ReadonlyArray<TableUse>> = []
   isScheduling = false
   isOver = false
   /** Whether explored code has run fibers. */

@@ -100,6 +100,14 @@ it("keeps the outcomes of a snapshot that postgres.js takes by preparing a state
   expect(await outcomesOf(reading, "update one set n = 1 where id = 1", "postgres.js")).toBe(4)
 })
 
+it("orders a Sync that commits in a request of its own, and lets such reads commute", async () => {
+  const read = "select n from one where id < ? order by id"
+  expect(await outcomesOf({ statements: ["update one set n = ? where id = 1"] }, read, "flushing")).toBe(4)
+  const request = [{ statements: [read, read, read] }]
+  const { executions } = await search({ driver: "flushing", max: 10, requests: [request, request] }, true, true)
+  expect(executions).toBeLessThan(10)
+})
+
 it("finds every outcome of random requests", async () => {
   const traits = ["pool of one", "three requests", "unreduced", "saves"]
   const cases = [...Object.keys(THEMES), ...LEVELS, ...DRIVERS, ...traits]

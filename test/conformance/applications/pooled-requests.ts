@@ -33,6 +33,12 @@ const databaseOf = ({ driver, max }: PooledProgram, url: string): Database => {
     return { query: through(pool), reserve }
   }
   const pool = new Pool({ connectionString: url, max })
+  if (driver === "flushing") {
+    pool.on("connect", ({ connection }: any) => {
+      const sync = connection.sync.bind(connection)
+      connection.sync = () => (connection.flush(), sync())
+    })
+  }
   const through = (client: Pick<Pool, "query">): Query => async (sql, value) => {
     const sent = driver === "simple"
       ? client.query(sql.replace("?", `${value}`))

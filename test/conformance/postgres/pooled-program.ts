@@ -75,7 +75,8 @@ export const THEMES = {
 
 export const LEVELS = ["read committed", "repeatable read", "serializable"] as const
 
-export const DRIVERS = ["simple", "extended", "postgres.js"] as const
+/** `flushing` sends a `Flush` before each `Sync`, as pg 8.7 does. */
+export const DRIVERS = ["simple", "extended", "flushing", "postgres.js"] as const
 
 /** Some statements, which are a transaction if they have a level. */
 export interface Block {
