@@ -148,6 +148,16 @@ describe("the state of a package", () => {
     },
   )
 
+  it("is an error if it saves a read, unless the search finds a race", async () => {
+    const search = (deposit: string) =>
+      simulate(
+        loadedDeposits(withState(`state.notes ??= await pool.query("select note from wallet")\n${deposit}`)),
+        OPTIONS,
+      )
+    expect((await search(SQL.racy)).violation?.kind).toBe("check")
+    await expect(search(SQL.fixed)).rejects.toThrow(/At first: http \(.\) → postgres: select note/)
+  })
+
   it("is an error if it saves a request to another service", async () => {
     const scenario = loadedDeposits(withState(`${SQL.fixed}\nstate.receipt ??= fetch("http://mail.test")`))
     const withMail: Scenario = (world) => {

@@ -43,6 +43,11 @@ const LISTEN = "server.listen(1)"
 const LOG = `import.meta.dirname + "/audit.log"`
 
 describe("an entry point", () => {
+  it(`gets the export "module.exports" when it requires an ES module`, async () => {
+    const files = { "port.mjs": `const port = () => 1; export { port as "module.exports" }` }
+    expect(await verdictOf(counter(`server.listen(require("./port.mjs")())`, "", files))).toBe("holds")
+  })
+
   it.each([
     ["listens at once", LISTEN],
     ["listens after a delay and a read", `setTimeout(() => fs.readFile(import.meta.filename, () => ${LISTEN}), 5_000)`],
@@ -224,4 +229,28 @@ it("replays a token of 0.11.0, in which a handler's read took no step", async ()
     return () => charges === 1
   }, { replay })
   expect(result).toMatchObject({ verdict: "violated", replay })
+})
+
+describe("a handler whose file reads make the search exceed its limit", () => {
+  const search = (isAtomic: boolean, maxExecutions: number) =>
+    simulate((world) => {
+      let count = 0
+      world.fetch(async () => {
+        for (let reads = 0; reads < 3; reads++) await readFile(import.meta.filename)
+        const read = count
+        await readFile(import.meta.filename)
+        return Response.json(count = (isAtomic ? count : read) + 1)
+      })
+      for (const name of "ab") world.process(name, () => fetch("http://app.test"))
+      return () => count === 2
+    }, { maxExecutions, maxSeconds: 500 })
+
+  it("holds as in 0.11.0, and says which schedules were left out", async () => {
+    expect((await search(true, 100)).report).toMatch(/^holds[^]*more than 2 deviations, nothing interleaves/)
+  })
+
+  it("does not hold if it has a race across a read, or if few schedules have run", async () => {
+    expect((await search(false, 100)).verdict).toBe("violated")
+    expect((await search(true, 25)).verdict).toBe("incomplete")
+  })
 })
