@@ -6,7 +6,7 @@
 import type { ConsensusSubject } from "../../../../model-check/conformance/index.ts"
 
 type Vote = { ballot: number; value: string }
-type Message = { type: "prepare" | "promise" | "accept" | "accepted"; ballot: number; vote?: Vote }
+type Message = { type: "prepare" | "promise" | "accept" | "accepted"; ballot: number; vote?: Vote | undefined }
 
 /** A correct subject, also if messages arrive twice. */
 export const oneWayPaxos: ConsensusSubject = {
@@ -21,7 +21,10 @@ export const oneWayPaxos: ConsensusSubject = {
         disk.set("ballot", ballot)
         round = { ballot, awaits: "promise", best: { ballot: 0, value }, senders: new Set() }
         broadcast({ type: "prepare", ballot })
-        return new Promise<string | undefined>((resolve) => setTimeout(finish = resolve, 100))
+        return new Promise<string | undefined>((resolve) => {
+          finish = resolve
+          setTimeout(() => resolve(undefined), 100)
+        })
       },
       receive(from: number, { ballot, type, vote }: Message) {
         if (type === "prepare" || type === "accept") {
