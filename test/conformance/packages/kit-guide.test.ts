@@ -52,6 +52,6 @@ it("the simulated rate limiter fails as the guide shows, until it is fixed", asy
     .map((info) => guide.split(`\`\`\`${info}\n`)[1].split("\n```")[0])
   const output = await outputOf(code)
   // A script that is passed with -e has no source lines to report.
-  expect(agrees(shown.replaceAll(/limiter\.mjs:\d+/g, "").split("\n"), output), output).toBe(true)
+  expect(output).toSatisfy(() => agrees(shown.replaceAll(/limiter\.mjs:\d+/g, "").split("\n"), output))
   expect(await outputOf(patched(code, fix))).toMatch(/^holds/)
 })
