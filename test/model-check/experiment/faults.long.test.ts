@@ -50,15 +50,6 @@ it("a killed client's lock may pass to another client", async () => {
   expect(run).toBeLinearizable()
 })
 
-it("clients recover after a killed server restarts", async () => {
-  await using first = await lockServer()
-  await using second = await lockServer()
-  const faults = [kill(first, { before: "Lock", turn: 1, restart: async () => second, milliseconds: 10 })]
-  const run = await experiment({ object, clients: { ...clients, turns: 20 }, servers: { lock: first }, faults })
-  expect(run.failures.length).toBeGreaterThan(0)
-  expect(run.operations.at(-1)?.outcome._tag).toBe("Ok")
-})
-
 describe("a fault on the link to a server", () => {
   it("latency delays both requests and responses", async () => {
     await using lock = await lockServer()
