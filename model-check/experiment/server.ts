@@ -10,6 +10,8 @@ import { isStartedHere } from "./process-tree.ts"
 /**
  * A server under test. The test must have started it, on 127.0.0.1.
  *
+ * Start it in the test or in `beforeAll`, since Vitest's `globalSetup` runs in another process.
+ *
  * @category Experiments
  */
 export interface Server {

@@ -74,8 +74,8 @@ export interface ConformanceOptions<
   /**
    * Maps the system's observable state to the model's variables. It is called after each step.
    *
-   * For a system of processes, it may return the messages in flight as `network`, or some fields of a process, as in `{
-   * state: { coordinator: { committed } } }`. A field that it has returned is compared for the rest of the walk.
+   * For a system of processes, it may return the messages in flight as `network`, or some fields of a process, as in
+   * `{ state: { coordinator: { committed } } }`. A field that it has returned is compared for the rest of the walk.
    */
   readonly observe: (system: S) => SystemResult<ObservedState<V>, Q>
   /** The number of walks; 100 by default. */

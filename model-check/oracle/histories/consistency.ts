@@ -51,6 +51,10 @@ export const CONSISTENCIES = [
  * `convergent` is eventual consistency: one order of all updates explains every query invoked after the last update
  * completed. If there is no such query, the verdict is `unknown`.
  *
+ * If a process continues after an unknown outcome, only `linearizable` lets that operation take effect after its later
+ * ones. To allow that under `sequential` too, continue under a new process name, as Jepsen does. A last-writer-wins
+ * store is often called causally consistent, but may fail `causal`.
+ *
  * @category Linearizability
  */
 export type Consistency = typeof CONSISTENCIES[number]

@@ -175,7 +175,7 @@ describe("Raft", () => {
     expect((await references.raft(seeded("s", bugs.voteForgotten), {}, 3, false)).property).toBe("linearizability")
   })
 
-  // If the kit finds it, update the limits in the result and in docs/conformance-clusters.md.
+  // If the kit finds it, update the limits in the result and in docs/limits.md.
   long("with a forgotten vote passes with PreVote, and the result names that limit", async () => {
     const { limits, verdict } = await references.raft(seeded("s", bugs.voteForgotten))
     expect([verdict, limits]).toEqual(["passed", expect.arrayContaining([expect.stringContaining("pre-vote")])])
