@@ -64,7 +64,7 @@ export interface RetryingSystem extends Omit<Language<RetryingVariables>, "model
  */
 export const retrying = (
   definition: {
-    /** The workload of each client. */
+    /** The names of the clients. */
     readonly clients: ReadonlyArray<string>
     /** The number of retries per client. */
     readonly retries: number

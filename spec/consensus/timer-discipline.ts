@@ -27,7 +27,7 @@ export const logWaits = (
   { clients, rounds }: {
     /** For each server, the maximum number of its candidacies. */
     readonly rounds: { readonly [server: string]: Budget }
-    /** The workload of each client. */
+    /** The names of the clients. */
     readonly clients: ReadonlyArray<string>
   },
 ): Properties => ({

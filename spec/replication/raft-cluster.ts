@@ -251,7 +251,7 @@ const haveLogOf = (s: State<RaftClusterVariables>, leader: string): boolean => {
 export const raftMakesProgress = (
   { deadlockFree }: Pick<Language<RaftClusterVariables>, "deadlockFree">,
   { clients, servers, terms }: {
-    /** The workload of each client. */
+    /** The names of the clients. */
     readonly clients: ReadonlyArray<string>
     /** The names of the servers. */
     readonly servers: ReadonlyArray<string>

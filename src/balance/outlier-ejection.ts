@@ -86,7 +86,7 @@ export const outlierEjection = (
   options: {
     /** The number of consecutive failures that eject a member, at least 1. */
     readonly failures: number
-    /** The maximum percentage of ejected members, from 0 to 100. */
+    /** The maximum percentage of ejected members, from 0 to 100. One of several members can always be ejected. */
     readonly percent: number
   },
 ): OutlierEjection & {

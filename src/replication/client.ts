@@ -42,7 +42,10 @@ export const ServiceMessage = Schema.TaggedUnion({
 export interface ServiceRequests {
   /** The operations from which the environment chooses. */
   readonly operations: ReadonlyArray<Schema.Json>
-  /** The maximum number of requests between two restarts. */
+  /**
+   * The maximum number of requests between two restarts. A `raftClient` also counts the numbers `reserved` before a
+   * restart.
+   */
   readonly requests: Budget
 }
 

@@ -12,7 +12,7 @@ import { replicaSet } from "./replica-set.ts"
  * @category Views
  */
 export const ReplicaView = Schema.Struct({
-  /** Greater than the number of every earlier view. */
+  /** Greater than the number of every earlier view. `firstView` has the number 1. */
   number: Schema.Int,
   /** The servers in order. The first one leads the view. */
   members: Schema.Array(Schema.String),

@@ -269,7 +269,8 @@ export const sagaParticipant = (
       DoStep: answering(doStep, "StepRefused"),
       /**
        * Compensate the step if it is done. Always log it as undone, so that a late `DoStep` has no effect, and respond
-       * `StepUndone`. If the compensation returns `defer`, defer the request instead; if it throws, do nothing.
+       * `StepUndone`. If the compensation returns `defer`, defer the request instead; if it throws, do nothing. With
+       * `dropsWaiting`, drop any request instead of deferring it.
        */
       UndoStep: answering(undoStep, "StepUndone"),
     },

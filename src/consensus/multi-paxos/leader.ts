@@ -176,9 +176,13 @@ export const leader = ({ object, quorums, rounds, self }: {
     timers: {
       /**
        * Take its lowest ballot above `promised`: server i of n owns i, i + n, …, counting from 0. Promise it, increment
-       * `begun`, and become its `Candidate`, counting its own promise and `votes`. Send the other servers `Prepare`
-       * with the length of `log` as `slot`, and set `election` and `heartbeat`, which drives retransmission. A server
-       * that is a candidate already only resets this timer.
+       * `begun`, and become its `Candidate`, counting its own promise and all its `votes`. Send the other servers
+       * `Prepare` with the length of `log` as `slot`, and set `election` and `heartbeat`. With `acknowledgedHeartbeats`
+       * and `sendsNacks`, a server that is a candidate already only resets `election`.
+       *
+       * @term heartbeat - Without `acknowledgedHeartbeats`, a leader or candidate responds to this timer by setting it
+       *   again, and repeating its `Prepare` to the other servers. A leader also sends them `Accept` for each of its
+       *   `proposals`, and `Chosen` for each entry of `log`.
        */
       election: (state) => {
         // A candidate that cannot receive would otherwise preempt the leader on every timeout.

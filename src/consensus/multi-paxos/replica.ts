@@ -93,7 +93,7 @@ export const replica = (object: SequentialObject<any, any, any>): MachineRole<ty
      */
     Chosen: (state, { entry, slot }) => isKnown(state, slot) ? ignore : learn(object, state, [{ slot, entry }]),
   },
-  /** Rebuild `applied` by replaying `log`. */
+  /** Rebuild `applied` by replaying `log`. The start rule also runs again. */
   restart: (state) =>
     next({
       ...state,

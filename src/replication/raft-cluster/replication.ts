@@ -159,8 +159,9 @@ export const isFarBehind = replaceable("isFarBehind", (_: Settings, gap: number)
 export const replication = (settings: Settings): MachineRole<typeof server> => ({
   receive: {
     /**
-     * As the leader, repeat the response to an applied request. Append any other to `log` and send it to the followers,
-     * unless it is pending in this term. As a follower that knows the leader, reply `NotLeader`.
+     * As the leader, repeat the response to a client's last applied request, and ignore an earlier one. Append any
+     * other to `log` and send it to the followers, unless it is pending in this term. As a follower that knows the
+     * leader, reply `NotLeader`.
      *
      * @extension reads - Do not append a read.
      * @extension expiry - Defer a request numbered 0, which opens a session, until the entries of earlier terms are
@@ -222,10 +223,12 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
      * As the leader of this `term`, on success with `index > matchIndex`, raise the sender's `matchIndex` to `index`
      * and its `nextIndex` past it, and send any unsent entries. Commit up to the last entry of this term that a
      * majority stores, apply, and respond to the clients. If the entry before `nextIndex` is rejected, decrement
-     * `nextIndex`, and retry.
+     * `nextIndex`, and retry from there. Also retry if the last entry of an unacknowledged batch is rejected, since
+     * that batch may be lost.
      *
-     * @extension flow-control - To retry, and if a batch in flight is rejected, probe with an empty `AppendEntries`,
-     *   and resend the entries when that succeeds.
+     * @extension flow-control - To retry, probe with an empty `AppendEntries`, and resend the entries when that
+     *   succeeds. If the rejection has a `lastLogIndex`, lower `nextIndex` to just past it, or past `matchIndex` if
+     *   that is higher.
      * @extension snapshots - If the entries from `nextIndex` on are discarded, send the snapshot.
      */
     Appended: (state, { index, lastLogIndex = index - 1, success, term }, { from: follower }) => {
@@ -242,6 +245,7 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
     /**
      * Send each follower an empty `AppendEntries` after the last entry sent, and restart the timer.
      *
+     * @extension flow-control - Repeat an unanswered probe instead.
      * @extension snapshots - During a snapshot transfer, send an empty chunk instead.
      */
     heartbeat: (state) => sendHeartbeats(settings, state),

@@ -31,7 +31,8 @@ export const monitorLearner = (settings: Settings, state: State): Step =>
 /**
  * Becomes a follower. A leader drops its lease and its pending reads; their clients retry.
  *
- * @term become a follower - Set `role` to `Follower`, cancel `heartbeat`, and restart the election timer.
+ * @term become a follower - Set `role` to `Follower`, cancel `heartbeat`, and restart the election timer. Here and
+ *   elsewhere, cancel that timer instead once `currentTerm` has reached `terms`, unless an extension needs it.
  */
 export const stepDown = (settings: Settings, state: State): Step =>
   andThen(
