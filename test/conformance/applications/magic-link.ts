@@ -37,8 +37,6 @@ export const magicLinkScenario = async (name: string, connectionString: string, 
   return async (world) => {
     world.server(connectionString, { reset: true, volatile: true })
     const auth = betterAuth(optionsOf(() => {}))
-    // The first request checks the schema, and the others wait for it. That race multiplies the schedules.
-    await auth.handler(new Request(`${ORIGIN}/api/auth/ok`))
     world.fetch(auth.handler, { stateless: true })
     for (const client of ["ann", "eve"]) world.process(client, () => fetch(link, { redirect: "manual" }))
     return async () => assert.equal((await admin.query("table session")).rowCount, 1)

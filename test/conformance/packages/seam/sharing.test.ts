@@ -73,6 +73,25 @@ it("lets the commands on a shared Redis connection commute with statements", asy
   expect((await search(6, false)).verdict).toBe("violated")
 })
 
+it("runs the concurrent calls of a request once for each order of their replies", async () => {
+  const orders = new Set<string>()
+  const { executions, verdict } = await explore(async (world) => {
+    const [pool, redis] = [newPool(), newRedis()]
+    await redis.ping()
+    const replies = { a: "", b: "" }
+    world.process("b", () => redis.get("n").then((n) => replies.b += n))
+    world.process(
+      "a",
+      () =>
+        Promise.all([increment(pool).then(() => replies.a += "sql"), redis.incr("n").then(() => replies.a += "key")]),
+    )
+    return () => void orders.add(JSON.stringify(replies))
+  }, ISOLATED)
+  expect([verdict, orders.size]).toEqual(["holds", 4])
+  // Deviation bounding takes four, and the discovery of the sharing one.
+  expect(executions).toBe(4 + 5)
+})
+
 it("reverses commands that nobody awaits, and that the client writes in a later turn", async () => {
   const { verdict } = await explore(async (world) => {
     const [pool, cache] = [newPool(), await createClient({ url: real.redisUrl }).connect()]
