@@ -56,7 +56,7 @@ const FIXED_NUMBERS = "Random numbers, and ids of a few random bytes, are the sa
 const ISOLATION = "The processes share no memory with each other or with a fake, as { isolated: true } declares."
 
 const POOLED = "Requests that share connections affect each other only through the data on the servers. A race on a " +
-  "variable, on a session's state other than its settings, for the last connection of a pool, or on the order of " +
+  "variable, on the state of a session, for the last connection of a pool, or on the order of " +
   "readings of now() may be missed; a search without { isolated: true } lifts this."
 
 const OUTSIDE_VIRTUAL_TIME = "Virtual time does not reach a Date.now that a module saved when it was loaded, or a " +

@@ -4,6 +4,7 @@
  * @module
  */
 import { createClient } from "@redis/client"
+import { Redis } from "ioredis"
 import { Client, type Pool } from "pg"
 import { describe, expect, it, onTestFinished } from "vitest"
 import type { Scenario, SimulationOptions } from "../../../../model-check/simulation/index.ts"
@@ -92,11 +93,15 @@ it("runs the concurrent calls of a request once for each order of their replies"
   expect(executions).toBe(4 + 5)
 })
 
-it("reverses commands that nobody awaits, and that the client writes in a later turn", async () => {
+it.each([
+  ["in a later turn", () => createClient({ url: real.redisUrl }).connect()],
+  ["after its last pipeline", () => new Redis(real.redisUrl, { enableAutoPipelining: true })],
+])("reverses a command that nobody awaits, and that the client writes %s", async (_, connect) => {
   const { verdict } = await explore(async (world) => {
-    const [pool, cache] = [newPool(), await createClient({ url: real.redisUrl }).connect()]
+    const [pool, cache] = [newPool(), await connect()]
+    await cache.ping()
     world.fetch(async ({ method }) => {
-      if (method === "GET") void cache.set("n", (await pool.query("select n from counter")).rows[0].n)
+      if (method === "GET") await cache.set("n", (await pool.query("select n from counter")).rows[0].n)
       else await increment(pool).then(() => void cache.del("n"))
       return new Response()
     }, { stateless: true })
