@@ -26,7 +26,7 @@ interface Library {
   readonly usesRedis?: boolean
   readonly reset?: string
   /** The bound of the search, if the library's own concurrent requests have too many orders for a test. */
-  readonly maxDeviations?: number
+  readonly maxDeviations?: (job: Job) => number | undefined
   /** Starts a worker, and returns the function that adds a job. */
   readonly start: (world: World, handle: () => unknown) => Promise<(delay: number) => Promise<unknown>>
 }
@@ -46,7 +46,7 @@ const LIBRARIES: { readonly [name: string]: Library } = {
     },
   },
   Bull: {
-    maxDeviations: 1,
+    maxDeviations: () => 1,
     usesRedis: true,
     start: async (_, handle) => {
       const queue = new Bull("q", urls.redis)
@@ -67,7 +67,7 @@ const LIBRARIES: { readonly [name: string]: Library } = {
     },
   },
   "graphile-worker": {
-    maxDeviations: 1,
+    maxDeviations: ({ failures }) => failures > 0 ? 1 : undefined,
     reset: "truncate graphile_worker._private_jobs, graphile_worker._private_tasks restart identity",
     start: async (world, handle) => {
       const taskList = { deposit: async () => void await handle() }
@@ -141,7 +141,7 @@ describe.each(Object.entries(LIBRARIES))("%s", (_, library) => {
     })
 
     it("accepts the fix", async () => {
-      const { maxDeviations } = library
+      const maxDeviations = library.maxDeviations?.(job)
       const options = { ...LIMITS, isolated: true, ...maxDeviations && { maxDeviations } }
       const result = await simulate(deposits(library, job, true), options)
       expect(result).toMatchObject(maxDeviations ? { bound: maxDeviations, cut: 0 } : { verdict: "holds" })

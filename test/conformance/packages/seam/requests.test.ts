@@ -93,7 +93,8 @@ it("aborts a transaction whose watched key has changed, in the selected database
   expect(seen).toEqual(new Set([1, 2, undefined, null]))
 })
 
-it.each([["0", "40P01"], ["100ms", "55P03"]])(
+// The timeout also runs on the real server, so it is nearly as long as `deadlock_timeout` allows.
+it.each([["0", "40P01"], ["950ms", "55P03"]])(
   "ends a cycle of locks (lock_timeout %s) with %s",
   async (timeout, code) => {
     const { violation } = await explore((world) => {

@@ -39,7 +39,7 @@ describe("the look-ahead", () => {
     await client.query("savepoint attempt")
     await client.query("select 1 / 0").catch(() => client.query("rollback to attempt"))
     await client.query({ name: "expire", text: EXPIRE })
-    await client.query("commit")
+    assert.equal((await client.query("commit")).command, "COMMIT")
     client.release()
   }
 
