@@ -158,6 +158,25 @@ describe("the state of a package", () => {
     await expect(search(SQL.fixed)).rejects.toThrow(/At first: http \(.\) → postgres: select note/)
   })
 
+  it("is an error if it remembers a row that an earlier execution has inserted", async () => {
+    const url = application(
+      `state.wallet ??= (await pool.query("select note from wallet")).rows[0]
+      if (state.wallet) assert.equal((await pool.query("update wallet set balance = 10")).rowCount, 1)`,
+      `const [assert, state] = [require("assert"), require("state")]
+      export const open = () => pool.query("insert into wallet values (0)")
+      export { deposit }`,
+      STATE,
+    )
+    const scenario: Scenario = async (world) => {
+      await admin.query("delete from wallet")
+      world.server(urlOf(admin))
+      const { deposit, open } = await world.load(url)
+      world.process("a", open)
+      world.process("b", deposit)
+    }
+    await expect(simulate(scenario, LIMITS)).rejects.toThrow(/At first: b .* select note/)
+  })
+
   it("is an error if it saves a request to another service", async () => {
     const scenario = loadedDeposits(withState(`${SQL.fixed}\nstate.receipt ??= fetch("http://mail.test")`))
     const withMail: Scenario = (world) => {
