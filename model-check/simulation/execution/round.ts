@@ -65,12 +65,14 @@ const take = async (execution: Execution, event: PendingEvent): Promise<void> =>
  * Fires a timer at a time, or when it is due if that is later. The clock may move back for it.
  *
  * @param horizon - the time after which a round starts a dry run, which lasts until {@link rollBack}.
+ * @param isSerial - takes the newest message first, so that concurrent calls run sequentially and cannot race.
  */
 export const fire = async (
   execution: Execution,
   timer: PackageTimer,
   earliest: number,
   horizon: number,
+  isSerial = false,
 ): Promise<Round> => {
   const { agenda, session } = execution
   // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
@@ -80,6 +82,10 @@ export const fire = async (
   if (time > horizon) execution.dryRun ??= { rollbacks: [] }
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
+  const following = (): PendingEvent | undefined => {
+    const enabled = caused().filter(isEnabled)
+    return enabled.findLast(({ kind }) => isSerial && kind !== "timer") ?? enabled.at(0)
+  }
   const effects = new Set<string>()
   const [places, findings] = [new Set<string>(), new Set<string>()]
   const taken = { requests: 0, timers: 0, steps: 0 }
@@ -94,7 +100,7 @@ export const fire = async (
     if (isAhead && next !== undefined) makeCurrent(execution, next, true)
   })
   try {
-    for (; next && !execution.hasFailed; next = caused().find(isEnabled)) {
+    for (; next && !execution.hasFailed; next = following()) {
       if (++taken.steps > MAX_STEPS || (next.kind === "timer" && ++taken.timers > MAX_TIMERS)) break
       makeCurrent(execution, next, isAhead && places.size > 0)
       await take(execution, next)

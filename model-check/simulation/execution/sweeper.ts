@@ -1,14 +1,17 @@
 /**
  * A sweeper is a cron job that finds work, as one does that releases expired holds every hour. Unlike a queued job, it
  * is in an application whether or not a test is about it, and most final checks describe the state before it. So
- * executions leap to a sweep only if the check needs it, or if several sweepers could race.
+ * executions leap to a sweep only if the check needs it, or tolerates it. A check that passes both before and after
+ * an undisturbed sweep is an invariant, which a race or a fault in the sweep may break.
  *
  * @module
  */
 import { loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
 import { firstWork, type Review, selectorOf, type Work } from "./leap.ts"
-import { fire, lookingAhead } from "./round.ts"
+import { fire, lookingAhead, REAL_IO } from "./round.ts"
+
+const DAY = 86_400_000
 
 const withWork = ({ distant }: Execution, loop: number): number =>
   [...distant.keys()].filter((timer) => loopOf(timer) === loop).length
@@ -20,27 +23,32 @@ const isOptional = async (review: Review, loop: number): Promise<boolean> => {
   return ending.type === "passed" && withWork(execution, loop) > 0
 }
 
+/** A distant sweep may be a retention job, which would delete rows that nothing restores. */
+const isHarmless = ({ timeline }: Execution, { busy, effects }: Work): boolean =>
+  (busy < DAY || timeline.resets.length > 0) && !effects.has(REAL_IO) && !effects.has("error")
+
 /** Whether the check passes after one sweeper has run alone. */
 const survives = async ({ execution, repeat }: Review, timer: PackageTimer, { busy }: Work): Promise<boolean> => {
   const { type } = await repeat(async (again) => {
     const same = selectorOf(execution, timer)(again)
-    if (same !== undefined) await lookingAhead(again, () => fire(again, same, again.now + busy, Infinity))
+    if (same !== undefined) await lookingAhead(again, () => fire(again, same, again.now + busy, Infinity, true))
   })
   return type === "passed"
 }
 
 /** Decides whether executions leap to a sweep. */
 export const awaitsSweep = async (review: Review, timer: PackageTimer, work: Work): Promise<boolean> => {
-  const { execution } = review
+  const { ending, execution } = review
   const { plan, sweepers } = execution.session.packageTimers
   const loop = loopOf(timer)
   if (sweepers.get(loop) === "needed") return !await isOptional(review, loop)
   if (!sweepers.has(loop)) {
-    const mayRace = async (): Promise<boolean> => withWork(execution, loop) > 1 && await survives(review, timer, work)
-    sweepers.set(loop, !await isOptional(review, loop) ? "needed" : await mayRace() ? "concurrent" : "ignored")
+    const mayRun = ending.type === "passed" && (withWork(execution, loop) > 1 || isHarmless(execution, work))
+    const isTolerated = async (): Promise<boolean> => mayRun && await survives(review, timer, work)
+    sweepers.set(loop, !await isOptional(review, loop) ? "needed" : await isTolerated() ? "tolerated" : "ignored")
   }
   // One sweep shows a race, and a table may have rows for hundreds.
-  if (sweepers.get(loop) === "concurrent") return plan.leaps.every(([, woken]) => woken !== loop)
+  if (sweepers.get(loop) === "tolerated") return plan.leaps.every(([, woken]) => woken !== loop)
   return sweepers.get(loop) === "needed"
 }
 
@@ -58,7 +66,7 @@ export const dismissSweeper = async ({ execution, repeat }: Review, passesEarly:
   for (const [loop, role] of packageTimers.sweepers) {
     // It has seemed needed if the first schedule had the race.
     const isNeedless = role === "needed" && passesEarly && faults.length === 0 && await isPending(loop)
-    if (role !== "concurrent" && !isNeedless) continue
+    if (role !== "tolerated" && !isNeedless) continue
     packageTimers.sweepers.set(loop, "ignored")
     packageTimers.plan.leaps.length = 0
     packageTimers.restartWith([])

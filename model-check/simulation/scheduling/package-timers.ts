@@ -85,7 +85,7 @@ export class PackageTimers {
   /** Whether the delayed work seems to be the recovery from a fault, since the plain schedule has none. */
   isRecovery = false
   /** Why executions leap to each sweeper, if they do, by {@link loopOf}. See `sweeper.ts`. */
-  readonly sweepers = new Map<number, "needed" | "concurrent" | "ignored">()
+  readonly sweepers = new Map<number, "needed" | "tolerated" | "ignored">()
   /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
   readonly #earlyEndings = new Map<string, Set<string>>()
   /** The effects that each endless timer repeats. */

@@ -5,9 +5,9 @@ import { runInThisContext } from "node:vm"
 import type { Pool } from "pg"
 import { describe, expect, it } from "vitest"
 import type { Scenario } from "../../../../model-check/simulation/index.ts"
-import { increment, useServers } from "./servers.ts"
+import { ignore, increment, readAndWrite, useServers } from "./servers.ts"
 
-const { explore, newPool, newRedis, real } = useServers(`
+const { count, explore, newPool, newRedis, real } = useServers(`
   create table holds (id serial, until timestamptz);
   create schema shop;
   create table shop.accounts (id int primary key, plan text, until timestamptz);
@@ -133,6 +133,27 @@ describe("an hourly sweeper", () => {
   it("is awaited if the check needs it", async () => {
     const { report } = await explore(booking(atomic, (_, refunds) => refunds === 1), { isolated: true })
     expect(report).toMatch(/^holds[^]*The clock leaps/)
+  })
+
+  it.each([
+    ["loses an update among its own calls", readAndWrite, 0, "violated"],
+    ["loses a statement between two writes", increment, 1, "violated"],
+    ["is correct", increment, 0, "holds"],
+  ])("is explored under a check that tolerates it, if it %s", async (_, restock, lost, expected) => {
+    const { verdict } = await explore(async (world) => {
+      await real.sql.query("delete from holds")
+      const pool = newPool()
+      const sweep = async (): Promise<void> => {
+        const { rows } = await pool.query("delete from holds where until < now() returning 1")
+        await Promise.all(rows.map(() => restock(pool)))
+      }
+      void every(HOUR, () => sweep().catch(ignore))
+      world.process("a", () => newPool().query(`${HOLD} from generate_series(1, 2)`, ["15 minutes"]), {
+        reliable: true,
+      })
+      return async () => await holds() + await count() === 2
+    }, { faults: { lost } })
+    expect(verdict).toBe(expected)
   })
 
   it("is awaited if it can race with another", async () => {
