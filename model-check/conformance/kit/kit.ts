@@ -209,7 +209,7 @@ export class KitRun<Case extends string> {
       ...cut ? [`${cut.reason}; rerun it with { replay: "${cut.replay}" }`] : [],
       ...Object.entries(cases).flatMap(([key, text]) => this.#reached.has(key) ? [] : [`in no execution did ${text}`]),
       ...faults.filter((fault) => !without.includes(fault) && !this.#faults.get(fault)).map((fault) =>
-        `no execution had the fault "${fault}"; communicate only through what the kit passes in, or raise effort`
+        `no execution had the fault "${fault}"; raise effort, and communicate only through what the kit passes in`
       ),
     ]
     const verdict = gaps.length > 0 ? "incomplete" : success

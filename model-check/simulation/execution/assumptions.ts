@@ -144,7 +144,8 @@ export class Assumptions {
         "ordered",
         this.#ordered,
         (name) =>
-          `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote lifts this.`,
+          `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote, ` +
+          "or in a kit's option remote, lifts this.",
       ),
       ...each("punctual", this.#timing(), String),
       ...each(
