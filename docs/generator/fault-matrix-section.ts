@@ -5,7 +5,7 @@
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { cellNamed, type RoleFault } from "../../test/fault-matrix/cells.ts"
-import { WITNESS } from "../../test/fault-matrix/declaration.ts"
+import { LONG_RUN_WALKS, WITNESS } from "../../test/fault-matrix/declaration.ts"
 import { type CellRecord, type Evidence, type MatrixRecord, recordsOf } from "../../test/fault-matrix/records.ts"
 import { outcomeOf, OUTCOMES } from "./cell-outcome.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
@@ -106,7 +106,9 @@ const matrixMarkup = (record: MatrixRecord, index: number): string => {
       table,
       searched === all.length
         ? ""
-        : `<p class="quiet">A sampled cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two.</p>`,
+        : `<p class="quiet">A sampled cell had at least ${walks.single} walks with one fault, or ${walks.pair} with two. ` +
+          "So few walks show that work can complete after the faults, but would miss most bugs. Only the long run " +
+          `(<code>npm run test:long</code>) searches these cells for bugs, with ${LONG_RUN_WALKS} new walks for each single fault.</p>`,
       ...assumptions.flatMap(({ evidence, text }, assumption) => [
         `<p id="${idOf(assumption)}"><strong>Assumption ${letterOf(assumption)}.</strong> ${inline(text)}</p>`,
         ...evidence.map(evidenceMarkup),

@@ -50,6 +50,9 @@ export const WITNESS = "completesAfterFaults"
 /** Stands for a property in `forfeits` if the constructor rejects the faults. */
 export const REJECTED = "definition"
 
+/** The fewest walks of a sampled cell with one fault in the long run, which draws a new seed each time. */
+export const LONG_RUN_WALKS = 200
+
 /** The limits of one check. A search that exceeds `maxStates` is followed by random walks; 0 only fuzzes. */
 export interface Limits extends Fuzzing {
   readonly maxStates: number
