@@ -4,17 +4,16 @@
  *
  * @module touchstone/simulation
  */
-export type { PostgresOptions } from "./adapters/postgres-pool.ts"
-export type { RedisOptions } from "./adapters/redis-client.ts"
+export type { PostgresOptions, RedisOptions } from "./adapters/options.ts"
 export { assertSimulation, holdsInSimulation, type SimulationAssertionOptions } from "./assertion.ts"
 export type { SimulatedViolation } from "./base/ending.ts"
 export type { SimulatedFault } from "./base/simulated-fault.ts"
+export type { SimulationAssumption } from "./base/simulation-assumption.ts"
 export { SimulationError } from "./base/simulation-error.ts"
 export type { SimulationWarning } from "./base/simulation-warning.ts"
 export type { Disk, NodeContext, Peer, SimulatedNode } from "./cluster/node.ts"
 export type { FetchOptions } from "./control/fetch.ts"
 export { simulationLayer } from "./control/fibers.ts"
-export type { SimulationAssumption } from "./execution/assumptions.ts"
 export type { PostgresPool } from "./postgres/driver.ts"
 export type { RemoteOptions } from "./remote/connection.ts"
 export type { FetchHandler } from "./remote/http-handler.ts"

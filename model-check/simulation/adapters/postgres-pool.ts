@@ -15,33 +15,9 @@ import { realPoolOf, Server } from "../postgres/server.ts"
 import { Statement } from "../postgres/statement.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { checkNotIsolated, type Controller } from "../remote/controller.ts"
+import type { PostgresOptions } from "./options.ts"
 import { handles, simulatedClient } from "./postgres-client.ts"
 import { share } from "./shared-pool.ts"
-
-/**
- * How the statements of a pool appear in a simulation.
- *
- * @category Scenarios
- */
-export interface PostgresOptions {
-  /** The name of the server in reports. The default is `"postgres"`. */
-  readonly name?: string
-  /**
-   * Allows parameters and rows to differ between executions, as the values of a sequence that is not reset do.
-   * Timestamps and UUIDs always may. Control flow must not depend on the difference.
-   */
-  readonly volatile?: boolean
-  /**
-   * Whether `now()`, `CURRENT_TIMESTAMP` and the like follow the simulation's clock. The default is `true`, which
-   * may change defaults, functions and views in the database until the simulation ends.
-   */
-  readonly virtualTime?: boolean
-  /**
-   * Makes all processes and handlers share the pool's connections, as the requests of one program do. By default each
-   * has its own. A crash closes the connections that the crashed process used last. It excludes `isolated`.
-   */
-  readonly shared?: boolean
-}
 
 const COUNTS = ["totalCount", "idleCount", "waitingCount", "expiredCount"]
 

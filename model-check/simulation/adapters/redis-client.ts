@@ -17,26 +17,8 @@ import type { Network } from "../remote/connection.ts"
 import type { Controller } from "../remote/controller.ts"
 import { ioredis } from "./ioredis.ts"
 import { nodeRedis, nodeRedis4 } from "./node-redis.ts"
+import type { RedisOptions } from "./options.ts"
 import { ClientPort, type Target } from "./redis-port.ts"
-
-/**
- * How the commands of a Redis client appear in a simulation.
- *
- * @category Scenarios
- */
-export interface RedisOptions {
-  /** The name of the server in reports. The default is `"redis"`. */
-  readonly name?: string
-  /**
-   * Allows arguments and replies to differ between executions, as the values of a counter that is not reset do. Control
-   * flow must not depend on the difference.
-   */
-  readonly volatile?: boolean
-  /** All processes use one connection, as concurrent requests in one program do, and so share one WATCH. */
-  readonly shared?: boolean
-  /** After a lost message, ioredis sends the command again if its options say so. By default the command fails. */
-  readonly resend?: boolean
-}
 
 const DRIVERS: ReadonlyArray<Driver> = [ioredis, nodeRedis, nodeRedis4]
 

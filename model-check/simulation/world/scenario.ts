@@ -5,8 +5,7 @@
  */
 import type { Effect } from "effect"
 import type { JudgedObject } from "../../oracle/histories/consistency.ts"
-import type { PostgresOptions } from "../adapters/postgres-pool.ts"
-import type { RedisOptions } from "../adapters/redis-client.ts"
+import type { PostgresOptions, RedisOptions } from "../adapters/options.ts"
 import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { Disk, NodeContext, SimulatedNode } from "../cluster/node.ts"
 import type { FetchOptions } from "../control/fetch.ts"
