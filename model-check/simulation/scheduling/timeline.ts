@@ -92,10 +92,9 @@ export class Timeline {
   isVolatile = false
   /** Whether `random()` in SQL is seeded. A queue draws the time of a retry with it, which executions must agree on. */
   repeatsJitter = false
-  /** Whether a handler's file reads and lookups are scheduled, unlike in 0.11.0. */
+  /** Whether a handler's file reads and lookups are scheduled, unlike in 0.11.0, and whether it has had any. */
   schedulesHandlerIo = true
-  /** The ids of the handlers that have had any, except those of `world.start`, which 0.11.0 did not have. */
-  readonly handlersWithIo = new Set<number>()
+  hasHandlerIo = false
   /** Whether a token has given the start. */
   readonly isRecorded: boolean
   /** By a key that is unique to each. */
@@ -186,7 +185,7 @@ export class Timeline {
   /** Restarts a replay with another setting that its token does not record, if one is left. */
   reinterpret(mayBeVolatile: boolean): void {
     if (mayBeVolatile && this.comparesValues) this.isVolatile = true
-    else if (this.handlersWithIo.size > 0 && this.schedulesHandlerIo) this.isVolatile = this.schedulesHandlerIo = false
+    else if (this.hasHandlerIo && this.schedulesHandlerIo) this.isVolatile = this.schedulesHandlerIo = false
     else return
     this.restart()
   }

@@ -73,42 +73,20 @@ const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found:
   return simpler ?? found
 }
 
-/**
- * Until 0.11.0, a handler's file reads were no steps, and a search that ended then may be out of reach now. So once the
- * schedules with this many deviations have passed, the coarser search runs too, and its result stands in at a limit.
- */
-const BEFORE_COARSE = 2
-
-const atomicIo = (bound: number): string =>
-  `In schedules with more than ${bound} deviations, nothing interleaves with a handler's file reads, lookups and ` +
-  "immediates; higher limits lift this."
-
 /** Runs every schedule, or under `isolated` an equivalent one, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
   const { settings: { isolated, maxDeviations }, sharing } = progress.session
-  const { assumptions, timeline: { handlersWithIo } } = progress.session
   const isCurrent = untilRestart(progress)
   const bounded = new Cursor(byDeviations(progress))
   // Equivalent schedules differ in their number of deviations, so the reduction cannot respect a bound.
   const mayReduce = isolated && maxDeviations === Infinity && sharing.mode !== "unreduced"
   const reduced = mayReduce ? new Cursor(byPartialOrder(progress)) : undefined
-  let holdsCoarsely: boolean | undefined
   while (isCurrent()) {
     if (bounded.next.done) return bounded.next.value
     // After a cut `holds` is out of reach, and a depth-first search would stay inside the endless loop.
     const reduces = reduced !== undefined && progress.cut === undefined
     if (reduces && reduced.next.done) return {}
-    const { bound = 0, cut, fakes, limit } = progress
-    if (bound >= BEFORE_COARSE && cut === undefined && fakes.some((id) => handlersWithIo.has(id))) {
-      if (holdsCoarsely === undefined) {
-        const coarse = progress.withAtomic(handlersWithIo)
-        const end = await searchExhaustively(coarse)
-        if (end.violation !== undefined) return end
-        holdsCoarsely = end.limit === undefined && coarse.cut === undefined
-        continue
-      }
-      if (holdsCoarsely && limit !== undefined) return (assumptions.add(atomicIo(bound)), {})
-    }
+    const { limit } = progress
     if (limit !== undefined) return { limit }
     const cursor = reduces && bounded.executions >= boundedShare(reduced.executions) ? reduced : bounded
     const found = await cursor.advance(progress)

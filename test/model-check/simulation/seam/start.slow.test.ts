@@ -245,8 +245,8 @@ describe("a handler whose file reads make the search exceed its limit", () => {
       return () => count === 2
     }, { maxExecutions, maxSeconds: 500 })
 
-  it("holds as in 0.11.0, and says which schedules were left out", async () => {
-    expect((await search(true, 100)).report).toMatch(/^holds[^]*more than 2 deviations, nothing interleaves/)
+  it("is incomplete, since a race may need more deviations", async () => {
+    expect((await search(true, 100)).report).toMatch(/^incomplete[^]*at most 2 deviations have passed/)
   })
 
   it("does not hold if it has a race across a read, or if few schedules have run", async () => {
