@@ -22,7 +22,7 @@ const explore = async (name: string): Promise<SimulationResult> => {
   const url = `postgres://postgres@127.0.0.1:${used.use(await postgresServer()).port}/postgres`
   const admin = used.adopt(new Client(url), (client) => client.end())
   await admin.connect()
-  return await simulate(await magicLinkScenario(name, url, admin), { ...LIMITS, isolated: true, maxExecutions: 300 })
+  return await simulate(await magicLinkScenario(name, url, admin), { ...LIMITS, isolated: true, maxExecutions: 500 })
 }
 
 it("1.6.10 opens two sessions with one magic link", async () => {
