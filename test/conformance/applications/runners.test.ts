@@ -25,7 +25,8 @@ beforeAll(async () => {
   const root = join(import.meta.dirname, "../../..")
   await build({
     entryPoints: {
-      "model-check/simulation/index": join(root, "model-check/simulation/index.ts"),
+      // The modules that recognise our own files by their paths are at this depth.
+      "model-check/simulation/bundle/index": join(root, "model-check/simulation/index.ts"),
       cases: join(import.meta.dirname, "runner-cases.ts"),
     },
     outdir: folder,
@@ -59,7 +60,8 @@ it.each([
     /pass 17\n.*fail 0/,
   ],
 ])("%s", (_, args, body, expected) => {
-  const imports = `import { declare } from "./cases.js"; import { simulate } from "./model-check/simulation/index.js"`
+  const imports = `import { declare } from "./cases.js"
+import { simulate } from "./model-check/simulation/bundle/index.js"`
   writeFileSync(join(folder, "cases.test.js"), `${imports}\n${body}`)
   const { status, stderr, stdout } = spawnSync(process.execPath, args, {
     cwd: folder,
