@@ -1,7 +1,7 @@
 /**
  * Runs TLC with one worker on a public specification. `TLC_CLASSPATH` names `tla2tools.jar`, and `TLA_SOURCES` a folder
  * with clones of `tlaplus/Examples`, `Vanlightly/raft-tlaplus` and `Vanlightly/vsr-tlaplus`, and of `tlaplus/tlapm`,
- * whose library the modules with proofs import. The class path also needs TLC's CommunityModules. The class path also needs the CommunityModules.
+ * whose library the modules with proofs import. The class path also needs the CommunityModules.
  *
  * @module
  */
