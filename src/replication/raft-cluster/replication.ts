@@ -223,12 +223,14 @@ export const replication = (settings: Settings): MachineRole<typeof server> => (
      * As the leader of this `term`, on success with `index > matchIndex`, raise the sender's `matchIndex` to `index`
      * and its `nextIndex` past it, and send any unsent entries. Commit up to the last entry of this term that a
      * majority stores, apply, and respond to the clients. If the entry before `nextIndex` is rejected, decrement
-     * `nextIndex`, and retry from there. Also retry if the last entry of an unacknowledged batch is rejected, since
-     * that batch may be lost.
+     * `nextIndex`, and retry from there. If that entry is at `matchIndex`, also reset `matchIndex` to 0. If the last
+     * entry of an unacknowledged batch is rejected, retry from the same `nextIndex`, since that batch may be lost.
      *
      * @extension flow-control - To retry, probe with an empty `AppendEntries`, and resend the entries when that
-     *   succeeds. If the rejection has a `lastLogIndex`, lower `nextIndex` to just past it, or past `matchIndex` if
-     *   that is higher.
+     *   succeeds. If the entry before `nextIndex` is rejected with a `lastLogIndex`, lower `nextIndex` to just past
+     *   that index, or past the updated `matchIndex` if that is higher. Without `emptyHeartbeats`, never probe, and
+     *   retry a batch only if the follower has unsent entries or several batches in flight. Without `pipelining`,
+     *   ignore a rejection at `matchIndex`, unless `catchesUpReplacedDisk` is on and `changes` is not 0.
      * @extension snapshots - If the entries from `nextIndex` on are discarded, send the snapshot.
      */
     Appended: (state, { index, lastLogIndex = index - 1, success, term }, { from: follower }) => {
