@@ -11,7 +11,7 @@ import { postgresServer } from "../conformance/servers/postgres.ts"
 // Its packages may not be installed, so it is not part of the type check.
 const { magicLinkScenario } = await import(new URL("../conformance/applications/magic-link.ts", import.meta.url).href)
 
-const LIMITS = { maxExecutions: 200, maxSeconds: 600, stallSeconds: 100 }
+const LIMITS = { maxExecutions: 500, maxSeconds: 600, stallSeconds: 100 }
 
 console.log("| version | `isolated` | verdict | executions | CPU s |\n|---|---|---|--:|--:|")
 for (const [version, name] of [["1.6.10", "better-auth-faulty"], ["1.7.30", "better-auth"]]) {
