@@ -24,8 +24,12 @@ const isOptional = async (review: Review, loop: number): Promise<boolean> => {
 }
 
 /** A distant sweep may be a retention job, which would delete rows that nothing restores. */
-const isHarmless = ({ timeline }: Execution, { busy, effects }: Work): boolean =>
-  (busy < DAY || timeline.resets.length > 0) && !effects.has(REAL_IO) && !effects.has("error")
+const endangersData = ({ timeline }: Execution, { busy }: Work): boolean => busy >= DAY && timeline.resets.length === 0
+
+const DISTANT_SWEEP = "A sweep that is more than a day away does not run, because it could delete your data; " +
+  "{ reset: true } in world.server lifts this."
+
+const runsCleanly = ({ effects }: Work): boolean => !effects.has(REAL_IO) && !effects.has("error")
 
 /** Whether the check passes after one sweeper has run alone. */
 const survives = async ({ execution, repeat }: Review, timer: PackageTimer, { busy }: Work): Promise<boolean> => {
@@ -43,9 +47,14 @@ export const awaitsSweep = async (review: Review, timer: PackageTimer, work: Wor
   const loop = loopOf(timer)
   if (sweepers.get(loop) === "needed") return !await isOptional(review, loop)
   if (!sweepers.has(loop)) {
-    const mayRun = ending.type === "passed" && (withWork(execution, loop) > 1 || isHarmless(execution, work))
+    const isExplorable = withWork(execution, loop) > 1 || runsCleanly(work)
+    const mayRun = ending.type === "passed" && isExplorable && !endangersData(execution, work)
     const isTolerated = async (): Promise<boolean> => mayRun && await survives(review, timer, work)
     sweepers.set(loop, !await isOptional(review, loop) ? "needed" : await isTolerated() ? "tolerated" : "ignored")
+  }
+  if (sweepers.get(loop) !== "needed" && endangersData(execution, work)) {
+    execution.session.assumptions.add(DISTANT_SWEEP)
+    return false
   }
   // One sweep shows a race, and a table may have rows for hundreds.
   if (sweepers.get(loop) === "tolerated") return plan.leaps.every(([, woken]) => woken !== loop)

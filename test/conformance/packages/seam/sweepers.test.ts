@@ -4,7 +4,7 @@ import { join } from "node:path"
 import { runInThisContext } from "node:vm"
 import type { Pool } from "pg"
 import { describe, expect, it } from "vitest"
-import type { Scenario } from "../../../../model-check/simulation/index.ts"
+import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
 import { ignore, increment, readAndWrite, useServers } from "./servers.ts"
 
 const { count, explore, newPool, newRedis, real } = useServers(`
@@ -156,9 +156,24 @@ describe("an hourly sweeper", () => {
     expect(verdict).toBe(expected)
   })
 
-  it("is awaited if it can race with another", async () => {
-    const { report } = await explore(booking(atomic, (_, refunds) => refunds <= 1, { sweepers: 2 }))
+  it.each([["15 minutes", false], ["2 days", true]])("races with another after %s (reset: %s)", async (time, reset) => {
+    const { report } = await simulate((world) => {
+      world.server(real.postgresUrl, { reset })
+      return booking(atomic, (_, refunds) => refunds <= 1, { sweepers: 2, time })(world)
+    })
     expect(report).toMatch(/^violated[^]*the clock leaps/)
+  })
+
+  it.each([1, 2])("keeps rows that expire in 300 days and that nothing restores, in %d instances", async (length) => {
+    await real.sql.query("delete from holds; insert into holds (until) values (now() + '300 days')")
+    const { report } = await explore((world) => {
+      for (const pool of Array.from({ length }, () => newPool())) {
+        void every(HOUR, () => pool.query("delete from holds where until < now() returning id"))
+      }
+      world.process("a", () => increment(newPool()))
+    })
+    expect(await holds()).toBe(1)
+    expect(report).toMatch(/^holds[^]*more than a day away.*reset: true/)
   })
 })
 
