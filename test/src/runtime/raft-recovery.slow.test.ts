@@ -55,7 +55,7 @@ const cluster = async () => {
   const committedMembers = async (name: string): Promise<ReadonlyArray<string>> => {
     const { commitIndex, log, snapshot } = await nodes.get(name)!.state()
     const committed = log.slice(0, commitIndex - snapshot.lastIncludedIndex)
-    return committed.findLast((entry: object) => "members" in entry)?.members ?? snapshot.members
+    return committed.findLast((entry: { members: unknown }) => entry.members)?.members ?? snapshot.members
   }
   /** Repeats the request at the leader until every running server has committed it. */
   const change = (input: "addServer" | "removeServer", server: string) =>
@@ -75,6 +75,7 @@ const cluster = async () => {
     start,
     stop,
     change,
+    committedMembers,
     empty: (name: string) => rmSync(join(root, name), { recursive: true }),
     put: (key: string, value: string) => request({ _tag: "Put", key, value }),
     get: async (key: string) => (await request({ _tag: "Get", key })).value,
@@ -85,13 +86,15 @@ const cluster = async () => {
 }
 
 it.each(["s1", "s3"])("replaces the disk of %s", async (server) => {
-  const { change, empty, get, has, put, start, stop } = await cluster()
+  const { change, committedMembers, empty, get, has, put, start, stop } = await cluster()
   await put("x", "before")
   await has(server, "before")
 
   await stop(server) // 1
   await change("removeServer", server) // 2
   await put("y", "meanwhile")
+  await has("s2", "meanwhile")
+  expect(await committedMembers("s2")).not.toContain(server)
   empty(server)
   await start(server, true) // 3
   await change("addServer", server) // 4
