@@ -9,13 +9,14 @@
  * whatever their real times.
  *
  * A growing log eliminates its old points in time. With bounded delays, a message may still refer to one of them, so the
- * events are also written to a journal, which takes a tenth of the memory and restores the points on demand.
+ * events are also written to a journal on disk, which restores the points on demand.
  *
  * @module
  */
 import type { LoggedClocks } from "../../../src/model/logged-clocks.ts"
 import { DifferenceConstraints, type Point } from "./difference-constraints.ts"
 import type { Expected } from "./expected-event.ts"
+import { Journal } from "./journal.ts"
 import { InvalidOrder } from "./log-order.ts"
 import { JOURNAL_EVENTS } from "./retention.ts"
 
@@ -24,9 +25,6 @@ const EPSILON = 2 ** -20
 
 /** The old events are forgotten in this many batches per window. */
 const BATCHES = 16
-
-/** The number of events that the journal serialises together. */
-const PAGE = 256
 
 /** The parts of an event that bear on its time. */
 type Timing = readonly [
@@ -87,8 +85,8 @@ export class ClockReadings {
   readonly #recent: Array<Point> = []
   /** Whether the sends of some messages have left the window. */
   #hasSlid = false
-  /** All events so far, as pages of JSON and the unfinished page. Absent without bounded delays, or once it is full. */
-  #journal: { readonly pages: Array<string>; readonly page: Array<Timing> } | undefined
+  /** All events so far. Absent without bounded delays, or once it is full. */
+  #journal: Journal<Timing> | undefined
   /** Whether the points have been restored from the journal. They are then kept while it lasts, so that happens once. */
   #isRestored = false
   /** Whether the delay of a message could not be checked, because its send is neither in the window nor in a journal. */
@@ -97,7 +95,7 @@ export class ClockReadings {
   constructor(clocks: LoggedClocks) {
     this.#clocks = clocks
     this.#isDriftFree = clocks.rate.min === 1 && clocks.rate.max === 1
-    this.#journal = clocks.delay && { pages: [], page: [] }
+    this.#journal = clocks.delay && new Journal()
   }
 
   /**
@@ -121,10 +119,14 @@ export class ClockReadings {
   }
 
   #write(timing: Timing): void {
-    const journal = this.#journal
-    if (journal === undefined) return
-    if (journal.page.push(timing) === PAGE) journal.pages.push(JSON.stringify(journal.page.splice(0)))
-    if (journal.pages.length * PAGE + journal.page.length > JOURNAL_EVENTS) this.#journal = undefined
+    if (this.#journal?.length === JOURNAL_EVENTS) this.closeJournal()
+    this.#journal?.append(timing)
+  }
+
+  /** Discards the journal, and releases its file. */
+  closeJournal(): void {
+    this.#journal?.close()
+    this.#journal = undefined
   }
 
   /** Adds all events again, so that the eliminated sends are known. */
@@ -137,10 +139,7 @@ export class ClockReadings {
     this.#origin = this.#times.add()
     this.#recent.length = 0
     for (const known of [this.#last, this.#sent, this.#started, this.#lastReading]) known.clear()
-    for (const page of this.#journal.pages) {
-      for (const timing of JSON.parse(page) as ReadonlyArray<Timing>) this.#contradiction(timing)
-    }
-    for (const timing of this.#journal.page) this.#contradiction(timing)
+    for (const timing of this.#journal) this.#contradiction(timing)
     this.#hasSlid = false
     this.#isRestored = true
   }

@@ -8,6 +8,8 @@
 export const BYTES_PER_EVENT = 4_096
 /** The most events in the journal of clock readings. Restoring this many points in time takes over a gigabyte. */
 export const JOURNAL_EVENTS = 2 ** 21
+/** The number of events that the journal holds in memory, and then writes to its file together. */
+export const JOURNAL_PAGE_EVENTS = 2 ** 12
 /** The number of events between two checkpoints, from which a search for duplicates can start. */
 export const CHECKPOINT_EVENTS = 16
 /** The number of settled events over which the growth of a compilation is measured. */

@@ -21,7 +21,7 @@ import { lower } from "../../../support/thresholds.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { drive } from "./naive-run.ts"
 
-lower({ BYTES_PER_EVENT: 2 ** 26, CHECKPOINT_EVENTS: 2, JOURNAL_EVENTS: 400 })
+lower({ BYTES_PER_EVENT: 2 ** 26, CHECKPOINT_EVENTS: 2, JOURNAL_EVENTS: 400, JOURNAL_PAGE_EVENTS: 16 })
 
 const withWindow = (events: number) => ({ bytes: events * 2 ** 26 })
 
