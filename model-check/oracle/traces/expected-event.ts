@@ -275,7 +275,7 @@ export class Expected {
    */
   constructor(model: AnyModel, event: TraceEvent, actions?: ReadonlySet<string>) {
     validateEventShape(event)
-    const { action = null, parameters = {}, state = {} } = event
+    const { action = null, parameters = {}, state } = event
     const sampled: { [name: string]: unknown } = {}
     if (action !== null) {
       if (!Object.hasOwn(model.actions, action)) {
@@ -305,7 +305,7 @@ export class Expected {
       }
     } else if (Object.keys(parameters).length > 0) {
       throw new InvalidEvent({ path: ["parameters"], reason: "the event has parameters, but no action" })
-    } else if ([event.state, event.sends, event.receives].every((field) => field === undefined)) {
+    } else if ([state, event.sends, event.receives].every((field) => field === undefined)) {
       const reason = "the event is empty, so anything would match it; log its action, or part of the state"
       throw new InvalidEvent({ path: [], reason })
     }
@@ -313,7 +313,7 @@ export class Expected {
     this.sampled = sampled
     this.reading = readingOf(model, event)
     this.#actions = actions
-    this.parts = partsOf(model, state)
+    this.parts = state === undefined ? [] : partsOf(model, state)
   }
 
   /** Whether the event is a step, rather than only an observation of the state. */

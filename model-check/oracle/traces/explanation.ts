@@ -44,14 +44,13 @@ export const stepsOf = (
   const matches = (state: CompiledState) => isAsLogged(compiled, expected, state)
   if (!expected.isStep) return matches(state) ? [{ state, by: undefined }] : []
   const isAction = (action: string, parameters: CompiledStep["parameters"]) => expected.isAction(action, parameters)
-  const steps = (enabled ?? compiled.enabled(state, isAction))
-    .filter(({ action, parameters, state }) => isAction(action, parameters) && matches(state))
+  const steps = enabled?.filter(({ action, parameters }) => isAction(action, parameters)) ??
+    compiled.enabled(state, isAction)
+  const stutters = (step: CompiledStep) => Number(isEqual(state, step.state))
   // Stuttering steps, such as a duplicate delivery, come last: they are rarely the logged step.
-  return Array.from(Map.groupBy(steps, (step) => isEqual(state, step.state)))
-    .toSorted(([one], [other]) => Number(one) - Number(other))
-    .flatMap(([, steps]) =>
-      steps.map((step) => ({ state: step.state, by: reading === undefined ? step : { ...step, reading } }))
-    )
+  return steps.filter((step) => matches(step.state))
+    .toSorted((one, other) => stutters(one) - stutters(other))
+    .map((step) => ({ state: step.state, by: reading === undefined ? step : { ...step, reading } }))
 }
 
 /** The steps of an explanation after `from`, or from its start. */

@@ -55,6 +55,7 @@ const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unkn
 
 /** Whether a state matches the logged state of an event. */
 export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: CompiledState): boolean => {
+  if (expected.parts.length === 0) return true
   const known = tests.get(expected)
   if (known?.of === compiled) return known.test(state)
   const slots = slotsByPath(compiled.layout)
