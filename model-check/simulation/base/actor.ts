@@ -65,13 +65,26 @@ interface EventFields {
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
   /** Present for a timer that may only do a package's housekeeping. See `package-timers.ts`. */
-  readonly housekeeper?: PackageSite | undefined
+  readonly housekeeper?: Housekeeper | undefined
   /** Present for a late message, and for the end of a pause or downtime. */
   held?: Delay | undefined
   /** The fault injected into a message between nodes, for the report. */
   readonly fate?: "late" | "duplicate" | "lost" | "timed out" | "partitioned" | undefined
   /** The step of a traced execution in which the event was scheduled. */
   scheduledAt?: number
+}
+
+/** The place that has set a timer which may only do housekeeping. */
+export interface Housekeeper extends PackageSite {
+  /** Whether a package has set it with `setTimeout`, as a cron scheduler does. */
+  readonly isTimeout?: boolean
+  /** Present if that package is known to be such a scheduler. */
+  readonly job?: {
+    /** Its number in the execution. */
+    readonly id: number
+    /** The date of its next run, on the scheduler's clock. */
+    readonly date: number
+  } | undefined
 }
 
 /** The tables or keys that a request to a real server names. */
@@ -114,6 +127,8 @@ export interface Environment {
   /** False during the setup and the final check, when calls go straight to the target. */
   readonly isScheduling: boolean
   readonly isTearingDown: boolean
+  /** Whether timers fire after the last step, only to find their work. */
+  readonly isLookingAhead: boolean
   /** Whether the simulation has ended because code escaped its control. */
   readonly hasEscaped: boolean
   /** Whether it replays a token of 0.7.0 or earlier, and so must offer exactly the choices of that release. */
@@ -140,6 +155,8 @@ export interface Environment {
   readClock(actor: Actor): number
   /** Counts a short timeout of a package, and returns whether it belongs to a heartbeat. */
   noteShortTimeout(site: PackageSite): boolean
+  /** Numbers a new job, if the timers from this place are known to be those of a cron scheduler. */
+  newCronJob(site: PackageSite): number | undefined
   /** The date at the virtual time 0, for user code. */
   readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */

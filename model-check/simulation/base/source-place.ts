@@ -71,9 +71,9 @@ export interface PackageSite {
 }
 
 /** A pool sets a timer for each request, and formatting a stack would take as long as the request. */
-const callSites = (): ReadonlyArray<NodeJS.CallSite> => {
+const callSites = (frames = NEAR_FRAMES): ReadonlyArray<NodeJS.CallSite> => {
   const { prepareStackTrace, stackTraceLimit } = Error
-  Error.stackTraceLimit = NEAR_FRAMES
+  Error.stackTraceLimit = frames
   Error.prepareStackTrace = (_, sites) => sites
   const sites: unknown = new Error().stack
   Object.assign(Error, { prepareStackTrace, stackTraceLimit })
@@ -100,14 +100,24 @@ export const callingPackage = (): PackageSite | undefined => {
   return undefined
 }
 
+const packageAt = (site: NodeJS.CallSite): string | null => {
+  const file = site.getFileName()
+  return file && !site.isAsync() ? getOrInsert(packages, file, () => packageOf(file)) : null
+}
+
+const isProjectSite = (site: NodeJS.CallSite): boolean =>
+  packageAt(site) === "" && ![OWN_FOLDER, ROOT].some((own) => nativePath(site.getFileName()!).startsWith(own))
+
 /** The innermost place of the user's own code that has called the running code, without an `await` in between. */
 export const callingProject = (): string | undefined => {
-  for (const site of callSites()) {
-    const file = site.getFileName()
-    if (!file || site.isAsync() || getOrInsert(packages, file, () => packageOf(file)) !== "") continue
-    if (![OWN_FOLDER, ROOT].some((own) => nativePath(file).startsWith(own))) return `${file}:${site.getPosition()}`
-  }
-  return undefined
+  const site = callSites().find(isProjectSite)
+  return site && `${site.getFileName()}:${site.getPosition()}`
+}
+
+/** Whether a package has called the running code, with neither the user's own code nor an `await` in between. */
+export const isCalledBy = (name: string): boolean => {
+  const site = callSites(FRAMES).find((one) => packageAt(one) === name || isProjectSite(one))
+  return site !== undefined && packageAt(site) === name
 }
 
 /** The innermost of these places. */

@@ -7,8 +7,9 @@ import { currentActor, outside } from "../base/actor.ts"
 import { shown } from "../base/payload.ts"
 import { invalid, SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
-import { type Connection, fetchFailed, type Network } from "../remote/connection.ts"
+import { type Connection, fetchFailed } from "../remote/connection.ts"
 import { acceptedEncodings } from "../remote/content-encoding.ts"
+import type { Controller } from "../remote/controller.ts"
 import { fetchOnce } from "../remote/fetch-response.ts"
 import { applicationOf, type FetchHandler } from "../remote/http-handler.ts"
 import { END, type HttpRequest } from "../remote/http-message.ts"
@@ -41,7 +42,8 @@ export interface FetchOptions {
   readonly reliable?: boolean
   /**
    * Runs after each crash, and resets the application's memory. If it returns a new application, that receives the
-   * later requests. Without it, a crash ends the requests in progress and their timers, but memory survives.
+   * later requests. Without it, a crash ends the requests in progress and their timers, but memory survives. An
+   * application of `world.start` needs none: it runs its entry point again, unless only a `stateless` request crashes.
    */
   readonly restart?: () => FetchHandler | void
   /**
@@ -148,7 +150,7 @@ const simulatedFetch: typeof fetch = async (input, init) => {
 
 /** Adds a handler to an execution, and returns the simulated `fetch`. */
 export const serve = (
-  network: Network,
+  network: Controller,
   serviceNamed: (name: string, traits: ServiceTraits) => Service,
   handler: FetchHandler,
   { name, origin, reliable = false, restart, stateless = false, volatile = false }: FetchOptions,
@@ -162,7 +164,10 @@ export const serve = (
   }
   // Node loads its HTTP client on first use, which must not be the work of an actor.
   outside(() => Response)
-  const service = serviceNamed(name ?? url?.host ?? "http", { reliable, stateless, restarts: restart !== undefined })
+  const started = startedApplications.get(handler)
+  const losesMemory = started !== undefined && !stateless && !reliable && network.agenda.budgets.crash > 0
+  const restarts = restart !== undefined || losesMemory
+  const service = serviceNamed(name ?? url?.host ?? "http", { reliable, stateless, restarts })
   const connection: Connection = {
     network,
     service,
@@ -174,7 +179,7 @@ export const serve = (
     lanesOf: () => undefined,
   }
   let application = applicationOf(handler, network)
-  if (restart === undefined) application = startedApplications.get(handler)?.behind(service, application) ?? application
+  application = started?.behind(service, application) ?? application
   Origins.add(url, { connection, handle: (request, responder) => application(request, responder) })
   service.onRestart(() => {
     const next = restart?.()

@@ -50,6 +50,8 @@ export interface Session {
   readonly sharing: Sharing
   /** The real time at which `maxSeconds` ends. */
   readonly deadline: number
+  /** Whether only the requests of an execution matter, so that its ending needs no review. */
+  readonly ignoresEndings?: boolean
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -109,6 +111,7 @@ export class Execution implements Controller {
   /** Whether the strategy gave up in the middle of a step. */
   isAbandoned = false
   readonly #granularity: Granularity
+  #cronJobs = 0
 
   constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
     this.#granularity = granularity
@@ -288,6 +291,10 @@ export class Execution implements Controller {
     this.shortTimeouts.set(site.place, (this.shortTimeouts.get(site.place) ?? 0) + 1)
     // A replay knows no heartbeats at first, and must have the same choices while the processes run.
     return this.isScheduling && this.population.haveEnded && this.session.packageTimers.isHeartbeat(site)
+  }
+
+  newCronJob(site: PackageSite): number | undefined {
+    return this.session.packageTimers.isScheduler(site) ? this.#cronJobs++ : undefined
   }
 
   readStart(): number {

@@ -34,6 +34,8 @@ const GROWTH = 1 / 8
 interface Interval {
   readonly idle: number
   readonly busy: number
+  /** Whether the round at `idle` has done nothing, as the tick of a scheduler does between two runs of its job. */
+  readonly wasQuiet: boolean
 }
 
 /** The first work of a timer. */
@@ -44,29 +46,31 @@ export interface Work extends Interval {
   readonly isSweep: boolean
 }
 
-const WHOLE_YEAR: Interval = { idle: 0, busy: YEAR }
+const WHOLE_YEAR: Interval = { idle: 0, busy: YEAR, wasQuiet: false }
 
 /** Fires a timer's loop at some times from `idle` on. There is no result if it has no work. */
 const narrowed = async (execution: Execution, first: PackageTimer, known: Interval): Promise<Work | undefined> => {
   const { now: start, session: { packageTimers } } = execution
   const routine = codeIn(packageTimers.idleOf(first))
   let isRare = first.timer.delay > HORIZON
-  let { idle } = known
+  let { idle, wasQuiet } = known
   let timer: PackageTimer | undefined = first
   for (let target = idle; timer !== undefined && idle <= YEAR && !execution.hasFailed;) {
     const { delay, due } = timer.timer
     // Whole rounds are skipped, so that the loop keeps its phase.
     const skipped = Math.max(0, Math.floor((start + target - due) / delay))
     const earliest = Math.max(start, due + skipped * delay)
-    const { effects, time, timers } = await fire(execution, timer, earliest, start + HORIZON)
+    const { callsFirst, effects, time, timers } = await fire(execution, timer, earliest, start + HORIZON)
     const work = packageTimers.workIn(first, effects)
     // Only the entry is compared, since a round with work may take other branches than an idle one.
     const [entry] = codeIn(effects)
     const runsRoutine = routine.has(entry)
     if (work.size > 0) {
       const isSweep = runsRoutine && isRare && !work.has(FAILED_ATTEMPT)
-      if (timer !== first || known.idle === 0) {
-        return { idle, busy: time - start, effects, isExact: skipped === 0, isSweep }
+      // In the last pass, a scheduler may have run another job at this time, or none. Now it makes up for a skipped run.
+      const isMadeUp = timer === first && callsFirst && (wasQuiet || first.housekeeper.job !== undefined)
+      if (timer !== first || known.idle === 0 || isMadeUp) {
+        return { idle, busy: time - start, wasQuiet, effects, isExact: skipped === 0 || isMadeUp, isSweep }
       }
       // This time was idle in the last pass. So the cause is the gap itself, as when a heartbeat loses its lease.
       packageTimers.punctual.add(first.housekeeper.name)
@@ -76,6 +80,7 @@ const narrowed = async (execution: Execution, first: PackageTimer, known: Interv
     isRare ||= routine.isDisjointFrom(effects)
     timer = timers[0]
     idle = time - start
+    wasQuiet = effects.size === 0
     target = idle + Math.min(idle * GROWTH, (known.busy - known.idle) / ROUNDS_PER_PASS)
   }
   return undefined

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import type { PackageSite } from "../base/source-place.ts"
 import {
   codeIn,
   type Effects,
@@ -19,8 +20,13 @@ import {
 import type { Execution } from "./execution.ts"
 import { byDueTime, fire, lookingAhead, REAL_IO, rollBack, type Round } from "./round.ts"
 
-/** A little over a year, in milliseconds. */
-export const YEAR = 400 * 86_400_000
+const MINUTE = 60_000
+
+/** In milliseconds. */
+export const DAY = 86_400_000
+
+/** A little over a year. */
+export const YEAR = 400 * DAY
 
 /** For how many years a timer is followed, and how many of the last count as idle. */
 const YEARS = { all: 36, idle: 8 }
@@ -106,12 +112,31 @@ const followFar = async (execution: Execution, chain: Chain, start: number): Pro
   for (let timer = next; timer && execution.agenda.events.includes(timer) && !execution.hasFailed;) {
     far.push(await fire(execution, timer, start + YEAR * (far.length + 1), start + HORIZON))
     const isDone = far.length >= YEARS.all && !needsMoreRounds(execution, first, far)
-    if (isDone) addIdle(execution, chain, effectsOf(far.slice(-YEARS.idle)))
+    // A scheduler may run all its jobs from one timer, in turns.
+    const idleRounds = first.housekeeper.job === undefined ? YEARS.idle : Math.ceil(far.length / 2)
+    if (isDone) addIdle(execution, chain, effectsOf(far.slice(-idleRounds)))
     if (isDone || workOf(execution, first, [...near, ...far]).length === 0) break
     timer = far.at(-1)!.timers[0]
   }
   await rollBack(execution)
   return far
+}
+
+/**
+ * The place of a timer that is set for each run of a cron job, if there is a new one. A scheduler that polls the clock
+ * instead must see it leap, to find a distant job. An interval is not late for its owner, who reads no clock.
+ */
+const newScheduler = (chains: ReadonlyArray<Chain>): PackageSite | undefined => {
+  // The first run may be late, and so be dropped.
+  const rounds = chains.flatMap(({ near }) => near.slice(1))
+  const polls = ({ place }: PackageSite): boolean =>
+    rounds.some(({ callsFirst, timer }) =>
+      timer.housekeeper.place === place && !callsFirst && timer.timer.delay < MINUTE
+    )
+  const isJob = ({ first, near, next }: Chain): boolean =>
+    first.housekeeper.isTimeout === true && first.housekeeper.job === undefined && next !== undefined &&
+    near.some(({ callsFirst }) => callsFirst)
+  return chains.filter(isJob).map(({ first }) => first.housekeeper).find((site) => !polls(site))
 }
 
 /** Follows all timers that an execution has left, and names those that it ignores. */
@@ -121,6 +146,8 @@ const findWork = async (execution: Execution): Promise<Work> => {
   for (const timer of unfired.filter((one) => packageTimers.mayLeap || !isExpiry(one)).toSorted(byDueTime)) {
     chains.push(await follow(execution, timer, now, { horizon: now + HORIZON, isBrief: true }))
   }
+  const scheduler = packageTimers.mayLeap ? newScheduler(chains) : undefined
+  if (scheduler !== undefined) packageTimers.addScheduler(scheduler)
   const work: Work = { finite: [], polled: new Map() }
   for (const chain of chains) {
     const { first, near, next } = chain
@@ -159,6 +186,20 @@ export const lookAhead = async (execution: Execution): Promise<Execution["distan
   if (finite.length > 0) packageTimers.restartWith(finite)
   return new Map(polled.entries().map(([timer, rounds]) => [timer, effectsOf(rounds)]))
 }
+
+/** The unfired timers that run the user's code forever. */
+export const cronJobsIn = ({ session, unfired }: Execution): Array<PackageTimer> =>
+  unfired.filter((timer) => codeIn(session.packageTimers.idleOf(timer)).size > 0)
+
+/** Runs each cron job once, if that is due within a day. A scheduler that polls the clock needs a leap for that. */
+export const fireCronJobs = (execution: Execution): Promise<void> =>
+  lookingAhead(execution, async () => {
+    const { now } = execution
+    for (const timer of cronJobsIn(execution).filter(({ timer: { due } }) => due <= now + DAY)) {
+      const { callsFirst, timers } = await fire(execution, timer, now, Infinity)
+      if (!callsFirst && timers.length > 0) await fire(execution, timers[0], now + DAY, Infinity)
+    }
+  })
 
 /** Fires all remaining timers, idle or not. */
 export const fireAll = (execution: Execution): Promise<void> =>

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Actor } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
 import { shown } from "../base/payload.ts"
 import { invalid } from "../base/simulation-error.ts"
@@ -23,6 +24,16 @@ const GRACE = 100
 
 const AFTER_LEAP = "\nThe check ran after a leap of the clock to delayed work; world.stop() checks before that work."
 
+/** Explains a check that may have run earlier than its author expects. */
+const whyEarly = ({ agenda, hasServer, isStopped, population }: Execution): string => {
+  const sleeps = (actor: Actor): boolean =>
+    agenda.events.some((event) => event.actor === actor && event.timer && !event.isBackground && !event.housekeeper)
+  const daemon = population.processes.find((actor) => actor.isDaemon && !actor.isReliable && sleeps(actor))
+  return daemon === undefined || isStopped || !hasServer
+    ? ""
+    : `\nThe daemon ${daemon.name} was asleep, and executions do not wait for it; if the check needs its work, let a process wait for that.`
+}
+
 const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {
   const outcome = await execution.realTime.unscheduled(
     "the final check",
@@ -30,7 +41,7 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
     async () => performed(execution, "the final check", await check()),
   )
   if (outcome === undefined) return
-  const advice = execution.agenda.hasLeapt ? AFTER_LEAP : ""
+  const advice = execution.agenda.hasLeapt ? AFTER_LEAP : whyEarly(execution)
   if ("error" in outcome) {
     const { error } = outcome
     execution.violation ??= {

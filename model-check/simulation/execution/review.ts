@@ -7,7 +7,7 @@ import type { Ending } from "../base/ending.ts"
 import { realTime } from "../base/event-loop.ts"
 import { isExpiry, type Leap, loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
 import { firstWork, type Review, selectorOf } from "./leap.ts"
-import { fireAll } from "./look-ahead.ts"
+import { cronJobsIn, fireAll, fireCronJobs } from "./look-ahead.ts"
 import { awaitsRepair, awaitsSweep, dismissSweeper, isRepair } from "./sweeper.ts"
 
 /** A job that is retried needs one for each attempt. */
@@ -64,6 +64,7 @@ const classifyWork = async (review: Review): Promise<void> => {
 export const reviewed = async (review: Review): Promise<Ending> => {
   const { ending, execution, repeat } = review
   const { distant, session: { deadline, packageTimers, settings }, unfired } = execution
+  if (execution.session.ignoresEndings) return ending
   const leaps: Array<Leap> = []
   for (const timer of packageTimers.mayLeap ? distant.keys() : []) {
     const leap = await leapFor(review, timer)
@@ -88,6 +89,13 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   if (execution.agenda.hasLeapt && packageTimers.punctual.size > 0) {
     const reason = "an execution fails, perhaps because the clock has leapt past the heartbeats of " +
       `${[...packageTimers.punctual].join(" and ")}; leave these out of the scenario, or shorten the delay of the job`
+    return { type: "cut", reason }
+  }
+  const cronJobs = cronJobsIn(execution)
+  if (cronJobs.length > 0 && (await repeat(fireCronJobs)).type === "passed") {
+    const reason = `the final check passes only after the next run of a periodic job of ${namesOf(cronJobs)}, for ` +
+      "which executions do not wait; call the job's function in a process, let a process sleep until it has run, or " +
+      "call world.stop() to check without it"
     return { type: "cut", reason }
   }
   // The look-ahead misses some work, such as a synchronous change of memory.

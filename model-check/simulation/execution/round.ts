@@ -28,6 +28,8 @@ export interface Round {
   readonly timer: PackageTimer
   readonly time: number
   readonly effects: Effects
+  /** Whether it has called the user's code before any request, as a cron job does. A queue fetches its job first. */
+  readonly callsFirst: boolean
   /** The timers of packages that it has set. The first continues its loop, if any does. */
   readonly timers: ReadonlyArray<PackageTimer>
 }
@@ -79,6 +81,7 @@ export const fire = async (
   const isAhead = earliest > timer.timer.due || timer.timer.due > horizon
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
+  Object.assign(timer.timer, { due: time })
   if (time > horizon) execution.dryRun ??= { rollbacks: [] }
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
@@ -94,7 +97,6 @@ export const fire = async (
   const stop = promiseHooks.onInit((promise) => {
     const place = currentActor() && callingProject()
     if (place === undefined) return
-    // A queue fetches a job before it calls the user's code, whereas a cron job calls that first.
     if (places.size === 0 && taken.requests > 0) handler = promise
     places.add(place)
     if (isAhead && next !== undefined) makeCurrent(execution, next, true)
@@ -124,7 +126,7 @@ export const fire = async (
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
   const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
   const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
-  return { timer, time, effects, timers }
+  return { timer, time, effects, callsFirst: places.size > 0 && handler === undefined, timers }
 }
 
 /** Ends the dry run, if there is one. */

@@ -9,7 +9,7 @@ import { keepsAlive, type PendingEvent, receiverOf } from "../base/actor.ts"
 import { mix } from "../base/hash.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 import { NO_FAULTS } from "../scheduling/fault-profile.ts"
-import { isPackageTimer, loopOf } from "../scheduling/package-timers.ts"
+import { isPackageTimer, loopOf, wokenAmong } from "../scheduling/package-timers.ts"
 import { thrown } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
 import { Idleness } from "./idleness.ts"
@@ -83,7 +83,7 @@ export class Scheduler {
     while (this.#leaps < plan.leaps.length) {
       const [length, loop] = plan.leaps[this.#leaps++]
       const timers = agenda.events.filter(isPackageTimer)
-      const woken = timers.filter((event) => loopOf(event) === loop && event.timer.due <= agenda.now + length)
+      const woken = wokenAmong(timers, loop, agenda.now + length)
       if (woken.length === 0) continue
       agenda.leap(length, woken, timers.filter((event) => plan.rivals.has(loopOf(event))))
       trace?.note(undefined, `the clock leaps by ${length.toLocaleString("en-US")} ms, past idle polls and heartbeats`)

@@ -11,9 +11,8 @@
 import { codeIn, type Effects, HORIZON, loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
 import { firstWork, type Review, selectorOf, type Work } from "./leap.ts"
+import { DAY } from "./look-ahead.ts"
 import { fire, lookingAhead, REAL_IO } from "./round.ts"
-
-const DAY = 86_400_000
 
 /** The effects of the work that each timer of a loop has left. */
 const pendingIn = ({ distant }: Execution, loop: number): Array<Effects> =>

@@ -15,13 +15,14 @@ export type Role = (actor: Actor) => "crashes" | "must run" | undefined
 
 const context = new AsyncLocalStorage<Program>()
 const members = new WeakSet<Actor>()
+const owners = new WeakMap<Actor, Program>()
 
 /** Whether a process is known to belong to a loaded program. */
 export const isInProgram = (actor: Actor): boolean => members.has(actor)
 
 /** The program whose code the scenario is running, such as a loop that a module has started in the setup. */
 export const programOf = (actor: Actor): Program | undefined =>
-  actor.kind === "scenario" ? context.getStore() : undefined
+  actor.kind === "scenario" ? owners.get(actor) ?? context.getStore() : undefined
 
 /** The program whose code is running, even if that is outside the simulation. */
 export const currentProgram = (): Program | undefined => context.getStore()
@@ -62,6 +63,11 @@ export class Program {
   /** Runs code whose timers and connections end with the program. */
   run<A>(code: () => A): A {
     return context.run(this, code)
+  }
+
+  /** Notes that all code of an actor is its own, even a callback that runs in another asynchronous context. */
+  own(actor: Actor): void {
+    owners.set(actor, this)
   }
 
   onCrash(listener: (first: Actor) => void): void {

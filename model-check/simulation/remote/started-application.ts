@@ -1,14 +1,14 @@
 /**
- * The application of `world.start`, which runs its entry point again if it cannot survive a crash.
+ * The application of `world.start`, which crashes as a whole, as it does in production, and runs its entry point again.
  *
- * A crash normally leaves an application its memory: a pool merely loses a connection. But all requests share a client of
- * Redis, which would wait forever for the replies of the crashed one, or for its immediate. Completing those would run
- * the crashed code. So such a program crashes as a whole, as it does in production.
+ * The exception is a `stateless` request, which crashes alone: a pool merely loses a connection. But all requests share a
+ * client of Redis, which would wait forever for the replies of the crashed one, or for its immediate. Completing those
+ * would run the crashed code. So an application with such a client always crashes as a whole.
  *
  * @module
  */
 import type { Server } from "node:net"
-import type { Actor } from "../base/actor.ts"
+import { type Actor, keepsAlive } from "../base/actor.ts"
 import type { Controller } from "./controller.ts"
 import { applicationOf } from "./http-handler.ts"
 import type { Application } from "./http-message.ts"
@@ -18,6 +18,8 @@ import type { Service } from "./service.ts"
 /** One run of an entry point. */
 export interface Launch {
   readonly program: Program
+  /** Runs the entry point, and whatever that starts, such as a poller. Without crashes, it is the scenario. */
+  readonly main: Actor
   /** Resolves when it has called `listen`, and is idle. */
   readonly server: Promise<Server>
 }
@@ -25,7 +27,7 @@ export interface Launch {
 /** How to run an entry point again, and whether that is needed. */
 interface EntryPoint {
   readonly name: string
-  readonly launch: () => Launch
+  readonly launch: (main: Actor) => Launch
   /** Whether a program, or a request to one of these services, has a connection that is made for several users. */
   readonly multiplexes: (program: Program, services: ReadonlyArray<string>) => boolean
 }
@@ -38,19 +40,33 @@ export class StartedApplication {
   readonly #network: Controller
   readonly #entryPoint: EntryPoint
   readonly #services = new Set<Service>()
-  #program: Program
+  #launch: Launch
   /** Present once it has restarted. It is a promise until the new program listens. */
   #successor: Application | Promise<Application> | undefined
 
-  constructor(network: Controller, entryPoint: EntryPoint, program: Program) {
+  constructor(network: Controller, entryPoint: EntryPoint, first: Launch) {
     this.#network = network
     this.#entryPoint = entryPoint
-    this.#program = program
+    this.#launch = this.#watched(first)
+  }
+
+  get name(): string {
+    return this.#entryPoint.name
   }
 
   get restarts(): boolean {
-    const names = Array.from(this.#services, ({ actor }) => actor.name)
-    return this.#successor !== undefined || this.#entryPoint.multiplexes(this.#program, names)
+    const services = [...this.#services]
+    const { program } = this.#launch
+    return this.#successor !== undefined || program.crashedBy !== undefined ||
+      services.some(({ traits }) => traits.restarts) ||
+      this.#entryPoint.multiplexes(program, services.map(({ actor }) => actor.name))
+  }
+
+  /** Its main actor, while that is in the middle of some work. Its services list the requests that may crash. */
+  get crashable(): Array<Actor> {
+    const { main } = this.#launch
+    if (this.#services.values().some(({ traits }) => traits.reliable)) return []
+    return this.#network.agenda.events.some((event) => event.actor === main && keepsAlive(event)) ? [main] : []
   }
 
   /** Returns the application for a service. A request that arrives during a restart waits for its end. */
@@ -65,26 +81,28 @@ export class StartedApplication {
     }
   }
 
-  /** Crashes the other requests, and runs the entry point again. */
+  /** Crashes its other actors, and runs the entry point again. */
   crashed(first: Actor): void {
-    const [network, { launch, name }] = [this.#network, this.#entryPoint]
-    // The other requests crash within this method.
-    if (this.#program.crashedBy !== undefined) return
-    network.assume(
-      `The requests of ${name} share a client of Redis, so they crash together, and only while one waits; ` +
-        `${name} then runs again.`,
-    )
+    const [network, { launch, name }, { main, program }] = [this.#network, this.#entryPoint, this.#launch]
+    // The other actors crash within this method.
+    if (program.crashedBy !== undefined) return
+    network.assume(`The requests and the background work of ${name} crash together, and it starts again immediately.`)
     network.noteSharing(false)
-    this.#program.crash(first)
+    program.crash(first)
+    if (first !== main) network.crash(main)
     for (const service of this.#services) service.crashWith(first)
     network.trace?.note(first, `${name} starts again`, "restart")
-    const { program, server } = network.scenario.enter(launch)
-    this.#program = program
-    const starting: Promise<Application> = network.scenario.enter(async () => {
-      const application = applicationOf(await server, network)
+    const next = this.#launch = this.#watched(launch(main.successor()))
+    const starting: Promise<Application> = next.main.enter(async () => {
+      const application = applicationOf(await next.server, network)
       if (this.#successor === starting) this.#successor = application
       return application
     })
     this.#successor = starting
+  }
+
+  #watched(launch: Launch): Launch {
+    launch.main.onCrash(() => this.crashed(launch.main))
+    return launch
   }
 }

@@ -146,8 +146,8 @@ export class Agenda {
     this.hasLeapt = true
     for (const event of this.events) {
       const { timer } = event
-      if (timer === undefined || timer.due > end) continue
       const [isWoken, isRival] = [woken.includes(event), rivals.includes(event)]
+      if (timer === undefined || (timer.due > end && !isWoken)) continue
       const skipped = isRival ? Math.ceil((end - timer.due) / timer.delay) * timer.delay : length
       Object.assign(timer, { due: isWoken ? end : timer.due + skipped })
       if ((isWoken || isRival) && timer.due === end) Object.assign(event, { housekeeper: undefined })

@@ -12,7 +12,7 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { PendingEvent, PendingTimer } from "../base/actor.ts"
+import type { Housekeeper, PendingEvent, PendingTimer } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
 import { mix, mixText } from "../base/hash.ts"
 import { atPlace, type PackageSite } from "../base/source-place.ts"
@@ -23,8 +23,11 @@ export const MAX_TIMERS = 25
 /** How long an execution may wait for endless timers without a leap, in milliseconds. */
 export const HORIZON = 10_000
 
+/** The resolution of a cron expression, in milliseconds. */
+const TICK = 1_000
+
 /** A timer that may only do a package's housekeeping. */
-export type PackageTimer = PendingTimer & { readonly housekeeper: PackageSite }
+export type PackageTimer = PendingTimer & { readonly housekeeper: Housekeeper }
 
 /** Whether an event is such a timer, and would keep Node alive. */
 export const isPackageTimer = (event: PendingEvent): event is PackageTimer =>
@@ -61,6 +64,8 @@ export interface TimerPlan {
   readonly leaps: Array<Leap>
   /** The loops whose work was pending together with that of another. They keep their phase in a leap, so that they can race. */
   readonly rivals: Set<number>
+  /** The places at which cron schedulers set the timer for the next run of a job. See `suspension.ts`. */
+  readonly schedulers: Set<number>
 }
 
 /** Ends a search whose executions have ended too early. */
@@ -69,11 +74,23 @@ export class Restart extends Error {}
 /** It leaves the folder out, so that a token also fits on another machine. */
 const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, place.replace(/^.*[\\/]/, "")) >>> 0
 
+/** The delay of a cron job depends on the time of day, so its number identifies it. */
+const rhythmOf = ({ housekeeper, timer }: PackageTimer): number => housekeeper.job?.id ?? timer.delay
+
 /** Equal for the timers of one loop. */
-export const keyOf = ({ housekeeper, timer }: PackageTimer): number => mix(hashOf(housekeeper), timer.delay) >>> 0
+export const keyOf = (timer: PackageTimer): number => mix(hashOf(timer.housekeeper), rhythmOf(timer)) >>> 0
 
 /** Equal for the pollers that a leap wakes together. They may race, even if they run different code. */
-export const loopOf = ({ housekeeper, timer }: PackageTimer): number => mixText(timer.delay, housekeeper.name) >>> 0
+export const loopOf = (timer: PackageTimer): number => mixText(rhythmOf(timer), timer.housekeeper.name) >>> 0
+
+/** The timers that a leap to the time `end` wakes. Cron jobs with the same next run may race, as two instances of one do. */
+export const wokenAmong = (timers: ReadonlyArray<PackageTimer>, loop: number, end: number): Array<PackageTimer> => {
+  const own = timers.filter((timer) => loopOf(timer) === loop)
+  const date = own.at(0)?.housekeeper.job?.date
+  return date === undefined
+    ? own.filter(({ timer }) => timer.due <= end)
+    : timers.filter(({ housekeeper: { job } }) => job !== undefined && Math.abs(job.date - date) < TICK)
+}
 
 /** What the executions of a simulation have learnt about the timers of packages. */
 export class PackageTimers {
@@ -102,7 +119,15 @@ export class PackageTimers {
     this.isFixed = replay?.timers !== undefined
     this.mayLeap = replay === undefined
     this.plan = replay?.timers ??
-      { work: new Map(), endless: new Set(), heartbeats: new Set(), wait: undefined, leaps: [], rivals: new Set() }
+      {
+        work: new Map(),
+        endless: new Set(),
+        heartbeats: new Set(),
+        wait: undefined,
+        leaps: [],
+        rivals: new Set(),
+        schedulers: new Set(),
+      }
   }
 
   /** Whether executions that must agree have ended differently without their delayed work. */
@@ -117,8 +142,9 @@ export class PackageTimers {
 
   /** The plan, if a replay could not learn it from its one schedule. */
   get recordedPlan(): TimerPlan | undefined {
-    const { endless, leaps, wait, work } = this.plan
-    const isNeeded = (this.isFixed || this.mayLeap) && (leaps.length > 0 || wait !== undefined || this.awaitsExpiry)
+    const { endless, leaps, schedulers, wait, work } = this.plan
+    const waits = leaps.length > 0 || wait !== undefined || this.awaitsExpiry
+    const isNeeded = (this.isFixed || this.mayLeap) && (waits || schedulers.size > 0)
     return isNeeded ? { ...this.plan, endless: work.size > 0 ? endless : new Set() } : undefined
   }
 
@@ -153,6 +179,17 @@ export class PackageTimers {
   addIdle(timer: PackageTimer, effects: Effects): void {
     this.plan.endless.add(keyOf(timer))
     this.#idle.set(keyOf(timer), effects.union(this.idleOf(timer)).difference(new Set([FAILED_ATTEMPT])))
+  }
+
+  isScheduler(site: PackageSite): boolean {
+    return this.plan.schedulers.has(hashOf(site))
+  }
+
+  /** Restarts the search, since the timers from this place get other keys. */
+  addScheduler(site: PackageSite): never {
+    this.plan.schedulers.add(hashOf(site))
+    this.plan.leaps.length = 0
+    return this.restartWith([])
   }
 
   isHeartbeat(site: PackageSite): boolean {

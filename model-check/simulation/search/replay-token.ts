@@ -19,7 +19,7 @@
  *
  * Format 7 is `7:t<wait>-<leaps>-<work>-<endless>-<heartbeats>:<token>`, with a token of format 5 or 6. It holds the
  * `TimerPlan` of a search that has waited for a poller, as lists in base 36. Format 8 is the same with a sixth list,
- * `-<rivals>`, and is used only if that is not empty.
+ * `-<rivals>`, and format 9 has a seventh, `-<schedulers>`. Each is used only if its last list is not empty.
  *
  * @module
  */
@@ -55,23 +55,29 @@ const PREFIX = /^(?:5|6:([1-3]\.[0-2](?:\.[0-9a-z]{1,7}){2})):/
 
 const NUMBER = "[0-9a-z]{1,10}"
 const [LIST, PAIRS] = [NUMBER, `${NUMBER}\\.${NUMBER}`].map((item) => `((?:${item}(?:\\.${item})*)?)`)
-const TIMERS = new RegExp(`^[78]:t(${NUMBER})?-${PAIRS}-${PAIRS}-${LIST}-${LIST}(?:-${LIST})?:(?=[56]:)`)
+const TIMERS = new RegExp(`^[7-9]:t(${NUMBER})?-${PAIRS}-${PAIRS}-${LIST}-${LIST}(?:-${LIST})?(?:-${LIST})?:(?=[56]:)`)
 
 /** Whether 0.7.0 or an earlier release printed a token. */
 export const isLegacyToken = (token: string): boolean => !PREFIX.test(token.replace(TIMERS, ""))
 
-const timersToken = ({ endless, heartbeats, leaps, rivals, wait, work }: TimerPlan): string => {
+const timersToken = ({ endless, heartbeats, leaps, rivals, schedulers, wait, work }: TimerPlan): string => {
   const lists = [wait === undefined ? [] : [wait], leaps.flat(), [...work].flat(), [...endless], [...heartbeats]]
-  if (rivals.size > 0) lists.push([...rivals])
-  return `${rivals.size > 0 ? 8 : 7}:t${lists.map(encoded).join("-")}:`
+  const optional = [[...rivals], [...schedulers]]
+  const used = optional.findLastIndex(({ length }) => length > 0) + 1
+  return `${7 + used}:t${[...lists, ...optional.slice(0, used)].map(encoded).join("-")}:`
 }
 
 const pairsOf = (list: ReadonlyArray<number>): Array<[number, number]> =>
   Array.from({ length: list.length / 2 }, (_, index) => [list[2 * index], list[2 * index + 1]])
 
 const parseTimers = (lists: ReadonlyArray<string | undefined>): TimerPlan => {
-  const [[wait], leaps, work, endless, heartbeats, rivals] = lists.map((list) => decoded(list ?? ""))
-  const sets = { endless: new Set(endless), heartbeats: new Set(heartbeats), rivals: new Set(rivals) }
+  const [[wait], leaps, work, endless, heartbeats, rivals, schedulers] = lists.map((list) => decoded(list ?? ""))
+  const sets = {
+    endless: new Set(endless),
+    heartbeats: new Set(heartbeats),
+    rivals: new Set(rivals),
+    schedulers: new Set(schedulers),
+  }
   return { wait, leaps: pairsOf(leaps), work: new Map(pairsOf(work)), ...sets }
 }
 

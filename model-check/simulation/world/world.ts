@@ -24,6 +24,7 @@ import type { Network } from "../remote/connection.ts"
 import { checkNotIsolated, type Controller } from "../remote/controller.ts"
 import type { Role } from "../remote/program.ts"
 import { Service, type ServiceTraits } from "../remote/service.ts"
+import type { StartedApplication } from "../remote/started-application.ts"
 import { loadProgram } from "../seam/load.ts"
 import { postgresRelays } from "../seam/postgres-relay.ts"
 import { redisRelays } from "../seam/redis-relay.ts"
@@ -125,6 +126,7 @@ export class Population {
   /** The probes that have not been scheduled yet. */
   readonly #probes: Array<Actor> = []
   readonly #definitions: Array<ProcessDefinition> = []
+  readonly #applications: Array<StartedApplication> = []
   readonly #returned: (actor: Actor) => void
   #isSetUp = false
 
@@ -195,7 +197,10 @@ export class Population {
         declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
       }),
     load: (url) => (this.hasPrograms = true, loadProgram(this.#network, (actor) => this.#roleOf(actor), url)),
-    start: (url) => (this.hasPrograms = true, startProgram(this.#network, (actor) => this.#roleOf(actor), url)),
+    start: (url) => {
+      this.hasPrograms = true
+      return startProgram(this.#network, (actor) => this.#roleOf(actor), url, this.#applications)
+    },
     record: (object) =>
       this.#validated(() => {
         if (typeof object !== "object" || !isJudgedObject(object)) {
@@ -291,7 +296,10 @@ export class Population {
       !actor.isReliable && (actor.status === "running" ||
         (actor.status === "returned" &&
           events.some((event) => event.actor === actor && !event.isBackground && !event.housekeeper)))
-    ).concat(this.cluster.running, ...this.services.values().map(({ crashable }) => crashable))
+    ).concat(
+      this.cluster.running,
+      ...[...this.services.values(), ...this.#applications].map(({ crashable }) => crashable),
+    )
   }
 
   crash(actor: Actor): void {

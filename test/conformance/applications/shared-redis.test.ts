@@ -3,12 +3,10 @@
  *
  * @module
  */
-import { symlinkSync } from "node:fs"
-import { fileURLToPath } from "node:url"
 import { beforeAll, describe, expect, it, vi } from "vitest"
 import type { FetchOptions, SimulationOptions } from "../../../model-check/simulation/index.ts"
-import { project } from "../../model-check/simulation/project.ts"
 import { useServers } from "../packages/seam/servers.ts"
+import { application } from "./started-project.ts"
 
 const { count, explore, real } = useServers()
 
@@ -19,19 +17,6 @@ const CLIENTS = {
 const redis = new Redis(process.env.REDIS_URL)`,
   "node-redis": `import { createClient } from "@redis/client"
 const redis = await createClient({ url: process.env.REDIS_URL }).connect()`,
-}
-
-const application = (prelude: string, handler: string): URL => {
-  const url = project({
-    "main.js": `import { createServer } from "node:http"
-${prelude}
-createServer(async ({ url }, response) => {
-  ${handler}
-  response.end()
-}).listen(3000)`,
-  })
-  symlinkSync(`${import.meta.dirname}/node_modules`, fileURLToPath(new URL("node_modules", url)))
-  return url
 }
 
 /** Each customer sends one request, and repeats it after each crash. */
@@ -100,7 +85,7 @@ it("advises world.start for a shared client that no restart replaces", async () 
   }, { faults: { crash: 1 }, maxExecutions: 100 })
   await expect(search).rejects.toThrow(
     "give it a client of its own, in the option restart of world.fetch and without stateless, or run the " +
-      "application with world.start and without restart",
+      "application with world.start",
   )
 })
 

@@ -207,6 +207,7 @@ describe("a replay token", () => {
     "6:1.2.tqm9a1.k3:",
     "7:t1jk-1i0g.9x--4-:5:",
     "8:t-1i0g.9x----9x.a2:5:",
+    "9:t------9x:5:",
   ])(
     "is parsed or rejected, however it is damaged: %s",
     (prefix) => {

@@ -1,0 +1,42 @@
+/**
+ * Hides the time that a leap or the look-ahead skips from the package whose timer fires late because of it.
+ *
+ * A cron scheduler notices when its timer is late. It then drops the job, or runs it once for each missed tick, or logs
+ * each of them, which takes minutes after a year. So it keeps a clock of its own, on which its timers are punctual. The
+ * job that it calls sees the true time. Other packages must see that too, as a queue does that looks for due jobs, so only
+ * their monotonic clock stands still, as it does while a machine is suspended.
+ *
+ * @module
+ */
+import { AsyncLocalStorage } from "node:async_hooks"
+import type { Environment } from "../base/actor.ts"
+import { isCalledBy, type PackageSite } from "../base/source-place.ts"
+
+/** The timers of a package, each of which was set by the one before. */
+export interface TimerChain {
+  readonly name: string
+  /** If they belong to a cron scheduler, the number of their job in the execution. */
+  readonly job: number | undefined
+  /** The milliseconds that were skipped. */
+  lag: number
+}
+
+const running = new AsyncLocalStorage<TimerChain>()
+
+/** The chain that a new timer continues or starts. */
+export const chainFor = (environment: Environment, site: PackageSite, repeats: boolean): TimerChain => {
+  const [chain, { name }] = [running.getStore(), site]
+  if (chain?.name === name && isCalledBy(name)) return chain
+  return { name, job: repeats ? undefined : environment.newCronJob(site), lag: 0 }
+}
+
+/** Runs the callback of one of its timers. */
+export const resume = (chain: TimerChain, callback: () => void): void =>
+  chain.lag === 0 && chain.job === undefined ? callback() : running.run(chain, callback)
+
+/** How far a clock is behind for the code that reads it. */
+export const lagOf = (clock: "wall" | "monotonic"): number => {
+  const chain = running.getStore()
+  const applies = chain !== undefined && chain.lag !== 0 && (clock === "monotonic" || chain.job !== undefined)
+  return applies && isCalledBy(chain.name) ? chain.lag : 0
+}

@@ -1,0 +1,80 @@
+/**
+ * Applications with the cron schedulers of npm, which drop, repeat or log the runs that a leap of the clock skips.
+ *
+ * @module
+ */
+import { afterEach, describe, expect, it, vi } from "vitest"
+import type { SimulationOptions } from "../../../model-check/simulation/index.ts"
+import { useServers } from "../packages/seam/servers.ts"
+import { application, POOL } from "./started-project.ts"
+
+const { count, explore, real } = useServers("create table holds (until timestamptz); create table invoices (day text)")
+
+const SCHEDULERS = {
+  "node-cron": `import { schedule } from "node-cron"`,
+  "node-schedule": `import { scheduleJob as schedule } from "node-schedule"`,
+  cron: `import { CronJob } from "cron"\nconst schedule = (time, run) => new CronJob(time, run, null, true)`,
+  croner: `import { Cron } from "croner"\nconst schedule = (time, run) => new Cron(time, run)`,
+}
+
+/** A time that is hours away, so that no test depends on when it runs. */
+const distantHour = (): number => (new Date().getHours() + 6) % 24
+
+const REFUND = `await pool.query("update counter set n = n + 1")`
+const RACY = `if ((await pool.query("select from holds where until < now()")).rowCount) {
+  await pool.query("delete from holds"); ${REFUND} }`
+const ATOMIC = `if ((await pool.query("delete from holds where until < now() returning 1")).rowCount) ${REFUND}`
+
+const shop = (scheduler: string, sweep: string): URL =>
+  application(
+    `${POOL}
+${scheduler}
+schedule("${(new Date().getMinutes() + 30) % 60} * * * *", async () => { ${sweep} })
+schedule("0 ${distantHour()} * * *", async () => {
+  console.warn("billing")
+  await pool.query("insert into invoices values ($1)", [new Date().toDateString()])
+})`,
+    `await pool.query("insert into holds values (now() + '3 days')")`,
+  )
+
+const booking = (url: URL, instances: number, check: () => Promise<boolean>, options?: SimulationOptions) =>
+  explore(async (world) => {
+    await real.sql.query("delete from holds; delete from invoices")
+    world.fetch(await world.start(url))
+    if (instances > 1) await world.start(url)
+    world.process("ann", () => fetch("http://shop.test"))
+    return check
+  }, options)
+
+const isRefundedOnce = async (): Promise<boolean> => await count() === 1
+
+afterEach(() => void vi.restoreAllMocks())
+
+describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
+  it("finds the race of two instances on a hold that expires in three days, and logs nothing", async () => {
+    const warn = vi.spyOn(console, "warn")
+    const url = shop(scheduler, RACY)
+    const { replay, report } = await booking(url, 2, isRefundedOnce)
+    expect(report).toMatch(/^violated[^]*the clock leaps/)
+    expect(replay).toMatch(name === "croner" ? /^[78]:/ : /^9:/)
+    expect((await booking(url, 2, isRefundedOnce, { replay })).verdict).toBe("violated")
+    expect(warn.mock.calls.filter(([text]) => /miss/i.test(text))).toEqual([])
+  })
+
+  it("accepts the fix", async () => {
+    expect((await booking(shop(scheduler, ATOMIC), 2, isRefundedOnce)).verdict).toBe("holds")
+  })
+
+  it("does not blame an application whose nightly job has not run yet", async () => {
+    const isBilled = async (): Promise<boolean> => (await real.sql.query("table invoices")).rowCount === 1
+    expect((await booking(shop(scheduler, ""), 1, isBilled)).reason)
+      .toContain(`passes only after the ${name === "node-schedule" ? "timers of" : "next run of a periodic job"}`)
+  })
+})
+
+it("spares a scheduler that ticks each second the seconds that the look-ahead skips", async () => {
+  const url = shop(`import { schedule } from "node-cron3"`, ATOMIC)
+  const dates = vi.spyOn(Date.prototype, "getTime")
+  expect((await booking(url, 1, async () => true)).verdict).toBe("holds")
+  expect(dates.mock.calls.length).toBeLessThan(10_000)
+})
