@@ -38,12 +38,17 @@ const kills = models(2)
 it(`gives the same result after ${kills} kills at arbitrary moments`, async () => {
   const whole = await searched(join(folder, "whole"), 1)
   const found: Array<unknown> = []
-  for (let killed = 0, search = 0; killed < kills;) {
+  for (let killed = 0, duration = whole.took; killed < kills;) {
+    const checkpoint = join(folder, String(found.length))
+    const isFresh = !existsSync(checkpoint)
     // The golden ratio spreads the moments.
-    const milliseconds = whole.took * ((killed * 0.618 + 0.5) % 1)
-    const { found: one } = await searched(join(folder, String(search)), 1 + (killed % 2), milliseconds)
+    const { found: one, took } = await searched(checkpoint, 1 + (killed % 2), duration * ((killed * 0.618 + 0.5) % 1))
     if (one === undefined) killed++
-    else search = found.push(one)
+    else {
+      found.push(one)
+      // Searches have become faster than the first one, so a kill at this moment would always come too late.
+      if (isFresh) duration = took
+    }
   }
   found.push((await searched(join(folder, String(found.length)), 1)).found)
   expect(found).toEqual(found.map(() => whole.found))

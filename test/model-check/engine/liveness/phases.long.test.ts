@@ -21,5 +21,6 @@ it("threads check the invariants of a large model before its liveness", async ()
     "holds",
     "incomplete",
   ]])
-  expect([phases.has("safety"), report.remarks]).toEqual([true, undefined])
+  expect([phases.has("safety"), report.remarks])
+    .toEqual([true, ["threads apply only to the safety phase, which found 1,048,576 states"]])
 })

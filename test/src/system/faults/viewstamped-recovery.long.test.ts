@@ -228,7 +228,7 @@ const found = (setting: Setting): string => {
     : violated.map(({ name, trace }) => `${name} violated, ${(trace?.steps.length ?? 0) - 1} steps`).join()
 }
 
-it("is safe over connections with one replica failed at a time", { timeout: 120_000 }, () => {
+it("is safe over connections with one replica failed at a time", () => {
   expect(found({ network: connections(), crashes: 2, failed: 1 })).toBe("holds")
 })
 
@@ -240,7 +240,7 @@ it("loses the operation with two failed at a time", () => {
 // Michael, Ports, Sharma and Szekeres, *Recovering Shared Objects Without Stable Storage* (DISC 2017): a replica
 // forgets that it joined a view change and recovers into the previous view, while its messages from before the crash
 // still count. This takes two successive crashes, and a message that outlives the first.
-it("is not safe where messages outlive their sender's crash, with one failed at a time", { timeout: 120_000 }, () => {
+it("is not safe where messages outlive their sender's crash, with one failed at a time", () => {
   const network = unordered({ duplication: "unbounded" })
   expect(found({ network, crashes: 1, failed: 1 })).toBe("holds")
   expect(found({ network, crashes: 2, failed: 1 })).toBe("kept violated, 19 steps")
