@@ -152,6 +152,8 @@ export class ClockReadings {
     const kept = needsSends ? Math.max(1, window) : 1
     // Forget in batches, because each takes time linear in the size of the window.
     if (this.#isRefuted || this.#recent.length <= kept + window / BATCHES) return
+    // Only a trace that outgrows its window gets a file, which an abandoned validator holds until it is collected.
+    this.#journal?.spill()
     this.#recent.splice(0, this.#recent.length - kept)
     const [{ number: oldest }] = this.#recent
     for (const [message, { time }] of this.#sent) {

@@ -1,5 +1,5 @@
 /**
- * An append-only list of JSON values that is rarely read, and so is kept in a temporary file.
+ * An append-only list of JSON values that is rarely read, and so can be moved to a temporary file.
  *
  * Where no file can be written, as in a browser or on a full disk, the values stay in memory.
  *
@@ -16,15 +16,24 @@ const files = new FinalizationRegistry<number>((file) => fs().closeSync(file))
 const temporaryFile = (): number => {
   const path = `${process.getBuiltinModule("node:os").tmpdir()}/touchstone-journal-${crypto.randomUUID()}`
   const file = fs().openSync(path, "wx+", 0o600)
-  fs().unlinkSync(path)
-  return file
+  try {
+    fs().unlinkSync(path)
+    return file
+  } catch (cause) {
+    // Some file systems do not remove an open file.
+    fs().closeSync(file)
+    fs().unlinkSync(path)
+    throw cause
+  }
 }
 
-/** A journal. It needs no file until its first page is full. */
+/** A journal. It needs no file until {@link Journal.spill} finds a full page. */
 export class Journal<A> {
   length = 0
-  /** The full pages: each one's place in the file, or its text if that could not be written. */
+  /** The spilled pages: each one's place in the file, or its text if that could not be written. */
   readonly #pages: Array<{ readonly position: number; readonly bytes: number } | string> = []
+  /** The later full pages, which have not been spilled yet. */
+  readonly #pending: Array<string> = []
   readonly #unfinished: Array<A> = []
   #file: number | undefined
   #fileBytes = 0
@@ -32,9 +41,15 @@ export class Journal<A> {
   append(value: A): void {
     this.length++
     if (this.#unfinished.push(value) < JOURNAL_PAGE_EVENTS) return
-    const text = JSON.stringify(this.#unfinished.splice(0))
-    const position = this.#fileBytes
-    this.#pages.push(this.#write(text) ? { position, bytes: this.#fileBytes - position } : text)
+    this.#pending.push(JSON.stringify(this.#unfinished.splice(0)))
+  }
+
+  /** Moves the full pages to the file. */
+  spill(): void {
+    for (const text of this.#pending.splice(0)) {
+      const position = this.#fileBytes
+      this.#pages.push(this.#write(text) ? { position, bytes: this.#fileBytes - position } : text)
+    }
   }
 
   /** Appends a text to the file. Returns whether all of it was written. */
@@ -57,7 +72,7 @@ export class Journal<A> {
   }
 
   *[Symbol.iterator](): Generator<A> {
-    for (const page of this.#pages) {
+    for (const page of [...this.#pages, ...this.#pending]) {
       yield* JSON.parse(typeof page === "string" ? page : this.#read(page.position, page.bytes)) as ReadonlyArray<A>
     }
     yield* this.#unfinished

@@ -8,7 +8,7 @@
 export const BYTES_PER_EVENT = 4_096
 /** The most events in the journal of clock readings. Restoring this many points in time takes over a gigabyte. */
 export const JOURNAL_EVENTS = 2 ** 21
-/** The number of events that the journal holds in memory, and then writes to its file together. */
+/** The number of events that the journal serialises together. */
 export const JOURNAL_PAGE_EVENTS = 2 ** 12
 /** The number of events between two checkpoints, from which a search for duplicates can start. */
 export const CHECKPOINT_EVENTS = 16

@@ -5,7 +5,7 @@ import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { longTraces } from "../../../bench/long-traces.ts"
 import { lower } from "../../../support/thresholds.ts"
 
-lower({ JOURNAL_PAGE_EVENTS: 2 })
+lower({ BYTES_PER_EVENT: 2 ** 26, JOURNAL_PAGE_EVENTS: 2 })
 
 afterEach(() => void vi.restoreAllMocks())
 
@@ -23,18 +23,52 @@ it.each<readonly [string, number, () => unknown]>([
 ])("returns its values in order if %s", (_, pagesInFile, arrange) => {
   arrange()
   const journal = new Journal<string>()
-  for (const value of values) journal.append(value)
+  for (const value of values) {
+    journal.append(value)
+    journal.spill()
+  }
   const read = vi.spyOn(fs, "readSync")
   expect([...journal]).toEqual(values)
   expect(read).toHaveBeenCalledTimes(pagesInFile)
   journal.close()
 })
 
-it("keeps the times of a trace in a file without a name, and closes it at the next trace", () => {
-  const { eventsOf, model } = longTraces["drifting clocks"]
-  const oracle = new Oracle(model())
+it("keeps its values in memory without Node's modules, as in a browser", () => {
+  const journal = new Journal<string>()
+  for (const value of values) journal.append(value)
+  vi.spyOn(process, "getBuiltinModule").mockImplementation(fail)
+  journal.spill()
+  expect([...journal]).toEqual(values)
+  journal.close()
+})
+
+it("closes and removes a file that cannot be removed while it is open", () => {
   const [open, close] = [vi.spyOn(fs, "openSync"), vi.spyOn(fs, "closeSync")]
-  expect(oracle.recordAll([1, 2].flatMap(eventsOf)).verdict).toBe("consistent")
+  vi.spyOn(fs, "unlinkSync").mockImplementationOnce(fail)
+  const journal = new Journal<string>()
+  for (const value of values) journal.append(value)
+  journal.spill()
+  expect([...journal]).toEqual(values)
+  journal.close()
+  expect(close).toHaveBeenCalledTimes(open.mock.calls.length)
+  expect(open.mock.calls.map(([path]) => fs.existsSync(path))).toEqual([false, false])
+})
+
+const { eventsOf, model } = longTraces["drifting clocks"]
+const events = [1, 2].flatMap(eventsOf)
+
+it("opens no file for a trace that fits in the window, or that is validated whole", () => {
+  const open = vi.spyOn(fs, "openSync")
+  const oracle = new Oracle(model())
+  for (const event of events) expect(oracle.record(event).verdict).toBe("consistent")
+  expect(new Oracle(model(), { bytes: 2 ** 27 }).judge(events).verdict).toBe("consistent")
+  expect(open).not.toHaveBeenCalled()
+})
+
+it("keeps the times of a longer trace in a file without a name, and closes it at the next trace", () => {
+  const oracle = new Oracle(model(), { bytes: 2 ** 27 })
+  const [open, close] = [vi.spyOn(fs, "openSync"), vi.spyOn(fs, "closeSync")]
+  for (const event of events) expect(oracle.record(event).verdict).toBe("consistent")
   expect(open).toHaveBeenCalledOnce()
   const [[path], { value: file }] = [open.mock.calls[0], open.mock.results[0]]
   expect(fs.existsSync(path)).toBe(false)
