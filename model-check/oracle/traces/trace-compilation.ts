@@ -93,7 +93,8 @@ export class TraceCompilation {
   }
 
   /**
-   * Replaces the compilation. The findings of the audits and the milestones stay.
+   * Replaces the compilation. The findings of the audits and the milestones stay. The audits' sample starts afresh:
+   * the new compilation repeats earlier calls, which would otherwise use up the sample of a function with few cases.
    *
    * @param unexplained - the number of events that the search has yet to reach.
    * @param move - translates the states that are still needed. They are exempt from the memory limit.

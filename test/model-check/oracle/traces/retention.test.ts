@@ -12,6 +12,7 @@ import { explainTrace } from "../../../../model-check/oracle/traces/trace-explan
 import type { TraceVerdict } from "../../../../model-check/oracle/traces/trace-verdict.ts"
 import { twoPhaseCommit } from "../../../../src/commit/index.ts"
 import { fifo, ignore, machine, named, sampled, system, unordered, variables } from "../../../../src/index.ts"
+import { ImpureFunction } from "../../../../src/model/errors.ts"
 import { delivery, longTraces } from "../../../bench/long-traces.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
@@ -103,6 +104,25 @@ it("still knows the logged values of a sampled parameter, for an event that omit
   expect(oracle.judge([...writes, { action: "write", state: { last: 7 } }]).verdict).toBe("consistent")
   expect(summary(streamed(oracle, [...writes, { action: "write", state: { last: 6 } }]))).toBe(3)
   expect(new Oracle(register, { unlogged: 1 }).judge([...writes, { state: { last: 7 } }]).verdict).toBe("consistent")
+})
+
+it("audits a late case of an action with few cases, however often new compilations have repeated the others", () => {
+  let settled = 0
+  renewing().mockImplementation(() => ++settled % 100 === 0)
+  const { action, model } = variables({ slot: Schema.Int, isDraining: Schema.Boolean })
+  let hidden = 0
+  const oracle = new Oracle(model({
+    name: "ring",
+    initial: { slot: 0, isDraining: false },
+    actions: {
+      drain: action(() => ({ isDraining: true })),
+      turn: action(({ isDraining, slot }) => ({ slot: isDraining ? hidden++ : (slot + 1) % 100 })),
+    },
+  }))
+  // That is more calls than the audits' sample has, but a single compilation would make only 100 of them.
+  const turns = Array.from({ length: 2_150 }, () => ({ action: "turn" }))
+  expect(streamed(oracle, [...turns, { action: "drain" }]).verdict).toBe("consistent")
+  expect(() => oracle.record({ action: "turn" })).toThrow(ImpureFunction)
 })
 
 slow("recognises the same duplicates event by event as in a whole log, and beyond its window at worst none", () => {
