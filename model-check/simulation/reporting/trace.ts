@@ -6,7 +6,7 @@
 import { promiseHooks } from "node:v8"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, type Environment, type PendingEvent } from "../base/actor.ts"
-import { captureLazily, captureStack, isInProject, placeIn } from "../base/source-place.ts"
+import { captureLazily, captureStack, isInProject, placeIn, placesIn } from "../base/source-place.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 
 /** One step, as the report shows it. */
@@ -62,6 +62,17 @@ interface Unsettled {
   readonly client: string | undefined
   readonly step: number
   readonly origin: ReturnType<typeof captureLazily>
+}
+
+/** A middleware's `await` is recorded after its handler's, so this prefers a callee's promise to the last one. */
+const innermost = (promises: ReadonlyArray<Unsettled>): Unsettled | undefined => {
+  const last = promises.at(-1)
+  if (last === undefined) return undefined
+  const place = placeIn(last.origin.stack)!
+  // The first place of a stack is the promise's own.
+  const isCallee = ({ origin, step }: Unsettled): boolean =>
+    step === last.step && placesIn(synchronous(origin.stack)).indexOf(place) > 0
+  return innermost(promises.slice(0, promises.findLastIndex(isCallee) + 1)) ?? last
 }
 
 /** Collects the steps of one execution. */
@@ -188,7 +199,7 @@ export class Trace {
     return this.#places.get(stack)
   }
 
-  /** The stack of the latest `await` of an actor that has not completed, preferring the user's own code. */
+  /** The stack of the innermost `await` of an actor that has not completed, preferring the user's own code. */
   awaitOf(actor: Actor): string | undefined {
     const client = actor === currentActor() && actor.service !== undefined ? this.#client : undefined
     const own = [...this.#unsettled.values()]
@@ -196,7 +207,7 @@ export class Trace {
     const isOwn = (stack: string | undefined): boolean => this.#placeIn(stack)?.includes("node_modules") === false
     // A library that calls the user's code back has promises of its own, which the user's outer call awaits.
     const direct = this.#environment.hasServer
-      ? own.findLast(({ origin }) => isOwn(synchronous(origin.stack)))
+      ? innermost(own.filter(({ origin }) => isOwn(synchronous(origin.stack))))
       : undefined
     return (direct ?? own.findLast(({ origin }) => isOwn(origin.stack)))?.origin.stack
   }

@@ -112,3 +112,12 @@ it("numbers a retry in its timers and in its calls of other services", async () 
   })
   expect(report).toMatch(/http \(ann\): timer[^]*http \(ann #2\): timer.*\n.*http \(ann #2\) → payments.test/)
 })
+
+it("cites the line of a handler's first command, and not that of a middleware which awaits the handler", async () => {
+  const prelude = `${CLIENTS["node-redis"]}
+const handler = async () => {
+  await redis.incr("n")
+}`
+  const { report } = await visit(application(prelude, "await handler()"), ["ann"], async () => false, {})
+  expect(report).toMatch(/INCR n .*main.js:5$/im)
+})
