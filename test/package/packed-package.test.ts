@@ -329,6 +329,18 @@ describe("installed into an empty folder", () => {
       .toMatchObject({ status: 0, output: expect.stringContaining("1 passed") })
   })
 
+  it("installs beside Vitest 4, and simulates code under it", async () => {
+    const project = await install((await pack()).tarball, "effect@4.1.0", "vitest@4.1.12")
+    writeFileSync(
+      join(project, "vitest.test.ts"),
+      `${simulated("vitest")}import "touchstone/vitest"
+import { expect } from "vitest"
+test("matches", () => expect(scenario).toHoldInSimulation())`,
+    )
+    expect(await execute(join(project, "node_modules/.bin/vitest"), ["run"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining("2 passed") })
+  })
+
   it("generates and shrinks behaviours, commands, schedules and workloads with fast-check 5", async () => {
     const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1")
     const examples = Array.from(
