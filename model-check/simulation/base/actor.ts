@@ -76,11 +76,11 @@ interface EventFields {
 
 /** The place that has set a timer which may only do housekeeping. */
 export interface Housekeeper extends PackageSite {
-  /** Whether a package has set it with `setTimeout`, as a cron scheduler does. */
-  readonly isTimeout?: boolean
+  /** In the look-ahead, whether it is a timeout that a package has set on its own, as a cron scheduler does. */
+  readonly isRearmed?: boolean
   /** Present if that package is known to be such a scheduler. */
   readonly job?: {
-    /** Its number in the execution. */
+    /** Equal in all instances of a program, and after a restart. */
     readonly id: number
     /** The date of its next run, on the scheduler's clock. */
     readonly date: number
@@ -155,8 +155,8 @@ export interface Environment {
   readClock(actor: Actor): number
   /** Counts a short timeout of a package, and returns whether it belongs to a heartbeat. */
   noteShortTimeout(site: PackageSite): boolean
-  /** Numbers a new job, if the timers from this place are known to be those of a cron scheduler. */
-  newCronJob(site: PackageSite): number | undefined
+  /** Whether the timers from this place are known to be those of a cron scheduler. */
+  isScheduler(site: PackageSite): boolean
   /** The date at the virtual time 0, for user code. */
   readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */

@@ -70,6 +70,9 @@ export interface PackageSite {
   readonly place: string
 }
 
+/** Shortens a place, so that a replay token with its hash also fits on another machine. */
+export const withoutFolder = (place: string): string => place.replace(/^.*[\\/]/, "")
+
 /** A pool sets a timer for each request, and formatting a stack would take as long as the request. */
 const callSites = (frames = NEAR_FRAMES): ReadonlyArray<NodeJS.CallSite> => {
   const { prepareStackTrace, stackTraceLimit } = Error

@@ -9,13 +9,16 @@
  * @module
  */
 import { AsyncLocalStorage } from "node:async_hooks"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Environment } from "../base/actor.ts"
-import { isCalledBy, type PackageSite } from "../base/source-place.ts"
+import { mixText } from "../base/hash.ts"
+import { callingProject, isCalledBy, type PackageSite, withoutFolder } from "../base/source-place.ts"
+import { currentProgram } from "../remote/program.ts"
 
 /** The timers of a package, each of which was set by the one before. */
 export interface TimerChain {
   readonly name: string
-  /** If they belong to a cron scheduler, the number of their job in the execution. */
+  /** If they belong to a cron scheduler, the id of their job. */
   readonly job: number | undefined
   /** The milliseconds that were skipped. */
   lag: number
@@ -23,11 +26,22 @@ export interface TimerChain {
 
 const running = new AsyncLocalStorage<TimerChain>()
 
-/** The chain that a new timer continues or starts. */
-export const chainFor = (environment: Environment, site: PackageSite, repeats: boolean): TimerChain => {
+/** The places that have scheduled the cron jobs of each program, or else of each execution. */
+const scheduled = new WeakMap<object, Array<string>>()
+
+const newJob = (environment: Environment): number => {
+  const place = withoutFolder(callingProject() ?? "")
+  const places = getOrInsert(scheduled, currentProgram() ?? environment, () => [])
+  places.push(place)
+  return mixText(places.filter((one) => one === place).length, place)
+}
+
+/** The chain that a new timer continues or starts. Effect has none, since it reads the clock for the user's code. */
+export const chainFor = (environment: Environment, site: PackageSite, repeats: boolean): TimerChain | undefined => {
   const [chain, { name }] = [running.getStore(), site]
+  if (name === "effect") return undefined
   if (chain?.name === name && isCalledBy(name)) return chain
-  return { name, job: repeats ? undefined : environment.newCronJob(site), lag: 0 }
+  return { name, job: !repeats && environment.isScheduler(site) ? newJob(environment) : undefined, lag: 0 }
 }
 
 /** Runs the callback of one of its timers. */

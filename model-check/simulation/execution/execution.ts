@@ -111,7 +111,6 @@ export class Execution implements Controller {
   /** Whether the strategy gave up in the middle of a step. */
   isAbandoned = false
   readonly #granularity: Granularity
-  #cronJobs = 0
 
   constructor(session: Session, strategy: Strategy, isTraced: boolean, granularity: Granularity, sample?: Sample) {
     this.#granularity = granularity
@@ -293,8 +292,8 @@ export class Execution implements Controller {
     return this.isScheduling && this.population.haveEnded && this.session.packageTimers.isHeartbeat(site)
   }
 
-  newCronJob(site: PackageSite): number | undefined {
-    return this.session.packageTimers.isScheduler(site) ? this.#cronJobs++ : undefined
+  isScheduler(site: PackageSite): boolean {
+    return this.session.packageTimers.isScheduler(site)
   }
 
   readStart(): number {

@@ -134,7 +134,8 @@ const newScheduler = (chains: ReadonlyArray<Chain>): PackageSite | undefined => 
       timer.housekeeper.place === place && !callsFirst && timer.timer.delay < MINUTE
     )
   const isJob = ({ first, near, next }: Chain): boolean =>
-    first.housekeeper.isTimeout === true && first.housekeeper.job === undefined && next !== undefined &&
+    first.housekeeper.job === undefined && next?.housekeeper.isRearmed === true &&
+    next.housekeeper.place === first.housekeeper.place &&
     near.some(({ callsFirst }) => callsFirst)
   return chains.filter(isJob).map(({ first }) => first.housekeeper).find((site) => !polls(site))
 }

@@ -154,7 +154,7 @@ export class Trace {
   }
 
   note(by: Actor | undefined, text: string, action: Remark["action"] = "note", place?: string): TracedStep {
-    const actor = by?.kind === "scenario" || by?.isReliable ? undefined : by
+    const actor = (by?.kind === "scenario" && action !== "restart") || by?.isReliable ? undefined : by
     this.steps.push({ time: this.#environment.now, text, place, role: ROLES[action], choice: { action, actor } })
     return this.steps.at(-1)!
   }

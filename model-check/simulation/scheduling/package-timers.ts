@@ -15,7 +15,7 @@ import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Housekeeper, PendingEvent, PendingTimer } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
 import { mix, mixText } from "../base/hash.ts"
-import { atPlace, type PackageSite } from "../base/source-place.ts"
+import { atPlace, type PackageSite, withoutFolder } from "../base/source-place.ts"
 
 /** A chain of more timers than this is endless. */
 export const MAX_TIMERS = 25
@@ -71,10 +71,9 @@ export interface TimerPlan {
 /** Ends a search whose executions have ended too early. */
 export class Restart extends Error {}
 
-/** It leaves the folder out, so that a token also fits on another machine. */
-const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, place.replace(/^.*[\\/]/, "")) >>> 0
+const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, withoutFolder(place)) >>> 0
 
-/** The delay of a cron job depends on the time of day, so its number identifies it. */
+/** The delay of a cron job depends on the time of day, so its id takes the place of that. */
 const rhythmOf = ({ housekeeper, timer }: PackageTimer): number => housekeeper.job?.id ?? timer.delay
 
 /** Equal for the timers of one loop. */
@@ -86,10 +85,10 @@ export const loopOf = (timer: PackageTimer): number => mixText(rhythmOf(timer), 
 /** The timers that a leap to the time `end` wakes. Cron jobs with the same next run may race, as two instances of one do. */
 export const wokenAmong = (timers: ReadonlyArray<PackageTimer>, loop: number, end: number): Array<PackageTimer> => {
   const own = timers.filter((timer) => loopOf(timer) === loop)
-  const date = own.at(0)?.housekeeper.job?.date
-  return date === undefined
+  const dates = own.flatMap(({ housekeeper }) => housekeeper.job?.date ?? [])
+  return dates.length === 0
     ? own.filter(({ timer }) => timer.due <= end)
-    : timers.filter(({ housekeeper: { job } }) => job !== undefined && Math.abs(job.date - date) < TICK)
+    : timers.filter(({ housekeeper: { job } }) => job && dates.some((date) => Math.abs(job.date - date) < TICK))
 }
 
 /** What the executions of a simulation have learnt about the timers of packages. */

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, vi } from "vitest"
 import type { FetchOptions, SimulationOptions, World } from "../../../model-check/simulation/index.ts"
 import { project } from "../../model-check/simulation/project.ts"
 import { ignore, useServers } from "../packages/seam/servers.ts"
@@ -64,6 +64,19 @@ describe("the poller of a started application", () => {
   it("crashes after a leap too", async () => {
     expect((await publishing(started(relay(`${MARK}; ${PUBLISH}`, 3_600_000)))).verdict).toBe("violated")
     expect((await publishing(started(relay(`${PUBLISH}; ${MARK}`, 3_600_000)))).report).toMatch(/^holds.*crash: 1/)
+  })
+
+  it("restarts with the environment of its own start", async () => {
+    const url = application(
+      relay(`if (polls) { ${PUBLISH}; ${MARK} }`) + `\nconst polls = process.env.ROLE === "relay"`,
+      "",
+    )
+    const { report } = await publishing(async (world) => {
+      vi.stubEnv("ROLE", "relay")
+      await world.start(url)
+      vi.stubEnv("ROLE", "web")
+    })
+    expect(report).toMatch(/^holds.*crash: 1/)
   })
 
   it("is spared if its handler is reliable", async () => {

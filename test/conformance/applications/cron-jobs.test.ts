@@ -72,6 +72,17 @@ describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
   })
 })
 
+it("leaves a sweep that the check does not need alone after a crash too", async () => {
+  const url = shop(SCHEDULERS["node-cron"], ATOMIC)
+  const { report } = await explore(async (world) => {
+    await real.sql.query("delete from holds; insert into holds values (now() + '3 days')")
+    world.fetch(await world.start(url))
+    world.process("ann", () => fetch("http://shop.test").catch(() => {}), { reliable: true })
+    return async () => await count() === 0
+  }, { faults: { crash: 1 } })
+  expect(report).toMatch(/^holds.*crash: 1[^]*more than a day away does not run/)
+})
+
 it("spares a scheduler that ticks each second the seconds that the look-ahead skips", async () => {
   const url = shop(`import { schedule } from "node-cron3"`, ATOMIC)
   const dates = vi.spyOn(Date.prototype, "getTime")
