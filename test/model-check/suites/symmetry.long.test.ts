@@ -1,5 +1,6 @@
+import { Effect } from "effect"
 import { expect, it } from "vitest"
-import { ExplicitSearch } from "../../../model-check/engine/explore/explicit-search.ts"
+import { check } from "../../../model-check/check/check.ts"
 import type { Configuration } from "../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import type { AnyModel } from "../../../src/index.ts"
@@ -55,9 +56,7 @@ it("the expected suites declare symmetric processes", () => {
 it.each(declaring)("$name gives the same verdicts with symmetry reduction", ({ small }) => {
   for (const { constants, model, name } of small) {
     const explored = (symmetry: boolean) => {
-      const search = new ExplicitSearch(model(constants), { symmetry })
-      while (!search.run(60_000));
-      const { depth, distinct, properties, stopped, symmetric } = search.report()
+      const { depth, distinct, properties, stopped, symmetric } = Effect.runSync(check(model(constants), { symmetry }))
       const said = properties.map(({ name, trace, verdict }) => [name, verdict, trace?.steps.length])
       // The counts at a violation depend on the order within a level.
       return stopped === undefined
