@@ -1,8 +1,8 @@
 /**
  * `npm run build`: compiles the package into `dist`, unless the inputs and outputs are those of the last build.
  *
- * Every module ships as JavaScript. Its declaration and source ship only if the types of an entry point reach it:
- * editors open no others. Each small file takes a block on the user's disk, so declaration maps are inlined.
+ * Every module with code ships as JavaScript. Its declaration and source ship only if the types of an entry point reach
+ * it: editors open no others. Each small file takes a block on the user's disk, so declaration maps are inlined.
  *
  * @module
  */
@@ -23,11 +23,11 @@ const compile = (...flags: ReadonlyArray<string>): void => {
   execFileSync("tsc", ["-p", "tsconfig.build.json", "--noCheck", ...flags], options)
 }
 
-/** The declaration files that a declaration file imports. */
-const importsOf = (declaration: string): ReadonlyArray<string> =>
+/** The declaration files of the modules that a file imports. */
+const importsOf = (file: string): ReadonlyArray<string> =>
   Array.from(
-    readFileSync(declaration, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.[jt]s"/g),
-    ([, path = ""]) => posix.join(posix.dirname(declaration), `${path}.d.ts`),
+    readFileSync(file, "utf8").matchAll(/(?:from |import[ (])"(\.[^"]*)\.[jt]s"/g),
+    ([, path = ""]) => posix.join(posix.dirname(file), `${path}.d.ts`),
   )
 
 /** A digest of the names and contents of the matching files. */
@@ -53,6 +53,12 @@ chmodSync(bin.touchstone, 0o755)
 const reached = new Set(
   Object.values(exports).flatMap(({ types }) => types === undefined ? [] : posix.normalize(types)),
 )
+const scripts = globSync("dist/**/*.js").map((path) => path.replaceAll(sep, "/"))
+const loaded = reached.union(new Set(scripts.flatMap(importsOf)))
+for (const script of scripts.filter((path) => !loaded.has(path.replace(/\.js$/, ".d.ts")))) {
+  if (readFileSync(script, "utf8").trim() === "export {};") rmSync(script)
+}
+
 // Iteration includes the elements that it adds.
 for (const declaration of reached) for (const imported of importsOf(declaration)) reached.add(imported)
 

@@ -113,7 +113,10 @@ describe("the packed package", () => {
     const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
     const made = (extension: string) => sources.map((source) => `dist/${source.replace(/\.ts$/, extension)}`)
     expect(sources).toContain("src/commit/two-phase-commit.ts")
-    expect(files).toEqual(expect.arrayContaining(made(".js")))
+    // A module of types alone has no script.
+    const hasCode = (source: string): boolean =>
+      /^export (?!type |interface )/m.test(readFileSync(join(root, source), "utf8"))
+    expect(files).toEqual(expect.arrayContaining(made(".js").filter((_, index) => hasCode(sources[index]))))
     expect(files.filter((file) => file.endsWith(".d.ts")).toSorted()).toEqual(made(".d.ts").toSorted())
     expect(files.filter((file) => /\.test\.|(^|\/)(test|fixtures?)\//.test(file))).toEqual([])
   })
