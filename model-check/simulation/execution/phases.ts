@@ -25,13 +25,14 @@ const GRACE = 100
 const AFTER_LEAP = "\nThe check ran after a leap of the clock to delayed work; world.stop() checks before that work."
 
 /** Explains a check that may have run earlier than its author expects. */
-const whyEarly = ({ agenda, hasServer, isStopped, population }: Execution): string => {
+const whyEarly = ({ agenda, hasServer, isStopped, openCalls, population }: Execution): string => {
   const sleeps = (actor: Actor): boolean =>
-    agenda.events.some((event) => event.actor === actor && event.timer && !event.isBackground && !event.housekeeper)
+    agenda.events.some((event) => event.actor === actor && event.timer && !event.isBackground && !event.housekeeper) ||
+    openCalls.values().some(({ request }) => request.actor === actor)
   const daemon = population.processes.find((actor) => actor.isDaemon && !actor.isReliable && sleeps(actor))
   return daemon === undefined || isStopped || !hasServer
     ? ""
-    : `\nThe daemon ${daemon.name} was asleep, and executions do not wait for it; if the check needs its work, let a process wait for that.`
+    : `\nThe daemon ${daemon.name} was asleep or blocked, and executions do not wait for it; if the check needs its work, let a process wait for that.`
 }
 
 const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {

@@ -9,7 +9,7 @@ import { project } from "../../model-check/simulation/project.ts"
 import { ignore, useServers } from "../packages/seam/servers.ts"
 import { application, POOL } from "./started-project.ts"
 
-const { count, explore, real } = useServers("create table outbox (sent boolean default false)")
+const { count, explore, newRedis, real } = useServers("create table outbox (sent boolean default false)")
 
 const CRASH: SimulationOptions = { faults: { crash: 1 } }
 
@@ -98,6 +98,14 @@ describe("a loaded poller", () => {
     expect((await run(loaded(`${PUBLISH}; ${MARK}`))).report).toMatch(/^holds.*crash: 1/)
   })
 
+  it("may be a loop that the process starts, also after the last crash", async () => {
+    const loop = relay(`${PUBLISH}; ${MARK}`).replace("setInterval(", "export const poll = () => setInterval(")
+    const url = project({ "relay.js": loop.replace(`"pg"`, JSON.stringify(import.meta.resolve("pg"))) })
+    const start = async (world: World) =>
+      world.process("relay", async () => void (await world.load(url)).poll(), { restart: true })
+    expect((await publishing(start, { ...CRASH, maxSteps: 500 })).report).toMatch(/^holds.*crash: 1/)
+  })
+
   it("is reported as spared if the setup has loaded it", async () => {
     const url = loaded(`${MARK}; ${PUBLISH}`)
     expect((await publishing((world) => world.load(url))).report)
@@ -111,6 +119,15 @@ describe("a loaded poller", () => {
     )
     expect(report).toContain("The daemon relay was asleep")
   })
+})
+
+it("names a daemon that is blocked in Redis when the check fails", async () => {
+  const { report } = await explore((world) => {
+    world.process("consumer", () => newRedis().blpop("jobs", 30), { daemon: true })
+    world.process("ann", ignore)
+    return () => false
+  })
+  expect(report).toContain("The daemon consumer was asleep or blocked")
 })
 
 it("forgets the idempotency keys that an application keeps in memory", async () => {
