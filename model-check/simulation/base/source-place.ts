@@ -112,8 +112,8 @@ const isProjectSite = (site: NodeJS.CallSite): boolean =>
   packageAt(site) === "" && ![OWN_FOLDER, ROOT].some((own) => nativePath(site.getFileName()!).startsWith(own))
 
 /** The innermost place of the user's own code that has called the running code, without an `await` in between. */
-export const callingProject = (): string | undefined => {
-  const site = callSites().find(isProjectSite)
+export const callingProject = (depth: "near" | "far" = "near"): string | undefined => {
+  const site = callSites(depth === "near" ? NEAR_FRAMES : FRAMES).find(isProjectSite)
   return site && `${site.getFileName()}:${site.getPosition()}`
 }
 

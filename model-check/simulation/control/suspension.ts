@@ -30,7 +30,7 @@ const running = new AsyncLocalStorage<TimerChain>()
 const scheduled = new WeakMap<object, Array<string>>()
 
 const newJob = (environment: Environment): number => {
-  const place = withoutFolder(callingProject() ?? "")
+  const place = withoutFolder(callingProject("far") ?? "")
   const places = getOrInsert(scheduled, currentProgram() ?? environment, () => [])
   places.push(place)
   return mixText(places.filter((one) => one === place).length, place)
