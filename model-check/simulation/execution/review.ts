@@ -92,7 +92,9 @@ export const reviewed = async (review: Review): Promise<Ending> => {
     return { type: "cut", reason }
   }
   const cronJobs = cronJobsIn(execution)
-  if (cronJobs.length > 0 && (await repeat(fireCronJobs)).type === "passed") {
+  // If the plain schedule passes without the job, the job would only remove the evidence of a race or a fault.
+  const mayNeedJob = cronJobs.length > 0 && (await review.runPlain()).ending.type === "violated"
+  if (mayNeedJob && (await repeat(fireCronJobs)).type === "passed") {
     const reason = `the final check passes only after the next run of a periodic job of ${namesOf(cronJobs)}, for ` +
       "which executions do not wait; call the job's function in a process, let a process sleep until it has run, or " +
       "call world.stop() to check without it"
