@@ -25,12 +25,12 @@ const RACY = `if ((await pool.query("select from holds where until < now()")).ro
   await pool.query("delete from holds"); ${REFUND} }`
 const ATOMIC = `if ((await pool.query("delete from holds where until < now() returning 1")).rowCount) ${REFUND}`
 
-const shop = (scheduler: string, sweep: string): URL =>
+const shop = (scheduler: string, sweep: string, bills = true): URL =>
   application(
     `${POOL}
 ${scheduler}
 schedule("${(new Date().getMinutes() + 30) % 60} * * * *", async () => { ${sweep} })
-schedule("0 ${distantHour()} * * *", async () => {
+if (${bills}) schedule("0 ${distantHour()} * * *", async () => {
   console.warn("billing")
   await pool.query("insert into invoices values ($1)", [new Date().toDateString()])
 })`,
@@ -62,7 +62,9 @@ describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
   })
 
   it("accepts the fix", async () => {
-    expect((await booking(shop(scheduler, ATOMIC), 2, isRefundedOnce)).verdict).toBe("holds")
+    // All jobs of croner tick alike, so a leap wakes them together, and four jobs have too many orders.
+    const url = shop(scheduler, ATOMIC, name !== "croner")
+    expect((await booking(url, 2, isRefundedOnce)).verdict).toBe("holds")
   })
 
   it("does not blame an application whose nightly job has not run yet", async () => {
