@@ -12,6 +12,12 @@ const RARE_WITNESSES: { readonly [configuration: string]: ReadonlyArray<string> 
   "lock/redlock/all-faults-5": ["crashStop + crashRecovery"],
 }
 
+/** The handlers that only a long-running configuration exercises. */
+const LONG_ONLY: { readonly [suite: string]: ReadonlyArray<string> } = {
+  // A head that restarts rejoins as the tail.
+  "replication/chain-replication": ["s1 receives VersionQuery"],
+}
+
 describe.each(suites)("the suite $name", (suite) => {
   const reports = new Map<string, Promise<Report>>()
   const reportOf = (configuration: typeof suite.configurations[number]): Promise<Report> => {
@@ -40,6 +46,8 @@ describe.each(suites)("the suite $name", (suite) => {
     for (const configuration of holding) found.push(await reportOf(configuration))
     // Some `unreachable` entries refer to long-running configurations that were skipped.
     const isNamedElsewhere = (gap: string): boolean => holding.length < hold.length && gap.endsWith("does not exist")
-    expect(untested(suite, found).filter((gap) => !isNamedElsewhere(gap))).toEqual([])
+    const skipped = all ? [] : LONG_ONLY[suite.name] ?? []
+    expect(untested(suite, found).filter((gap) => !isNamedElsewhere(gap)))
+      .toEqual(skipped.map((name) => expect.stringContaining(`${name} is not exercised`)))
   })
 })

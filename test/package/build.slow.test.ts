@@ -13,7 +13,7 @@ it("builds again only if an input or an output has changed", () => {
       compilerOptions: { declaration: true, lib: ["es5"], outDir: "dist", rootDir: "." },
       include: ["src", "spec", "model-check"],
     }),
-    "model-check/main.ts": "export {}",
+    "model-check/main.ts": "export const status = 0",
     "node_modules/@typescript/native/package.json": "{}",
     "spec/lock.ts": "export {}",
     "src/lock.ts": "export {}",
@@ -26,6 +26,7 @@ it("builds again only if an input or an output has changed", () => {
     return statSync(main).mtimeMs > 0
   }
   expect([compiles(), compiles()]).toEqual([true, false])
+  expect(existsSync(join(cwd, "dist/spec/lock.js")), "a module without code is omitted").toBe(false)
   writeFileSync(join(cwd, "src/lock.ts"), "export const holders = 1")
   expect(compiles()).toBe(true)
   writeFileSync(join(cwd, "node_modules/@typescript/native/package.json"), JSON.stringify({ version: "8.0.0" }))
