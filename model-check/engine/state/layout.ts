@@ -136,6 +136,8 @@ export class Layout {
   readonly #unsettled = new Set<number>()
   #usedBits = [0]
   #usedKeys = 0
+  /** The keys that are yet to be computed; undefined unless {@link deferKeys} was called. */
+  #deferred: Array<readonly [field: number, number: number, encoded: string]> | undefined
   readonly #owners: Array<VectorOwner> = []
   readonly #onElement: Array<(slot: number, field: number, element: unknown) => void> = []
 
@@ -464,6 +466,7 @@ export class Layout {
 
   /** Computes the fingerprint of a vector from scratch, into `out[0]` and `out[1]`. */
   fingerprint(words: Int32Array, base: number, out: Int32Array): void {
+    this.completeKeys()
     let lo = 0
     let hi = 0
     for (let field = 0; field < this.fieldCount; field++) {
@@ -537,7 +540,26 @@ export class Layout {
     this.#isRanked[slot] = false
   }
 
+  /**
+   * Postpones the hashing of new values until {@link completeKeys}, for a caller that rarely needs a fingerprint. A
+   * search must not call this, because it reads `keyLo` and `keyHi` directly.
+   */
+  deferKeys(): void {
+    this.#deferred ??= []
+  }
+
+  /** Computes the fingerprint keys that {@link deferKeys} has postponed. */
+  completeKeys(): void {
+    if (this.#deferred === undefined || this.#deferred.length === 0) return
+    for (const [field, number, encoded] of this.#deferred.splice(0)) this.#computeKey(field, number, encoded)
+  }
+
   #setKey(field: number, number: number, encoded: string): void {
+    if (this.#deferred === undefined) this.#computeKey(field, number, encoded)
+    else this.#deferred.push([field, number, encoded])
+  }
+
+  #computeKey(field: number, number: number, encoded: string): void {
     const { path } = this.slots[this.slotOf[field]]
     const [lo, hi] = key(this.#seed, path, encoded)
     this.keyLo[this.keyBase[field] + number] = lo

@@ -73,8 +73,9 @@ export class CompiledModel {
    * enabled.
    */
   readonly #gates: Gates
-  /** The number of instances that have been added to `#gates` and `#instances`. */
+  /** The number of instances that have been added to `#gates`, and to `#instances`. */
   #bound = 0
+  #indexed = 0
   /** The value of {@link variations} when the memoised results were last discarded. */
   #variations = 0
   /** Finds an action instance's index from its encoded name and arguments. */
@@ -131,18 +132,16 @@ export class CompiledModel {
     isWanted: (action: string, parameters: CompiledStep["parameters"]) => boolean = () => true,
   ): ReadonlyArray<CompiledStep> {
     const { instances, words } = this.look(state)
-    return Array.from(instances).flatMap((number) => {
+    const steps: Array<{ -readonly [key in keyof CompiledStep]: CompiledStep[key] }> = []
+    for (const number of instances) {
       const { name: action, parameters } = this.transitions.instances[number].call.callee
       const outcome = isWanted(action, parameters) ? this.transitions.outcome(number, words, 0) : DISABLED
-      return outcome === DISABLED
-        ? []
-        : [{
-          action,
-          parameters,
-          state: this.after(state, outcome),
-          isFault: this.transitions.faults[outcome],
-        }]
-    }).map((step) => ({ ...step, state: this.represent(step.state) }))
+      if (outcome === DISABLED) continue
+      steps.push({ action, parameters, state: this.after(state, outcome), isFault: this.transitions.faults[outcome] })
+    }
+    // Finding a representative packs another state, which overwrites `words`.
+    for (const step of steps) step.state = this.represent(step.state)
+    return steps
   }
 
   /**
@@ -194,7 +193,7 @@ export class CompiledModel {
     }
     this.admit(action, parameters)
     const words = this.pack(state)
-    this.#bind()
+    this.#index()
     const instance = this.#instances.get(encode([action, parameters]))
     const outcome = instance === undefined ? DISABLED : this.transitions.outcome(instance, words, 0)
     return outcome === DISABLED ? undefined : this.represent(this.after(state, outcome))
@@ -217,6 +216,7 @@ export class CompiledModel {
 
   /** Returns the 64-bit fingerprint of a state. Two different states collide with probability 2⁻⁶⁴. */
   fingerprint(state: CompiledState): string {
+    this.layout.completeKeys()
     const { keyBase, keyHi, keyLo } = this.layout
     let lo = 0
     let hi = 0
@@ -259,7 +259,7 @@ export class CompiledModel {
   }
 
   #unpack(words: Int32Array): CompiledState {
-    return Int32Array.from({ length: this.layout.fieldCount }, (_, field) => this.layout.get(words, 0, field))
+    return new Int32Array(this.layout.fieldCount).map((_, field) => this.layout.get(words, 0, field))
   }
 
   /**
@@ -294,9 +294,16 @@ export class CompiledModel {
   #bind(): void {
     const { instances } = this.transitions
     for (; this.#bound < instances.length; this.#bound++) {
-      const { elementFields, call: { callee } } = instances[this.#bound]
-      this.#gates.add(elementFields[0], this.#bound)
-      this.#instances.set(encode([callee.name, callee.parameters]), this.#bound)
+      this.#gates.add(instances[this.#bound].elementFields[0], this.#bound)
+    }
+  }
+
+  /** Indexes the new instances by name and arguments. Only {@link step} needs that, and encoding them takes time. */
+  #index(): void {
+    const { instances } = this.transitions
+    for (; this.#indexed < instances.length; this.#indexed++) {
+      const { name, parameters } = instances[this.#indexed].call.callee
+      this.#instances.set(encode([name, parameters]), this.#indexed)
     }
   }
 }

@@ -11,6 +11,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mergedFindings } from "../../engine/memo/audit-findings.ts"
+import type { VaryingLocations } from "../../engine/state/varying-locations.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
 import type { Expected } from "./expected-event.ts"
 import { MAX_GROWTH_BYTES, RENEWAL_BYTES, RENEWAL_EVENTS } from "./retention.ts"
@@ -19,6 +20,13 @@ import { BYTES, type OracleOptions, windowOf } from "./trace-verdict.ts"
 
 /** A cache that grows by fewer bytes per event mostly hits, and is worth keeping. */
 const MISS_BYTES = 200
+
+/** Compiles a model. An event that has only one explanation needs no fingerprint, so values are hashed on demand. */
+const compile = (model: AnyModel, audits: boolean | VaryingLocations | undefined): CompiledModel => {
+  const compiled = new CompiledModel(model, undefined, undefined, audits)
+  compiled.layout.deferKeys()
+  return compiled
+}
 
 /** A compilation, with its symmetries and the logged arguments that it has admitted. */
 export class TraceCompilation {
@@ -37,7 +45,7 @@ export class TraceCompilation {
 
   constructor(model: AnyModel, options: OracleOptions) {
     this.#options = options
-    this.compiled = new CompiledModel(model, undefined, undefined, options.auditAll)
+    this.compiled = compile(model, options.auditAll)
     this.symmetry = new TraceSymmetry(this.compiled)
     this.#fresh = this.compiled.layout.memory.held
   }
@@ -102,7 +110,7 @@ export class TraceCompilation {
   renew(unexplained: number, move: (compiled: CompiledModel) => void): void {
     const { layout, model, transitions } = this.compiled
     const findings = mergedFindings(this.symmetry.findings)
-    const compiled = this.compiled = new CompiledModel(model, undefined, undefined, findings)
+    const compiled = this.compiled = compile(model, findings)
     for (const milestone of transitions.milestones) compiled.transitions.milestones.add(milestone)
     this.symmetry.moveTo(compiled)
     const excess = this.#arguments.size - unexplained - windowOf(this.#options)

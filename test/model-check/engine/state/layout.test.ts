@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { LimitReached } from "../../../../model-check/engine/memory.ts"
 import { Layout, OutsideDomain } from "../../../../model-check/engine/state/layout.ts"
-import { range, record, set, struct } from "../../../../src/index.ts"
+import { bag, range, record, set, struct } from "../../../../src/index.ts"
 import { slots } from "../../../../src/model/variables/slot.ts"
 import { slow } from "../../../support/slow.ts"
 
@@ -112,6 +112,24 @@ describe("the layout", () => {
       }),
       { numRuns: 200 },
     )
+  })
+
+  it("gives a state the same fingerprint if keys are deferred while fields are added and widen", () => {
+    const fingerprints = (isDeferred: boolean) => {
+      const layout = new Layout(slots({ n: Schema.Int, seen: set(Schema.Int), sent: bag(Schema.Int) }), 0)
+      if (isDeferred) layout.deferKeys()
+      return [1, 2, 600].map((last) => {
+        for (const n of range(0, last)) layout.number(0, n)
+        const [seen, sent] = [layout.element(1, last), layout.element(2, last)]
+        layout.count(sent, last)
+        layout.settle()
+        const [words, fingerprint] = [new Int32Array(layout.stride), new Int32Array(2)]
+        for (const [field, number] of [[0, last / 2 | 0], [seen, 1], [sent, last]]) layout.set(words, 0, field, number)
+        layout.fingerprint(words, 0, fingerprint)
+        return [...fingerprint]
+      })
+    }
+    expect(fingerprints(true)).toEqual(fingerprints(false))
   })
 
   it("gives a state the same fingerprint in any discovery order", () => {
