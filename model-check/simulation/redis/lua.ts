@@ -33,12 +33,13 @@ export const IDLE_TIME = ["XCLAIM", "XAUTOCLAIM", "XPENDING"]
  * - `moved KEY DEADLINE DB FIELD`: it has renamed or copied one that has a deadline;
  * - `seen KEY DEADLINE DB FIELD`: it has used one that already had a deadline, which may be a real one;
  * - `saved KEY DB DEADLINE DUMP`: it has written a key in a dry run;
+ * - `called COMMAND ARITY ARGUMENT`: it has called a command, with that first argument;
  * - `real COMMAND`: it has called a command of {@link REAL_CLOCK};
  * - `outdated`: it has not run, because the server is older than Redis 7.
  *
  * Keys and fields are hexadecimal. The database is empty unless the script has named one.
  */
-export type NoteKind = "clock" | "due" | "moved" | "seen" | "saved" | "real" | "outdated"
+export type NoteKind = "clock" | "due" | "moved" | "seen" | "saved" | "called" | "real" | "outdated"
 
 // On one line, so that errors keep their line numbers, and in a scope of its own, so that a script's undefined variable
 // stays an error. An argument that is not valid is left as it is, for the server to reject.
@@ -149,6 +150,8 @@ local function run(call, ...)
   end
   if saved ~= "" and #args > 0 then save(args) end
   local name, key = string.upper(tostring(args[1])), args[2]
+  local first = type(key) == "number" and string.format("%.17g", key) or key or ""
+  notes[#notes + 1] = "called " .. name .. " " .. (#args - 1) .. " " .. first
   if name == "TIME" and #args == 1 then
     return { text(math.floor((clock() - shift) / 1000)), text((now - shift) % 1000 * 1000) }
   end

@@ -1,6 +1,7 @@
 /**
- * The footprints of statements. A table has one part for each process, which its reads use, and one for its row locks.
- * A write uses them all. So reads commute, and the steps that use one part are still totally ordered.
+ * The footprints of statements. A table has several parts for each process, of which a read uses one, and a part for its
+ * row locks. A write uses them all. So reads commute, even those that one process has sent concurrently, and the steps
+ * that use one part are still totally ordered.
  *
  * @module
  */
@@ -10,7 +11,12 @@ import type { Footprint } from "./happens-before.ts"
 /** `lock` is a read that takes or tests row locks, or a write that is not committed yet. */
 interface PlainUse {
   /** The id of a relation, or the name of other state that the reduction treats like one. */
-  readonly table: number | "postgres" | "redis" | "redis connections" | `${"session" | "borrower"} ${number}`
+  readonly table:
+    | number
+    | "postgres"
+    | "redis"
+    | "redis connections"
+    | `${"session" | "borrower" | "redis client" | "redis server"} ${number}`
   readonly how: "read" | "lock" | "write"
 }
 
@@ -20,8 +26,17 @@ interface PlainUse {
  */
 export type TableUse = PlainUse | "borrow" | "lend"
 
-/** The order of the writes to a shared Redis connection decides that of the commands, and of their replies. */
+/**
+ * The order of the writes to a shared Redis connection decides that of the commands, and of their replies. This
+ * conflicts with a write to any connection.
+ */
 export const REDIS_WRITE: ReadonlyArray<TableUse> = [{ table: "redis connections", how: "write" }]
+
+/** Whether a use is part of a client's write to Redis. */
+export const isRedisWrite = (use: TableUse): boolean => typeof use === "object" && use.table === "redis connections"
+
+/** The parts of a table for each process. Two reads that get the same one conflict, which only costs executions. */
+const READERS = 64
 
 const plainUses = (use: TableUse, process: number, processes: number): Array<PlainUse> => {
   if (use === "borrow") return [{ table: `borrower ${process}`, how: "write" }]
@@ -43,12 +58,14 @@ export const allTables = (processes: number): Footprint => -1n << BigInt(2 * (pr
 export class TableParts {
   readonly #indices = new Map<PlainUse["table"], number>()
 
-  footprintOf(uses: ReadonlyArray<TableUse>, process: number, processes: number): Footprint {
-    const read = 2n << BigInt(process)
-    const parts = { read, lock: read | 1n, write: (2n << BigInt(processes)) - 1n }
+  /** @param call - a number for the step's call that is the same in equivalent executions. */
+  footprintOf(uses: ReadonlyArray<TableUse>, process: number, processes: number, call: number): Footprint {
+    const width = processes * READERS + 1
+    const read = 2n << BigInt(process * READERS + (call >>> 0) % READERS)
+    const parts = { read, lock: read | 1n, write: (1n << BigInt(width)) - 1n }
     return uses.flatMap((use) => plainUses(use, process, processes)).reduce((all, { how, table }) => {
       const index = getOrInsert(this.#indices, table, () => this.#indices.size + 2)
-      return all | parts[how] << BigInt(index * (processes + 1))
+      return all | parts[how] << BigInt(index * width)
     }, 0n)
   }
 }

@@ -1,0 +1,57 @@
+/**
+ * Tells the reduction which connections and keys of Redis a step uses. Commands commute if they have different
+ * connections and different keys, as those of a rate limiter and a queue do. Any command that is in doubt is *opaque*:
+ * the reduction orders it with all other commands.
+ *
+ * A key may have a random name, and a connection has none, so each execution numbers them in the order of their first
+ * use. The sleep sets compare steps of executions that have a common prefix, and thus agree on the numbers in that
+ * prefix. A step that needs a new number gets the same one as the first other step that needs one, so those conflict.
+ * That is why even a read of a key counts as a write.
+ *
+ * @module
+ */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import type { Network } from "../remote/connection.ts"
+import type { TableUse } from "../scheduling/tables.ts"
+
+/** These commands use only the key that is their first argument, and never block. */
+const ONE_KEY = new Set(
+  `GET GETDEL GETEX GETSET SET SETEX PSETEX SETNX APPEND STRLEN INCR INCRBY INCRBYFLOAT DECR DECRBY
+  TYPE EXPIRE PEXPIRE EXPIREAT PEXPIREAT PERSIST TTL PTTL
+  HGET HMGET HGETALL HEXISTS HKEYS HLEN HSET HMSET HSETNX HINCRBY HDEL
+  LPUSH RPUSH LPOP RPOP LINDEX LLEN LPOS LRANGE LREM LTRIM SADD SREM SCARD SISMEMBER SMEMBERS
+  ZADD ZINCRBY ZREM ZREMRANGEBYRANK ZREMRANGEBYSCORE ZPOPMIN ZCARD ZCOUNT ZSCORE ZRANGE ZRANGEBYSCORE ZREVRANGE
+  XADD XLEN XRANGE XTRIM`.split(/\s+/),
+)
+
+/** So do these, if they have no other argument. */
+const ANY_KEYS = new Set(["DEL", "UNLINK", "EXISTS", "MGET"])
+
+/** The uses of an opaque command. Like any other, it commutes with the code of clients, and with PostgreSQL. */
+export const OPAQUE: ReadonlyArray<TableUse> = [{ table: "redis", how: "write" }]
+
+const numbers = { client: new WeakMap<Network, Map<unknown, number>>(), server: new WeakMap() }
+
+const partOf = (network: Network, side: keyof typeof numbers, subject: unknown): TableUse => {
+  const known = getOrInsert(numbers[side], network, () => new Map())
+  return { table: `redis ${side} ${getOrInsert(known, subject, () => known.size)}`, how: "write" }
+}
+
+/** The uses of a client's write to a connection. */
+export const usesOfWrite = (network: Network, connection: object): ReadonlyArray<TableUse> => [
+  { table: "redis connections", how: "read" },
+  partOf(network, "client", connection),
+]
+
+/** The uses of the server's turn for a connection or a key. */
+export const usesOfServer = (network: Network, subject: object | string): ReadonlyArray<TableUse> => [
+  { table: "redis", how: "read" },
+  partOf(network, "server", subject),
+]
+
+/** The uses of a command that is no script. Keys of the same name conflict even in different databases. */
+export const usesOfCommand = (network: Network, name: string, arity: number, key: string): ReadonlyArray<TableUse> => {
+  // Virtual time stands still between the steps that advance it.
+  if (name === "TIME") return []
+  return ONE_KEY.has(name) || (ANY_KEYS.has(name) && arity === 1) ? usesOfServer(network, key) : OPAQUE
+}
