@@ -27,6 +27,9 @@ const POLL = 2
 /** The longest real wait for a package's timer that is already due, in milliseconds. */
 const MAX_PERIOD = 2_000
 
+/** How long a teardown may wait, in milliseconds, if it may be waiting for a message that is no longer delivered. */
+const PATIENCE = 1_000
+
 /** More immediates than this within one step, or timers within the setup, are an endless loop. */
 const CALLBACKS = 100_000
 
@@ -34,6 +37,8 @@ const isInProgress = ({ connection, nested }: OpenCall): boolean => connection.r
 
 const isOwnTimer = (event: PendingEvent): boolean =>
   event.kind === "timer" && event.actor.kind !== "process" && keepsAlive(event)
+
+const isOwnMessage = ({ actor, message }: PendingEvent): boolean => message !== undefined && actor.kind === "scenario"
 
 /** A poller that is nearly due gets a whole period, or it would run its job during the I/O of the final check. */
 const realWaitFor = ({ housekeeper, timer: { delay, due } }: PendingTimer, now: number): number =>
@@ -105,7 +110,8 @@ export class RealTime {
   /**
    * Runs the setup or the final check. There is no outcome if the execution fails meanwhile.
    *
-   * @param mayHang - gives up, without an outcome, once the code waits for neither I/O nor a timer.
+   * @param mayHang - gives up, without an outcome, once the code waits for neither I/O nor a timer, or seems to wait for
+   * a call that the execution has left unanswered, as the `stop` of a busy worker does.
    */
   async unscheduled(what: string, actor: Actor, code: () => unknown, mayHang = false): Promise<Outcome | undefined> {
     let outcome: Outcome | undefined
@@ -113,6 +119,7 @@ export class RealTime {
       outcome = settled
       this.#loop.wake()
     }
+    const start = this.#agenda.now
     this.hasIo = false
     this.stepped()
     actor.enter(() => {
@@ -123,6 +130,8 @@ export class RealTime {
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
       if (mayHang && !this.hasIo && !this.#agenda.events.some(isOwnTimer)) return undefined
+      const isOverdue = Math.max(waited, this.#agenda.now - start) >= PATIENCE
+      if (mayHang && isOverdue && this.#agenda.events.some(isOwnMessage)) return undefined
       const remaining = timer === undefined ? Infinity : realWaitFor(timer, this.#agenda.now) - idle
       if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
         idle = 0
