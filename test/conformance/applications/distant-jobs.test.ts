@@ -129,6 +129,18 @@ const deposits = (library: Library, { delay, failures }: Job, isFixed: boolean):
   }
 }
 
+it("does not mistake the jitter of a worker for a cache, while its tables are still on the real clock", async () => {
+  const { reset, start } = LIBRARIES["pg-boss"]
+  const result = await simulate(async (world) => {
+    await postgres.query(reset!)
+    world.server(urls.postgres)
+    await world.load(new URL("stacks/pg.ts", import.meta.url))
+    await start(world, () => {})
+    world.process("ann", () => new Promise((resolve) => setTimeout(resolve, 300_000)))
+  }, { ...LIMITS, maxExecutions: 1 })
+  expect(result).toMatchObject({ verdict: "incomplete", executions: 1 })
+})
+
 describe.each(Object.entries(LIBRARIES))("%s", (_, library) => {
   describe.each([
     ["a delay of a day", { delay: DAY, failures: 0 }],
