@@ -22,6 +22,8 @@ export interface TimerChain {
   readonly job: number | undefined
   /** The milliseconds that were skipped. */
   lag: number
+  /** Present while it is shown the date of `age` milliseconds ago. See `missed-runs.ts`. */
+  view?: { readonly age: number; isRead: boolean } | undefined
 }
 
 const running = new AsyncLocalStorage<TimerChain>()
@@ -51,6 +53,10 @@ export const resume = (chain: TimerChain, callback: () => void): void =>
 /** How far a clock is behind for the code that reads it. */
 export const lagOf = (clock: "wall" | "monotonic"): number => {
   const chain = running.getStore()
+  if (clock === "wall" && chain?.view !== undefined && isCalledBy(chain.name)) {
+    chain.view.isRead = true
+    return chain.view.age
+  }
   const applies = chain !== undefined && chain.lag !== 0 && (clock === "monotonic" || chain.job !== undefined)
   return applies && isCalledBy(chain.name) ? chain.lag : 0
 }

@@ -91,7 +91,8 @@ export const reviewed = async (review: Review): Promise<Ending> => {
       `${[...packageTimers.punctual].join(" and ")}; leave these out of the scenario, or shorten the delay of the job`
     return { type: "cut", reason }
   }
-  const cronJobs = cronJobsIn(execution)
+  // The job may also remove the evidence of a bug, for which 0.11.0 gives `violated` under `world.load`.
+  const cronJobs = execution.population.applications.length > 0 ? cronJobsIn(execution) : []
   // If the plain schedule passes without the job, the job would only remove the evidence of a race or a fault.
   const mayNeedJob = cronJobs.length > 0 && (await review.runPlain()).ending.type === "violated"
   if (mayNeedJob && (await repeat(fireCronJobs)).type === "passed") {

@@ -24,7 +24,7 @@ export const MAX_TIMERS = 25
 export const HORIZON = 10_000
 
 /** The resolution of a cron expression, in milliseconds. */
-const TICK = 1_000
+export const TICK = 1_000
 
 /** A timer that may only do a package's housekeeping. */
 export type PackageTimer = PendingTimer & { readonly housekeeper: Housekeeper }

@@ -126,7 +126,7 @@ export class Population {
   /** The probes that have not been scheduled yet. */
   readonly #probes: Array<Actor> = []
   readonly #definitions: Array<ProcessDefinition> = []
-  readonly #applications: Array<StartedApplication> = []
+  readonly applications: Array<StartedApplication> = []
   readonly #returned: (actor: Actor) => void
   #isSetUp = false
 
@@ -199,7 +199,7 @@ export class Population {
     load: (url) => (this.hasPrograms = true, loadProgram(this.#network, (actor) => this.#roleOf(actor), url)),
     start: (url) => {
       this.hasPrograms = true
-      return startProgram(this.#network, (actor) => this.#roleOf(actor), url, this.#applications)
+      return startProgram(this.#network, (actor) => this.#roleOf(actor), url, this.applications)
     },
     record: (object) =>
       this.#validated(() => {
@@ -298,7 +298,7 @@ export class Population {
           events.some((event) => event.actor === actor && !event.isBackground && !event.housekeeper)))
     ).concat(
       this.cluster.running,
-      ...[...this.services.values(), ...this.#applications].map(({ crashable }) => crashable),
+      ...[...this.services.values(), ...this.applications].map(({ crashable }) => crashable),
     )
   }
 

@@ -98,12 +98,13 @@ describe("a loaded poller", () => {
     expect((await run(loaded(`${PUBLISH}; ${MARK}`))).report).toMatch(/^holds.*crash: 1/)
   })
 
-  it("may be a loop that the process starts, also after the last crash", async () => {
+  it("may be a loop that the process starts, with and without crashes", async () => {
     const loop = relay(`${PUBLISH}; ${MARK}`).replace("setInterval(", "export const poll = () => setInterval(")
     const url = project({ "relay.js": loop.replace(`"pg"`, JSON.stringify(import.meta.resolve("pg"))) })
     const start = async (world: World) =>
       world.process("relay", async () => void (await world.load(url)).poll(), { restart: true })
     expect((await publishing(start, { ...CRASH, maxSteps: 500 })).report).toMatch(/^holds.*crash: 1/)
+    expect((await publishing(start, { maxSteps: 500 })).verdict).toBe("holds")
   })
 
   it("is reported as spared if the setup has loaded it", async () => {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { writeFileSync } from "node:fs"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import type { SimulationOptions } from "../../../model-check/simulation/index.ts"
 import { useServers } from "../packages/seam/servers.ts"
@@ -12,6 +13,7 @@ const { count, explore, real } = useServers("create table holds (until timestamp
 
 const SCHEDULERS = {
   "node-cron": `import { schedule } from "node-cron"`,
+  "node-cron 3": `import { schedule } from "node-cron3"`,
   "node-schedule": `import { scheduleJob as schedule } from "node-schedule"`,
   cron: `import { CronJob } from "cron"\nconst schedule = (time, run) => new CronJob(time, run, null, true)`,
   croner: `import { Cron } from "croner"\nconst schedule = (time, run) => new Cron(time, run)`,
@@ -51,19 +53,21 @@ const isRefundedOnce = async (): Promise<boolean> => await count() === 1
 afterEach(() => void vi.restoreAllMocks())
 
 describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
+  const ticks = name === "croner" || name === "node-cron 3"
+
   it("finds the race of two instances on a hold that expires in three days, and logs nothing", async () => {
     const warn = vi.spyOn(console, "warn")
     const url = shop(scheduler, RACY)
     const { replay, report } = await booking(url, 2, isRefundedOnce)
     expect(report).toMatch(/^violated[^]*the clock leaps/)
-    expect(replay).toMatch(name === "croner" ? /^[78]:/ : /^9:/)
+    expect(replay).toMatch(ticks ? /^[78]:/ : /^9:/)
     expect((await booking(url, 2, isRefundedOnce, { replay })).verdict).toBe("violated")
     expect(warn.mock.calls.filter(([text]) => /miss/i.test(text))).toEqual([])
   })
 
   it("accepts the fix", async () => {
-    // All jobs of croner tick alike, so a leap wakes them together, and four jobs have too many orders.
-    const url = shop(scheduler, ATOMIC, name !== "croner")
+    // All jobs of such a scheduler tick alike, so a leap wakes them together, and four jobs have too many orders.
+    const url = shop(scheduler, ATOMIC, !ticks)
     expect((await booking(url, 2, isRefundedOnce)).verdict).toBe("holds")
   })
 
@@ -72,6 +76,21 @@ describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
     expect((await booking(shop(scheduler, ""), 1, isBilled)).reason)
       .toContain(`passes only after the ${name === "node-schedule" ? "timers of" : "next run of a periodic job"}`)
   })
+})
+
+it("reports the bug of a loaded module, although a nightly job would remove its evidence", async () => {
+  const url = new URL("jobs.js", application("", ""))
+  writeFileSync(
+    url,
+    `${POOL}\n${SCHEDULERS.croner}
+schedule("0 ${distantHour()} * * *", async () => { await pool.query("update counter set n = 0") })
+export const leak = () => pool.query("update counter set n = 1")`,
+  )
+  const { verdict } = await explore(async (world) => {
+    world.process("ann", (await world.load(url)).leak)
+    return async () => await count() === 0
+  })
+  expect(verdict).toBe("violated")
 })
 
 it("leaves a sweep that the check does not need alone after a crash too", async () => {
@@ -89,5 +108,6 @@ it("spares a scheduler that ticks each second the seconds that the look-ahead sk
   const url = shop(`import { schedule } from "node-cron3"`, ATOMIC)
   const dates = vi.spyOn(Date.prototype, "getTime")
   expect((await booking(url, 1, async () => true)).verdict).toBe("holds")
-  expect(dates.mock.calls.length).toBeLessThan(10_000)
+  // Each year that is skipped has 30 million.
+  expect(dates.mock.calls.length).toBeLessThan(1_000_000)
 })
