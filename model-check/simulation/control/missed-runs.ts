@@ -6,6 +6,8 @@
  * @module
  */
 import { createHook } from "node:async_hooks"
+import type { Actor } from "../base/actor.ts"
+import { wallClock } from "./clocks.ts"
 import type { TimerChain } from "./suspension.ts"
 import { CALLBACK } from "./tasks.ts"
 
@@ -27,15 +29,24 @@ const agesOf = (chain: TimerChain, date: number, skipped: number): Array<number>
  *
  * @param tick - fires the chain's timer, and returns whether that has set another for the next second.
  */
-export const tickLate = (chain: TimerChain, date: number, skipped: number, tick: () => boolean): void => {
+export const tickLate = (actor: Actor, chain: TimerChain, skipped: number, tick: () => boolean): void => {
+  const date = wallClock(actor)
+  // Each execution looks ahead to the same day, and a day of ticks takes a second.
+  const silent = actor.environment.silentMinutes(chain.tick!)
   let hasWorked = false
   const hook = createHook({ init: (_, type) => void (hasWorked ||= type !== CALLBACK) }).enable()
   const isSilent = (age: number): boolean => {
     const view = chain.view = { age, isRead: false }
     return tick() && view.isRead && !hasWorked
   }
+  const hasRun = (age: number): boolean => {
+    if (silent.has(date - age)) return false
+    if (!isSilent(age)) return true
+    silent.add(date - age)
+    return false
+  }
   try {
-    const age = isSilent(0) ? agesOf(chain, date, skipped).find((one) => !isSilent(one)) : undefined
+    const age = isSilent(0) ? agesOf(chain, date, skipped).find(hasRun) : undefined
     if (age !== undefined) knownTimes.set(chain, (date - age) % DAY)
   } finally {
     chain.view = undefined

@@ -106,6 +106,8 @@ export class PackageTimers {
   readonly sweepers = new Map<number, "needed" | "tolerated" | "ignored">()
   /** The user's code that each sweeper runs without a fault, if the check passes before it. */
   readonly plainSweeps = new Map<number, Effects>()
+  /** See `Environment.silentMinutes`. */
+  readonly silentMinutes = new Map<number, Set<number>>()
   /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
   readonly #earlyEndings = new Map<string, Set<string>>()
   /** The effects that each endless timer repeats. */
