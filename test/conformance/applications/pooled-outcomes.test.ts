@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { expect, it, onTestFinished } from "vitest"
+import { describe, expect, it, onTestFinished } from "vitest"
 import { useServers } from "../packages/seam/servers.ts"
 import {
   type Block,
@@ -34,7 +34,7 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
     await real.sql.query(RESET)
     const logs = await startRequests(world, program, real, isShared)
     return async () => {
-      outcomes.add(JSON.stringify([logs, (await real.sql.query(CONTENTS)).rows, await real.keys.get("n")]))
+      outcomes.add(JSON.stringify([logs, (await real.sql.query(CONTENTS)).rows, await real.keys.mget("n", "m")]))
     }
   }, { isolated, maxExecutions: MAX_EXECUTIONS })
   expect(result.report).not.toMatch(/^violated/)
@@ -108,15 +108,50 @@ it("orders a Sync that commits in a request of its own, and lets such reads comm
   expect(executions).toBeLessThan(10)
 })
 
+describe.each(["ioredis", "node-redis"] as const)("connections of %s", (redis) => {
+  /** Requests with one command each. Two of them share the pool, so that the search is pooled. */
+  const commanding = async (...commands: Array<string>) => {
+    const requests = commands.map((command, index) => [{ statements: index < 2 ? ["select 1", command] : [command] }])
+    const result = await search({ driver: "simple", redis, max: 10, requests }, true, true)
+    expect([result.verdict, result.assumed?.map(({ kind }) => kind)]).toEqual([
+      "holds",
+      expect.arrayContaining(["pooled"]),
+    ])
+    return result
+  }
+
+  /** Each execution of the reduction has another order of the conflicting commands, so a lost conflict saves some. */
+  const executionsOf = async (...commands: Array<string>): Promise<number> => (await commanding(...commands)).executions
+
+  it.each([
+    ["a key", "INCR n", "@1 INCR n"],
+    ["a second key", "MGET m n", "@1 INCR n"],
+    ["a key that a script has not declared", "EVAL return(redis.call('incr','n')) 1 m", "@1 INCR n"],
+    ["a key that a script gives as a number", "EVAL return(redis.call('incr',7)) 0", "@1 INCR 7"],
+    ["a command without keys", "DBSIZE", "@1 INCR n"],
+    ["a command without keys in a script", "EVAL return(redis.call('dbsize')) 0", "@1 INCR n"],
+  ])("orders commands that conflict through %s, and not those on other keys", async (_, one, other) => {
+    const { executions, outcomes } = await commanding(one, other)
+    expect(outcomes.size).toBe(2)
+    expect(executions).toBeGreaterThan(await executionsOf("INCR n", "@1 EVAL return(redis.call('incr','m')) 0"))
+  })
+
+  it("orders a command with one that it serves", async () => {
+    const { outcomes } = await commanding("LLEN to", "@1 RPUSH from 1", "@2 BLMOVE from to LEFT LEFT 0")
+    expect(outcomes.size).toBe(2)
+  })
+})
+
 it("finds every outcome of random requests", async () => {
-  const traits = ["pool of one", "three requests", "unreduced", "saves"]
+  const traits = ["pool of one", "three requests", "unreduced", "saves", "concurrent"]
   const cases = [...Object.keys(THEMES), ...LEVELS, ...DRIVERS, ...traits]
   const checked = checkRandomPrograms(cases, async (program) => {
     const { isUnreduced, outcomes = 0, saves } = await compare(program) ?? {}
     // Only a program with several outcomes can lose one.
     if (outcomes <= 1) return []
     const { driver, max, requests, theme } = program
-    const has = [max === 1, requests.length === 3, isUnreduced, saves]
+    const isConcurrent = requests.flat().some((one) => one.isConcurrent && !one.level && one.statements.length > 1)
+    const has = [max === 1, requests.length === 3, isUnreduced, saves, isConcurrent]
     return [
       theme!,
       driver,

@@ -63,7 +63,16 @@ const redisOf = async ({ redis }: PooledProgram, url: string): Promise<(words: A
   return ([name, ...args]) => client.call(name, ...args)
 }
 
-const isCommand = (statement: string): boolean => /^[A-Z]/.test(statement)
+const isCommand = (statement: string): boolean => /^[A-Z@]/.test(statement)
+
+/** Opens the connections that the commands select, and returns the function that sends a command. */
+const commandsOf = async (program: PooledProgram, url: string): Promise<(command: string) => Promise<unknown>> => {
+  const connectionOf = (statement: string): number => Number(/^@(\d)/.exec(statement)?.[1] ?? 0)
+  const last = Math.max(...program.requests.flat().flatMap(({ statements }) => statements.map(connectionOf)))
+  const clients = [await redisOf(program, url)]
+  while (clients.length <= last) clients.push(await redisOf(program, url))
+  return (command) => clients[connectionOf(command)](command.replace(/^@\d /, "").split(" "))
+}
 
 /** Whether a program has a command of Redis. */
 export const usesRedis = ({ requests }: PooledProgram): boolean =>
@@ -82,7 +91,7 @@ export const startRequests = async (
 ): Promise<Array<Array<unknown>>> => {
   const connect = async () => ({
     database: databaseOf(program, urls.postgresUrl),
-    command: usesRedis(program) ? await redisOf(program, urls.redisUrl) : undefined,
+    command: usesRedis(program) ? await commandsOf(program, urls.redisUrl) : undefined,
   })
   const clients = [await connect()]
   for (const _ of program.requests.slice(1)) clients.push(isShared ? clients[0] : await connect())
@@ -93,14 +102,16 @@ export const startRequests = async (
       for (const statement of statements) {
         const value = 10 * (index + 1) + log.length
         const result = isCommand(statement)
-          ? command!(statement.replace("?", `${value}`).split(" "))
+          ? command!(statement.replace("?", `${value}`))
           : query(statement, value).then((rows) => [...rows])
         log.push(await result.catch((error) => error.code ?? Promise.reject(error)))
       }
     }
-    for (const { level, rollsBack, statements } of program.requests[index]) {
+    for (const { isConcurrent, level, rollsBack, statements } of program.requests[index]) {
       const transaction = [`begin isolation level ${level}`, ...statements, rollsBack ? "rollback" : "commit"]
-      await (level ? database.reserve((query) => run(query, transaction)) : run(database.query, statements))
+      if (level) await database.reserve((query) => run(query, transaction))
+      else if (isConcurrent) await Promise.all(statements.map((statement) => run(database.query, [statement])))
+      else await run(database.query, statements)
     }
   }
   if (program.hasHandler) {

@@ -1,5 +1,5 @@
 /**
- * Random requests that share a pool of PostgreSQL and a connection to Redis.
+ * Random requests that share a pool of PostgreSQL and connections to Redis.
  *
  * @module
  */
@@ -27,7 +27,10 @@ export const CONTENTS = `select ${
     .map((table) => `array(select t::text from ${table} t order by 1) as ${table}`).join()
 }`
 
-/** The statements of a theme conflict, often in a way that their text does not show. `?` is a number. */
+/**
+ * The statements of a theme conflict, often in a way that their text does not show. `?` is a number, and `@1` selects
+ * another connection to Redis.
+ */
 export const THEMES = {
   rows: [
     "select n from one where id = 1",
@@ -71,6 +74,10 @@ export const THEMES = {
     "update one set n = ? where id = 1",
   ],
   redis: ["GET n", "SET n ?", "INCR n", "select n from one where id = 1", "update one set n = ? where id = 1"],
+  keys: ["", "@1 "].flatMap((connection) =>
+    ["INCR n", "INCR m", "GET n", "DEL n", "DEL m n", "DBSIZE", "EVAL return(redis.call('incr','n')) 1 m"]
+      .map((command) => connection + command)
+  ),
 } as const
 
 export const LEVELS = ["read committed", "repeatable read", "serializable"] as const
@@ -83,6 +90,8 @@ export interface Block {
   readonly statements: ReadonlyArray<string>
   readonly level?: typeof LEVELS[number] | undefined
   readonly rollsBack?: boolean
+  /** Whether the statements are sent concurrently, unless they are a transaction. */
+  readonly isConcurrent?: boolean
 }
 
 export interface PooledProgram {
@@ -100,6 +109,9 @@ export interface PooledProgram {
 export const lengthOf = (blocks: ReadonlyArray<Block>): number =>
   blocks.reduce((sum, { level, statements }) => sum + statements.length + (level ? 2 : 0), 0)
 
+const sequential = (blocks: ReadonlyArray<Block>): Array<Block> =>
+  blocks.map((block) => ({ ...block, isConcurrent: false }))
+
 const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   fc.constantFrom(...Object.keys(THEMES) as Array<keyof typeof THEMES>),
   fc.constantFrom(2, 2, 3),
@@ -108,6 +120,7 @@ const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
     statements: fc.array(fc.constantFrom(...THEMES[theme]), { minLength: 1, maxLength: 2 }),
     level: fc.option(fc.constantFrom(LEVELS[0], ...LEVELS), { nil: undefined, freq: 2 }),
     rollsBack: fc.constantFrom(false, false, false, true),
+    isConcurrent: fc.boolean(),
   })
   return fc.record({
     theme: fc.constant(theme),
@@ -121,6 +134,8 @@ const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   })
     // If requests wait for the pool, the reduction saves little, and a handler only multiplies the schedules.
     .map((program) => ({ ...program, hasHandler: program.hasHandler && program.max >= count }))
+    // A race for the last connection is outside the reduction's guarantee.
+    .map((program) => program.max >= 2 * count ? program : { ...program, requests: program.requests.map(sequential) })
 })
 
 /**

@@ -35,8 +35,17 @@ class Pool {
   }
 }
 
-/** A process uses one connection for each list of statements. */
-const search = async (size: number, processes: Array<Array<Array<Statement>>>, isolated: boolean) => {
+/**
+ * A process uses one connection for each list of statements.
+ *
+ * @param isConcurrent - whether it sends the statements of a list concurrently instead, each through the pool.
+ */
+const search = async (
+  size: number,
+  processes: Array<Array<Array<Statement>>>,
+  isolated: boolean,
+  { isConcurrent = false, maxExecutions = 1_000 } = {},
+) => {
   const outcomes = new Set<string>()
   let hasWaited = false
   const result = await simulate((world) => {
@@ -55,8 +64,9 @@ const search = async (size: number, processes: Array<Array<Array<Statement>>>, i
         new Promise((resolve) => pool.acquire(() => run(name, statement).then((row) => (pool.release(), resolve(row)))))
       world.process(name, async () => {
         for (const statements of blocks) {
-          if (statements.length === 1) log.push(await query(statements[0]))
-          else {
+          if (isConcurrent || statements.length === 1) {
+            await Promise.all(statements.map(async (one, at) => log.push(`${at}:${await query(one)}`)))
+          } else {
             await new Promise<void>((resolve) => pool.acquire(resolve))
             for (const statement of statements) log.push(await run(name, statement))
             pool.release()
@@ -69,7 +79,7 @@ const search = async (size: number, processes: Array<Array<Array<Statement>>>, i
       outcomes.add(JSON.stringify(logs))
       hasWaited ||= pool.hasWaited
     }
-  }, { isolated, maxExecutions: 1_000, maxSeconds: 500 })
+  }, { isolated, maxExecutions, maxSeconds: 500 })
   expect(result.violation).toBeUndefined()
   return { ...result, hasWaited, outcomes }
 }
@@ -89,5 +99,42 @@ it("finds every outcome of processes that share a pool of any size", async () =>
       if (full.outcomes.size > 1) seen[size === 1 ? "one" : full.hasWaited ? "exhausted" : "ample"]++
     }),
     reaching(25, { one: 3, exhausted: 2, ample: 3 }, () => seen),
+  )
+})
+
+it("finds every outcome of processes that send statements concurrently", async () => {
+  const seen = { reads: 0, conflict: 0 }
+  const options = { isConcurrent: true }
+  await fc.assert(
+    fc.asyncProperty(program, async (processes) => {
+      const [full, reduced] = [await search(6, processes, false, options), await search(6, processes, true, options)]
+      fc.pre(reduced.verdict === "holds")
+      expect(full.outcomes.difference(reduced.outcomes)).toEqual(new Set())
+      for (const [[how, table], other] of processes.flat().filter(({ length }) => length === 2)) {
+        if (how === "read" && other[0] === "read") seen.reads++
+        else if (table === other[1]) seen.conflict++
+      }
+    }),
+    reaching(25, { reads: 3, conflict: 3 }, () => seen),
+  )
+})
+
+const READS: Array<Statement> = [["read", 0], ["read", 0], ["read", 1]]
+
+it("orders only the replies to the concurrent reads of a process", async () => {
+  const { executions, outcomes, verdict } = await search(6, [[READS], [READS]], true, { isConcurrent: true })
+  expect([verdict, outcomes.size]).toEqual(["holds", 6 * 6])
+  expect(executions).toBeLessThan(2 * outcomes.size)
+})
+
+it("estimates the executions that an incomplete search needs", async () => {
+  const reportOf = async (...processes: Array<Array<Array<Statement>>>): Promise<string> =>
+    (await search(9, processes, true, { isConcurrent: true, maxExecutions: 15 })).report
+  expect(await reportOf([READS], [READS])).toContain(
+    "A complete search needs roughly 30 executions; raise the limit to match, or race fewer requests.",
+  )
+  const long = Array.from({ length: 6 }, () => READS)
+  expect(await reportOf(long, long)).toContain(
+    "A complete search may need over a million executions; race fewer requests.",
   )
 })
