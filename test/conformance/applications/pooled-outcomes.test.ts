@@ -23,7 +23,7 @@ import {
 } from "../postgres/pooled-program.ts"
 import { startRequests, usesRedis } from "./pooled-requests.ts"
 
-const { explore, real } = useServers(SCHEMA)
+const { explore, newRedis, real } = useServers(SCHEMA)
 
 /** Even a reference that is cut short has outcomes that the reduction must find. */
 const MAX_EXECUTIONS = 150
@@ -109,9 +109,9 @@ it("orders a Sync that commits in a request of its own, and lets such reads comm
 })
 
 describe.each(["ioredis", "node-redis"] as const)("connections of %s", (redis) => {
-  /** Requests with one command each. Two of them share the pool, so that the search is pooled. */
+  /** Requests with one command each. They share the pool, so that the search is pooled. */
   const commanding = async (...commands: Array<string>) => {
-    const requests = commands.map((command, index) => [{ statements: index < 2 ? ["select 1", command] : [command] }])
+    const requests = commands.map((command) => [{ statements: ["select 1", command] }])
     const result = await search({ driver: "simple", redis, max: 10, requests }, true, true)
     expect([result.verdict, result.assumed?.map(({ kind }) => kind)]).toEqual([
       "holds",
@@ -135,11 +135,25 @@ describe.each(["ioredis", "node-redis"] as const)("connections of %s", (redis) =
     expect(outcomes.size).toBe(2)
     expect(executions).toBeGreaterThan(await executionsOf("INCR n", "@1 EVAL return(redis.call('incr','m')) 0"))
   })
+})
 
-  it("orders a command with one that it serves", async () => {
-    const { outcomes } = await commanding("LLEN to", "@1 RPUSH from 1", "@2 BLMOVE from to LEFT LEFT 0")
-    expect(outcomes.size).toBe(2)
-  })
+it("orders a command that serves a blocked one with the readers of that one's keys", async () => {
+  const outcomes = new Set<string>()
+  const { assumed } = await explore(async (world) => {
+    const [worker, producer, reader] = [newRedis(), newRedis(), newRedis()]
+    await Promise.all([worker.ping(), producer.ping(), reader.ping()])
+    // The delay lets the worker block first. The common connection makes the search pooled.
+    const later = (work: (turn: number) => Promise<unknown>) => async () => {
+      const turn = await reader.incr("turn")
+      await new Promise((resolve) => setTimeout(resolve, 10))
+      await work(turn)
+    }
+    world.process("worker", () => worker.blmove("from", "to", "LEFT", "LEFT", 0))
+    world.process("producer", later(() => producer.rpush("from", 1)))
+    world.process("reader", later(async (turn) => outcomes.add(`${turn} ${await reader.llen("to")}`)))
+  }, { isolated: true })
+  expect(assumed).toContainEqual(expect.objectContaining({ kind: "pooled" }))
+  expect(outcomes).toEqual(new Set(["1 0", "1 1", "2 0", "2 1"]))
 })
 
 it("finds every outcome of random requests", async () => {
