@@ -37,6 +37,9 @@ const ROUNDS_OF_CODE = 128
 /** A chain of timers is abandoned after this many in a row have had no effect. */
 const QUIET_TIMERS = 4
 
+/** A queue may need this many rounds to recover the job of a crashed worker: it first only marks the job as stalled. */
+const ROUNDS_OF_RECOVERY = 3
+
 /** A timer that an execution has left, and the rounds that have followed from it. */
 interface Chain {
   readonly first: PackageTimer
@@ -74,7 +77,7 @@ const addIdle = ({ session }: Execution, { first, near }: Chain, effects: Effect
   }
 }
 
-/** @param isBrief - stops after the first round, if that is known to be idle. */
+/** @param isBrief - stops early, if the first rounds are known to be idle. */
 const follow = async (
   execution: Execution,
   first: PackageTimer,
@@ -85,13 +88,15 @@ const follow = async (
   const near: Array<Round> = []
   const pending = (): Array<PackageTimer> =>
     [first, ...near.flatMap(({ timers }) => timers)].filter((timer) => agenda.events.includes(timer))
+  const enough = execution.faults.some(({ kind }) => kind === "crash") ? ROUNDS_OF_RECOVERY : 1
   agenda.now = start
   for (let next; !execution.hasFailed && (next = pending().toSorted(byDueTime).at(0));) {
     near.push(await fire(execution, next, agenda.now, horizon))
     // Keys without a subscriber say nothing about those that expire later.
     if (!isExpiry(first) && isQuiet(near)) break
     if (near.length >= MAX_TIMERS && !(isBrief && needsMoreRounds(execution, first, near))) break
-    if (isBrief && packageTimers.isEndless(first) && workOf(execution, first, near).length === 0) break
+    const isIdle = packageTimers.isEndless(first) && workOf(execution, first, near).length === 0
+    if (isBrief && isIdle && near.length >= enough) break
   }
   await rollBack(execution)
   const active = [first, ...near.filter(hasEffects).map(({ timer }) => timer)]

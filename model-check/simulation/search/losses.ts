@@ -16,6 +16,7 @@ export class Losses {
   /** Is called for each step. */
   note({ action, actor, event }: Choice): void {
     if (event?.kind === "request") this.#requests.add(event)
+    if (action === "run" && event.kind === "request" && actor.status === "crashed") this.#noteStraggler(event)
     if (action !== "lost" && action !== "crash" && action !== "drop") return
     const serial = event?.serial ?? actor.progress
     this.#losses.push(() => {
@@ -25,6 +26,13 @@ export class Losses {
       const position = call && `${nameOf(call)} ${earlier.filter((one) => nameOf(one) === nameOf(call)).length}`
       return `${action} ${actor.name} ${event?.kind} ${position ?? serial}`
     })
+  }
+
+  /** What a crash loses depends on whether its last request arrives before those of the successor, which may take its job. */
+  #noteStraggler(request: PendingMessage): void {
+    const { actor } = request
+    const before = [...this.#requests].filter((one) => one.actor !== actor && one.actor.name === actor.name)
+    if (before.length > 0) this.#losses.push(() => `${nameOf(request)} after ${before.length}`)
   }
 
   /** Equal for executions with the same losses, in any order. */

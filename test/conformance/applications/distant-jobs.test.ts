@@ -163,3 +163,28 @@ describe.each(Object.entries(LIBRARIES))("%s", (_, library) => {
     })
   })
 })
+
+describe.each(["BullMQ", "Bull"])("the job of a crashed worker of %s", (name) => {
+  const crashing = (command: "incrby" | "set"): Scenario => async (world) => {
+    await redis.flushdb()
+    world.server(urls.redis)
+    if (name === "Bull") await new Bull("q", urls.redis).add({})
+    else await new Queue("q", { connection: { url: urls.redis } }).add("deposit", {})
+    const work = async (): Promise<void> => {
+      const wallet = new Redis(urls.redis)
+      await LIBRARIES[name].start({ ...world, teardown: () => {} }, () => wallet[command]("balance", 10))
+    }
+    world.process("worker", work, { restart: true })
+    return async () => expect(await redis.get("balance")).toBe("10")
+  }
+  const options = { ...LIMITS, faults: { crash: 1 }, maxDeviations: 1 }
+
+  it("runs again once it has stalled, and may pay twice", async () => {
+    const { report } = await simulate(crashing("incrby"), options)
+    expect(report).toMatch(/^violated[^]*the clock leaps[^]*expected '20' to be '10'/)
+  })
+
+  it("is accepted if it is idempotent", async () => {
+    expect(await simulate(crashing("set"), options)).toMatchObject({ bound: 1, cut: 0 })
+  })
+})
