@@ -30,10 +30,12 @@ const ANY_KEYS = new Set(["DEL", "UNLINK", "EXISTS", "MGET"])
 /** The uses of an opaque command. Like any other, it commutes with the code of clients, and with PostgreSQL. */
 export const OPAQUE: ReadonlyArray<TableUse> = [{ table: "redis", how: "write" }]
 
-const numbers = { client: new WeakMap<Network, Map<unknown, number>>(), server: new WeakMap() }
+type Side = "client" | "server"
 
-const partOf = (network: Network, side: keyof typeof numbers, subject: unknown): TableUse => {
-  const known = getOrInsert(numbers[side], network, () => new Map())
+const numbers: Record<Side, WeakMap<Network, Map<unknown, number>>> = { client: new WeakMap(), server: new WeakMap() }
+
+const partOf = (network: Network, side: Side, subject: unknown): TableUse => {
+  const known = getOrInsert(numbers[side], network, () => new Map<unknown, number>())
   return { table: `redis ${side} ${getOrInsert(known, subject, () => known.size)}`, how: "write" }
 }
 
