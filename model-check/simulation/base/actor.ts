@@ -157,8 +157,6 @@ export interface Environment {
   noteShortTimeout(site: PackageSite): boolean
   /** Whether the timers from this place are known to be those of a cron scheduler. */
   isScheduler(site: PackageSite): boolean
-  /** The minutes at which a scheduler's tick has done nothing, in any execution of the search. See `missed-runs.ts`. */
-  silentMinutes(tick: number): Set<number>
   /** The date at the virtual time 0, for user code. */
   readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */

@@ -119,7 +119,8 @@ export const callingProject = (depth: "near" | "far" = "near"): string | undefin
 
 /** Whether a package has called the running code, with neither the user's own code nor an `await` in between. */
 export const isCalledBy = (name: string): boolean => {
-  const site = callSites(FRAMES).find((one) => packageAt(one) === name || isProjectSite(one))
+  const decides = (site: NodeJS.CallSite): boolean => packageAt(site) === name || isProjectSite(site)
+  const site = callSites().find(decides) ?? callSites(FRAMES).find(decides)
   return site !== undefined && packageAt(site) === name
 }
 

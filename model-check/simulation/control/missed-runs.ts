@@ -1,27 +1,37 @@
 /**
  * Some cron schedulers tick each second, and run a job only if that very second matches its expression. A leap or the
- * look-ahead would never meet such a second. So after skipped time, the scheduler is shown the whole minutes of the last
- * day, until it has made up for one run. It then behaves like a scheduler that notices when a job is overdue.
+ * look-ahead would never meet such a second. So after skipped time, the scheduler is shown the minutes of the last day
+ * and the hours of the last month, until it has made up for one run. It then behaves like a scheduler that notices when
+ * a job is overdue.
  *
  * @module
  */
 import { createHook } from "node:async_hooks"
-import type { Actor } from "../base/actor.ts"
-import { wallClock } from "./clocks.ts"
 import type { TimerChain } from "./suspension.ts"
-import { CALLBACK } from "./tasks.ts"
 
 const MINUTE = 60_000
-const DAY = 86_400_000
+const HOUR = 60 * MINUTE
+const DAY = 24 * HOUR
+const MONTH = 31 * DAY
 
-/** The time of day at which each chain has last run its job. Trying it first saves the search. */
-const knownTimes = new WeakMap<TimerChain, number>()
+/** The periods on whose multiples a job may be due, the commonest first, and how far back each is tried. */
+const GRIDS = [[HOUR, DAY], [5 * MINUTE, DAY], [MINUTE, DAY], [HOUR, MONTH]] as const
+
+/** When each chain has last run its job. Trying that time of day first saves the search. */
+const lastRuns = new WeakMap<TimerChain, number>()
 
 /** How long ago each date was that is worth trying. */
-const agesOf = (chain: TimerChain, date: number, skipped: number): Array<number> => {
-  const known = knownTimes.get(chain)
-  const minutes = Array.from({ length: DAY / MINUTE }, (_, index) => date % MINUTE + index * MINUTE)
-  return (known === undefined ? minutes : [(date - known) % DAY, ...minutes]).filter((age) => age <= skipped)
+const agesOf = (chain: TimerChain, date: number, skipped: number): Set<number> => {
+  const grid = (origin: number, period: number, span: number): Array<number> =>
+    Array.from({ length: span / period }, (_, index) => ((date - origin) % period + period) % period + index * period)
+  const last = lastRuns.get(chain)
+  // Some time zones are not a whole number of hours from UTC.
+  const midnight = new Date(date).getTimezoneOffset() * MINUTE
+  const ages = [
+    last === undefined ? [] : grid(last, DAY, MONTH),
+    ...GRIDS.map(([period, span]) => grid(midnight, period, span)),
+  ]
+  return new Set(ages.flat().filter((age) => age <= skipped))
 }
 
 /**
@@ -29,25 +39,17 @@ const agesOf = (chain: TimerChain, date: number, skipped: number): Array<number>
  *
  * @param tick - fires the chain's timer, and returns whether that has set another for the next second.
  */
-export const tickLate = (actor: Actor, chain: TimerChain, skipped: number, tick: () => boolean): void => {
-  const date = wallClock(actor)
-  // Each execution looks ahead to the same day, and a day of ticks takes a second.
-  const silent = actor.environment.silentMinutes(chain.tick!)
-  let hasWorked = false
-  const hook = createHook({ init: (_, type) => void (hasWorked ||= type !== CALLBACK) }).enable()
+export const tickLate = (chain: TimerChain, date: number, skipped: number, tick: () => boolean): void => {
+  let resources = 0
+  const hook = createHook({ init: () => void resources++ }).enable()
   const isSilent = (age: number): boolean => {
     const view = chain.view = { age, isRead: false }
-    return tick() && view.isRead && !hasWorked
-  }
-  const hasRun = (age: number): boolean => {
-    if (silent.has(date - age)) return false
-    if (!isSilent(age)) return true
-    silent.add(date - age)
-    return false
+    resources = 0
+    return tick() && view.isRead && resources === 1
   }
   try {
-    const age = isSilent(0) ? agesOf(chain, date, skipped).find(hasRun) : undefined
-    if (age !== undefined) knownTimes.set(chain, (date - age) % DAY)
+    const age = isSilent(0) ? agesOf(chain, date, skipped).values().find((one) => !isSilent(one)) : undefined
+    if (age !== undefined) lastRuns.set(chain, date - age)
   } finally {
     chain.view = undefined
     hook.disable()

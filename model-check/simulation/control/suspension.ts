@@ -14,15 +14,12 @@ import type { Environment } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import { callingProject, isCalledBy, type PackageSite, withoutFolder } from "../base/source-place.ts"
 import { currentProgram } from "../remote/program.ts"
-import { TICK } from "../scheduling/package-timers.ts"
 
 /** The timers of a package, each of which was set by the one before. */
 export interface TimerChain {
   readonly name: string
   /** If they belong to a cron scheduler, the id of their job. */
   readonly job: number | undefined
-  /** If they tick each second, as those of another kind of scheduler do, their id in the execution. */
-  readonly tick: number | undefined
   /** The milliseconds that were skipped. */
   lag: number
   /** Present while it is shown the date of `age` milliseconds ago. See `missed-runs.ts`. */
@@ -34,34 +31,24 @@ const running = new AsyncLocalStorage<TimerChain>()
 /** The places that have scheduled the cron jobs of each program, or else of each execution. */
 const scheduled = new WeakMap<object, Array<string>>()
 
-/** The owner of the ticks of each execution. They are counted apart, since tokens hold the ids of jobs. */
-const tickers = new WeakMap<Environment, object>()
-
-const newId = (owner: object): number => {
+const newJob = (environment: Environment): number => {
   const place = withoutFolder(callingProject("far") ?? "")
-  const places = getOrInsert(scheduled, owner, () => [])
+  const places = getOrInsert(scheduled, currentProgram() ?? environment, () => [])
   places.push(place)
   return mixText(places.filter((one) => one === place).length, place)
 }
 
 /** The chain that a new timer continues or starts. Effect has none, since it reads the clock for the user's code. */
-export const chainFor = (
-  environment: Environment,
-  site: PackageSite,
-  delay: number,
-  repeats: boolean,
-): TimerChain | undefined => {
+export const chainFor = (environment: Environment, site: PackageSite, repeats: boolean): TimerChain | undefined => {
   const [chain, { name }] = [running.getStore(), site]
   if (name === "effect") return undefined
   if (chain?.name === name && isCalledBy(name)) return chain
-  const job = !repeats && environment.isScheduler(site) ? newId(currentProgram() ?? environment) : undefined
-  const ticks = !repeats && job === undefined && delay === TICK
-  return { name, job, tick: ticks ? newId(getOrInsert(tickers, environment, () => ({}))) : undefined, lag: 0 }
+  return { name, job: !repeats && environment.isScheduler(site) ? newJob(environment) : undefined, lag: 0 }
 }
 
 /** Runs the callback of one of its timers. */
 export const resume = (chain: TimerChain, callback: () => void): void =>
-  chain.lag === 0 && (chain.job ?? chain.tick) === undefined ? callback() : running.run(chain, callback)
+  chain.lag === 0 && chain.job === undefined ? callback() : running.run(chain, callback)
 
 /** How far a clock is behind for the code that reads it. */
 export const lagOf = (clock: "wall" | "monotonic"): number => {

@@ -6,12 +6,9 @@
 import { AsyncResource } from "node:async_hooks"
 import type { Actor, PendingEvent } from "../base/actor.ts"
 
-/** The type of the asynchronous resource behind a simulated timer or task. */
-export const CALLBACK = "SimulatedCallback"
-
 /** Binds a callback to the current stores of every `AsyncLocalStorage`, as Node does when it accepts one. */
 export const inCurrentContext = (callback: () => void): () => void => {
-  const resource = new AsyncResource(CALLBACK, { requireManualDestroy: true })
+  const resource = new AsyncResource("SimulatedCallback", { requireManualDestroy: true })
   return () => resource.runInAsyncScope(callback)
 }
 

@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "../base/actor.ts"
 import type { Delay } from "../base/delay.ts"
 import type { DryRun } from "../base/dry-run.ts"
@@ -295,10 +294,6 @@ export class Execution implements Controller {
 
   isScheduler(site: PackageSite): boolean {
     return this.session.packageTimers.isScheduler(site)
-  }
-
-  silentMinutes(tick: number): Set<number> {
-    return getOrInsert(this.session.packageTimers.silentMinutes, tick, () => new Set())
   }
 
   readStart(): number {

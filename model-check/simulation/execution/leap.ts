@@ -17,7 +17,7 @@ import {
 } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
 import { YEAR } from "./look-ahead.ts"
-import { fire, lookingAhead } from "./round.ts"
+import { fire, fireWithPollers, lookingAhead } from "./round.ts"
 
 /** Fires timers after the last step of an execution. */
 export type Probe = (execution: Execution) => Promise<void>
@@ -52,6 +52,7 @@ const WHOLE_YEAR: Interval = { idle: 0, busy: YEAR, wasQuiet: false }
 const narrowed = async (execution: Execution, first: PackageTimer, known: Interval): Promise<Work | undefined> => {
   const { now: start, session: { packageTimers } } = execution
   const routine = codeIn(packageTimers.idleOf(first))
+  const fireRound = packageTimers.recoverers.has(first.housekeeper.place) ? fireWithPollers : fire
   let isRare = first.timer.delay > HORIZON
   let { idle, wasQuiet } = known
   let timer: PackageTimer | undefined = first
@@ -60,7 +61,7 @@ const narrowed = async (execution: Execution, first: PackageTimer, known: Interv
     // Whole rounds are skipped, so that the loop keeps its phase.
     const skipped = Math.max(0, Math.floor((start + target - due) / delay))
     const earliest = Math.max(start, due + skipped * delay)
-    const { callsFirst, effects, time, timers } = await fire(execution, timer, earliest, start + HORIZON)
+    const { callsFirst, effects, time, timers } = await fireRound(execution, timer, earliest, start + HORIZON)
     const work = packageTimers.workIn(first, effects)
     // Only the entry is compared, since a round with work may take other branches than an idle one.
     const [entry] = codeIn(effects)

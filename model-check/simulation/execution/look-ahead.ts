@@ -18,7 +18,7 @@ import {
   type PackageTimer,
 } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
-import { byDueTime, fire, lookingAhead, REAL_IO, rollBack, type Round } from "./round.ts"
+import { byDueTime, fire, fireWithPollers, lookingAhead, REAL_IO, rollBack, type Round } from "./round.ts"
 
 const MINUTE = 60_000
 
@@ -55,6 +55,8 @@ interface Work {
   readonly polled: Map<PackageTimer, ReadonlyArray<Round>>
 }
 
+const hasCrashed = ({ faults }: Execution): boolean => faults.some(({ kind }) => kind === "crash")
+
 const hasEffects = ({ effects }: Round): boolean => effects.size > 0
 
 const effectsOf = (rounds: ReadonlyArray<Round>): Effects => new Set(rounds.flatMap(({ effects }) => [...effects]))
@@ -88,7 +90,7 @@ const follow = async (
   const near: Array<Round> = []
   const pending = (): Array<PackageTimer> =>
     [first, ...near.flatMap(({ timers }) => timers)].filter((timer) => agenda.events.includes(timer))
-  const enough = execution.faults.some(({ kind }) => kind === "crash") ? ROUNDS_OF_RECOVERY : 1
+  const enough = hasCrashed(execution) ? ROUNDS_OF_RECOVERY : 1
   agenda.now = start
   for (let next; !execution.hasFailed && (next = pending().toSorted(byDueTime).at(0));) {
     near.push(await fire(execution, next, agenda.now, horizon))
@@ -145,6 +147,22 @@ const newScheduler = (chains: ReadonlyArray<Chain>): PackageSite | undefined => 
   return chains.filter(isJob).map(({ first }) => first.housekeeper).find((site) => !polls(site))
 }
 
+/** The round in which a chore frees the job of a crashed worker within a day, if it does. */
+const findRecovery = async (
+  execution: Execution,
+  first: PackageTimer,
+  chore: PackageTimer,
+  start: number,
+): Promise<Round | undefined> => {
+  Object.assign(chore.timer, { due: start + DAY })
+  const round = await fireWithPollers(execution, chore, start, start + HORIZON)
+  await rollBack(execution)
+  const { packageTimers } = execution.session
+  const isFound = codeIn(packageTimers.workIn(first, round.effects)).size > 0
+  if (isFound) packageTimers.recoverers.add(first.housekeeper.place)
+  return isFound ? round : undefined
+}
+
 /** Follows all timers that an execution has left, and names those that it ignores. */
 const findWork = async (execution: Execution): Promise<Work> => {
   const { now, session: { packageTimers }, unfired } = execution
@@ -155,13 +173,17 @@ const findWork = async (execution: Execution): Promise<Work> => {
   const scheduler = packageTimers.mayLeap ? newScheduler(chains) : undefined
   if (scheduler !== undefined) packageTimers.addScheduler(scheduler)
   const work: Work = { finite: [], polled: new Map() }
+  /** The current timer of each loop that is rarer than a poller. */
+  const chores = new Map<PackageTimer, PackageTimer | undefined>()
   for (const chain of chains) {
     const { first, near, next } = chain
     const { name } = first.housekeeper
     if (next === undefined && !packageTimers.isEndless(first)) {
       work.finite.push(...near.slice(0, near.findLastIndex(hasEffects) + 1).map(({ timer }) => timer))
     } else {
-      const rounds = workOf(execution, first, [...near, ...await followFar(execution, chain, now)])
+      const far = await followFar(execution, chain, now)
+      const rounds = workOf(execution, first, [...near, ...far])
+      if (first.timer.delay > HORIZON && far.some(hasEffects)) chores.set(first, far.at(-1)!.timers[0])
       if (rounds.length > 0) work.polled.set(first, rounds)
     }
     if (packageTimers.isEndless(first)) {
@@ -172,6 +194,11 @@ const findWork = async (execution: Execution): Promise<Work> => {
     } else if (near.length > 0 && !near.some(hasEffects)) {
       execution.assume(`Executions end before the timers of ${name} that cause no request.`)
     }
+  }
+  for (const [first, chore] of hasCrashed(execution) && work.finite.length === 0 ? chores : []) {
+    if (work.polled.size > 0 || chore === undefined || !execution.agenda.events.includes(chore)) continue
+    const round = await findRecovery(execution, first, chore, now)
+    if (round !== undefined) work.polled.set(first, [round])
   }
   return work
 }
@@ -207,10 +234,13 @@ export const fireCronJobs = (execution: Execution): Promise<void> =>
     }
   })
 
-/** Fires all remaining timers, idle or not. */
+/** Fires all remaining timers, idle or not, except for cron jobs that would only remove the evidence of a race. */
 export const fireAll = (execution: Execution): Promise<void> =>
   lookingAhead(execution, async () => {
-    const { agenda, unfired } = execution
+    const { agenda, faults, session: { packageTimers }, unfired } = execution
+    if (packageTimers.cronJobs === "optional" && faults.length === 0) {
+      for (const job of cronJobsIn(execution)) if (job.housekeeper.job !== undefined) agenda.remove(job)
+    }
     for (const timer of unfired.toSorted(byDueTime)) await follow(execution, timer, agenda.now, {})
     // A timer may have made work for one that was followed before it, as a relay does for a worker.
     for (const timer of agenda.events.filter(isPackageTimer)) {

@@ -27,8 +27,8 @@ const POLL = 2
 /** The longest real wait for a package's timer that is already due, in milliseconds. */
 const MAX_PERIOD = 2_000
 
-/** How long a teardown may wait, in milliseconds, if it may be waiting for a message that is no longer delivered. */
-const PATIENCE = 1_000
+/** A teardown for which this many timers have fired is polling for something. */
+const POLLS = 100
 
 /** More immediates than this within one step, or timers within the setup, are an endless loop. */
 const CALLBACKS = 100_000
@@ -119,22 +119,23 @@ export class RealTime {
       outcome = settled
       this.#loop.wake()
     }
-    const start = this.#agenda.now
     this.hasIo = false
     this.stepped()
     actor.enter(() => {
       void new Promise((resolve) => resolve(code())).then((value) => settle({ value }), (error) => settle({ error }))
     })
-    for (let waited = 0, idle = 0;;) {
+    for (let waited = 0, idle = 0, timers = 0;;) {
       await this.#drained()
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
       if (mayHang && !this.hasIo && !this.#agenda.events.some(isOwnTimer)) return undefined
-      const isOverdue = Math.max(waited, this.#agenda.now - start) >= PATIENCE
-      if (mayHang && isOverdue && this.#agenda.events.some(isOwnMessage)) return undefined
+      const isOverdue = waited >= this.#limit
+      if (mayHang && (isOverdue || timers >= POLLS) && this.#agenda.events.some(isOwnMessage)) return undefined
+      if (isOverdue) throw this.#stalled(`${what} has not finished`)
       const remaining = timer === undefined ? Infinity : realWaitFor(timer, this.#agenda.now) - idle
       if (timer !== undefined && (!this.hasIo || remaining <= 0)) {
         idle = 0
+        timers++
         this.#agenda.now = Math.max(this.#agenda.now, timer.timer.due)
         this.#agenda.remove(timer)
         this.#run(timer.actor, timer.run)
@@ -143,7 +144,6 @@ export class RealTime {
       const slept = await this.#loop.sleep(Math.min(SLICE, remaining))
       idle += slept
       waited += slept
-      if (waited >= this.#limit) throw this.#stalled(`${what} has not finished`)
     }
   }
 

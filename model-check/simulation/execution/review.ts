@@ -85,6 +85,11 @@ export const reviewed = async (review: Review): Promise<Ending> => {
       "afterwards; call world.stop() to check before that work, or let the check always require that it is done"
     return { type: "cut", reason }
   }
+  if (ending.type === "passed" && execution.faults.length === 0) {
+    const hasExcusedRace = packageTimers.cronJobs === "needed"
+    packageTimers.cronJobs = "optional"
+    if (hasExcusedRace) packageTimers.restartWith([])
+  }
   if (ending.type !== "violated") return ending
   if (execution.agenda.hasLeapt && packageTimers.punctual.size > 0) {
     const reason = "an execution fails, perhaps because the clock has leapt past the heartbeats of " +
@@ -93,9 +98,11 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   }
   // The job may also remove the evidence of a bug, for which 0.11.0 gives `violated` under `world.load`.
   const cronJobs = execution.population.applications.length > 0 ? cronJobsIn(execution) : []
-  // If the plain schedule passes without the job, the job would only remove the evidence of a race or a fault.
-  const mayNeedJob = cronJobs.length > 0 && (await review.runPlain()).ending.type === "violated"
+  // If any schedule passes without the job, the job would only remove the evidence of a race or a fault.
+  const mayNeedJob = cronJobs.length > 0 && packageTimers.cronJobs !== "optional" &&
+    (await review.runPlain()).ending.type === "violated"
   if (mayNeedJob && (await repeat(fireCronJobs)).type === "passed") {
+    packageTimers.cronJobs = "needed"
     const reason = `the final check passes only after the next run of a periodic job of ${namesOf(cronJobs)}, for ` +
       "which executions do not wait; call the job's function in a process, let a process sleep until it has run, or " +
       "call world.stop() to check without it"
@@ -104,6 +111,7 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   // The look-ahead misses some work, such as a synchronous change of memory.
   const mayHaveWork = unfired.some((timer) => !isExpiry(timer) || packageTimers.isEndless(timer))
   if (!mayHaveWork || (await repeat(fireAll)).type !== "passed") return ending
+  if (mayNeedJob) packageTimers.cronJobs = "needed"
   const reason = `the final check passes only after the timers of ${namesOf(unfired)} have fired, which seem to be ` +
     "idle; let a process await their outcome, or call world.stop() to check without them"
   return { type: "cut", reason }

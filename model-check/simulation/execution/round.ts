@@ -8,8 +8,10 @@ import { promiseHooks } from "node:v8"
 import { currentActor, outside, type PendingEvent, receiverOf } from "../base/actor.ts"
 import { callingProject } from "../base/source-place.ts"
 import {
+  codeIn,
   type Effects,
   FAILED_ATTEMPT,
+  HORIZON,
   isExpiry,
   isPackageTimer,
   MAX_TIMERS,
@@ -127,6 +129,25 @@ export const fire = async (
   const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
   const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
   return { timer, time, effects, callsFirst: places.size > 0 && handler === undefined, timers }
+}
+
+/**
+ * Fires a timer, and then the pollers of its package, whose work counts as its own. One timer of a queue frees the job of a
+ * crashed worker, and another takes it, so neither has work alone.
+ */
+export const fireWithPollers: typeof fire = async (execution, timer, earliest, horizon) => {
+  const { agenda, session: { packageTimers } } = execution
+  const round = await fire(execution, timer, earliest, horizon)
+  const effects = new Set(round.effects)
+  const isPoller = (other: PackageTimer): boolean =>
+    other.housekeeper.name === timer.housekeeper.name && other.timer.delay <= HORIZON && packageTimers.isEndless(other)
+  for (const poller of agenda.events.filter(isPackageTimer).filter(isPoller)) {
+    if (!agenda.events.includes(poller)) continue
+    Object.assign(poller.timer, { due: round.time })
+    const polled = await fire(execution, poller, round.time, horizon)
+    for (const place of codeIn(packageTimers.workIn(poller, polled.effects))) effects.add(place)
+  }
+  return { ...round, effects }
 }
 
 /** Ends the dry run, if there is one. */

@@ -106,8 +106,10 @@ export class PackageTimers {
   readonly sweepers = new Map<number, "needed" | "tolerated" | "ignored">()
   /** The user's code that each sweeper runs without a fault, if the check passes before it. */
   readonly plainSweeps = new Map<number, Effects>()
-  /** See `Environment.silentMinutes`. */
-  readonly silentMinutes = new Map<number, Set<number>>()
+  /** Whether the check seems to need the next run of a cron job. It does not if any execution has passed without one. */
+  cronJobs: "needed" | "optional" | undefined
+  /** The places of the timers that free the job of a crashed worker, which a poller then takes. */
+  readonly recoverers = new Set<string>()
   /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
   readonly #earlyEndings = new Map<string, Set<string>>()
   /** The effects that each endless timer repeats. */

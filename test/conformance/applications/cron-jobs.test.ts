@@ -93,6 +93,32 @@ export const leak = () => pool.query("update counter set n = 1")`,
   expect(verdict).toBe("violated")
 })
 
+it.each([
+  ["weekly", `import { schedule as at } from "node-cron3"\nconst schedule = (_, run) => at("0 3 * * 1", run)`],
+  [
+    "after some jitter",
+    `import { schedule as at } from "node-cron3"\nconst schedule = (time, run) => at(time, () => void setTimeout(run, 500))`,
+  ],
+])("finds the race in a job of node-cron 3 that runs %s", async (_, scheduler) => {
+  const { report } = await booking(shop(scheduler, RACY, false), 2, isRefundedOnce)
+  expect(report).toMatch(/^violated[^]*the clock leaps/)
+})
+
+it("reports a race of the plain schedule, although a nightly job would remove its evidence", async () => {
+  const url = application(
+    `${POOL}\n${SCHEDULERS["node-cron"]}
+schedule("0 ${distantHour()} * * *", async () => { await pool.query("update counter set n = 0") })`,
+    `const { rowCount } = await pool.query("select from counter where n = 0")
+    if (rowCount) ${REFUND}`,
+  )
+  const { report } = await explore(async (world) => {
+    world.fetch(await world.start(url))
+    for (const name of ["ann", "bob"]) world.process(name, () => fetch("http://shop.test"))
+    return async () => await count() <= 1
+  })
+  expect(report).toMatch(/^violated/)
+})
+
 it("leaves a sweep that the check does not need alone after a crash too", async () => {
   const url = shop(SCHEDULERS["node-cron"], ATOMIC)
   const { report } = await explore(async (world) => {

@@ -188,3 +188,15 @@ describe.each(["BullMQ", "Bull"])("the job of a crashed worker of %s", (name) =>
     expect(await simulate(crashing("set"), options)).toMatchObject({ bound: 1, cut: 0 })
   })
 })
+
+it("waits the four hours until graphile-worker frees the job of a crashed worker", async () => {
+  const { reset, start } = LIBRARIES["graphile-worker"]
+  const { report } = await simulate(async (world) => {
+    await postgres.query(`${reset}; select graphile_worker.add_job('deposit')`)
+    world.server(urls.postgres)
+    let runs = 0
+    world.process("worker", () => start({ ...world, teardown: () => {} }, () => runs++), { restart: true })
+    return () => void expect(runs).toBeGreaterThan(0)
+  }, { ...LIMITS, faults: { crash: 1 }, maxDeviations: 1 })
+  expect(report).toMatch(/^incomplete.*maxDeviations[^]*The clock leaps/)
+})
