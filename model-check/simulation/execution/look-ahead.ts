@@ -18,7 +18,7 @@ import {
   type PackageTimer,
 } from "../scheduling/package-timers.ts"
 import type { Execution } from "./execution.ts"
-import { byDueTime, fire, fireWithPollers, lookingAhead, REAL_IO, rollBack, type Round } from "./round.ts"
+import { byDueTime, fire, fireWithPollers, lookingAhead, REAL_IO, RECOVERY, rollBack, type Round } from "./round.ts"
 
 const MINUTE = 60_000
 
@@ -55,7 +55,8 @@ interface Work {
   readonly polled: Map<PackageTimer, ReadonlyArray<Round>>
 }
 
-const hasCrashed = ({ faults }: Execution): boolean => faults.some(({ kind }) => kind === "crash")
+/** Whether a job may be locked by a worker that has crashed, or has never heard that it got the job. */
+const mayStrandJob = ({ faults }: Execution): boolean => faults.some(({ kind }) => kind === "crash" || kind === "lost")
 
 const hasEffects = ({ effects }: Round): boolean => effects.size > 0
 
@@ -90,7 +91,7 @@ const follow = async (
   const near: Array<Round> = []
   const pending = (): Array<PackageTimer> =>
     [first, ...near.flatMap(({ timers }) => timers)].filter((timer) => agenda.events.includes(timer))
-  const enough = hasCrashed(execution) ? ROUNDS_OF_RECOVERY : 1
+  const enough = mayStrandJob(execution) ? ROUNDS_OF_RECOVERY : 1
   agenda.now = start
   for (let next; !execution.hasFailed && (next = pending().toSorted(byDueTime).at(0));) {
     near.push(await fire(execution, next, agenda.now, horizon))
@@ -157,10 +158,9 @@ const findRecovery = async (
   Object.assign(chore.timer, { due: start + DAY })
   const round = await fireWithPollers(execution, chore, start, start + HORIZON)
   await rollBack(execution)
-  const { packageTimers } = execution.session
-  const isFound = codeIn(packageTimers.workIn(first, round.effects)).size > 0
-  if (isFound) packageTimers.recoverers.add(first.housekeeper.place)
-  return isFound ? round : undefined
+  if (!round.effects.has(RECOVERY)) return undefined
+  execution.session.packageTimers.recoverers.add(first.housekeeper.place)
+  return round
 }
 
 /** Follows all timers that an execution has left, and names those that it ignores. */
@@ -174,7 +174,7 @@ const findWork = async (execution: Execution): Promise<Work> => {
   if (scheduler !== undefined) packageTimers.addScheduler(scheduler)
   const work: Work = { finite: [], polled: new Map() }
   /** The current timer of each loop that is rarer than a poller. */
-  const chores = new Map<PackageTimer, PackageTimer | undefined>()
+  const chores = new Map<PackageTimer, PackageTimer>()
   for (const chain of chains) {
     const { first, near, next } = chain
     const { name } = first.housekeeper
@@ -183,7 +183,8 @@ const findWork = async (execution: Execution): Promise<Work> => {
     } else {
       const far = await followFar(execution, chain, now)
       const rounds = workOf(execution, first, [...near, ...far])
-      if (first.timer.delay > HORIZON && far.some(hasEffects)) chores.set(first, far.at(-1)!.timers[0])
+      const chore = far.some(hasEffects) ? far.at(-1)!.timers.at(0) : undefined
+      if (chore !== undefined && chore.timer.delay > HORIZON) chores.set(first, chore)
       if (rounds.length > 0) work.polled.set(first, rounds)
     }
     if (packageTimers.isEndless(first)) {
@@ -195,8 +196,8 @@ const findWork = async (execution: Execution): Promise<Work> => {
       execution.assume(`Executions end before the timers of ${name} that cause no request.`)
     }
   }
-  for (const [first, chore] of hasCrashed(execution) && work.finite.length === 0 ? chores : []) {
-    if (work.polled.size > 0 || chore === undefined || !execution.agenda.events.includes(chore)) continue
+  for (const [first, chore] of mayStrandJob(execution) && work.finite.length === 0 ? chores : []) {
+    if (work.polled.size > 0 || !execution.agenda.events.includes(chore)) continue
     const round = await findRecovery(execution, first, chore, now)
     if (round !== undefined) work.polled.set(first, [round])
   }
@@ -239,7 +240,7 @@ export const fireAll = (execution: Execution): Promise<void> =>
   lookingAhead(execution, async () => {
     const { agenda, faults, session: { packageTimers }, unfired } = execution
     if (packageTimers.cronJobs === "optional" && faults.length === 0) {
-      for (const job of cronJobsIn(execution)) if (job.housekeeper.job !== undefined) agenda.remove(job)
+      for (const job of unfired) if (job.housekeeper.job !== undefined) agenda.remove(job)
     }
     for (const timer of unfired.toSorted(byDueTime)) await follow(execution, timer, agenda.now, {})
     // A timer may have made work for one that was followed before it, as a relay does for a worker.

@@ -11,7 +11,6 @@ import {
   codeIn,
   type Effects,
   FAILED_ATTEMPT,
-  HORIZON,
   isExpiry,
   isPackageTimer,
   MAX_TIMERS,
@@ -24,6 +23,9 @@ const MAX_STEPS = 1_000
 
 /** The effect of real I/O that a round has tried to do. */
 export const REAL_IO = "real I/O"
+
+/** The effect of a round after which a poller has work. */
+export const RECOVERY = "recovery"
 
 /** A timer of a package, and all that follows from it up to the next such timers. */
 export interface Round {
@@ -126,8 +128,10 @@ export const fire = async (
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
-  const isForeign = ({ housekeeper }: PackageTimer): number => Number(housekeeper.place !== timer.housekeeper.place)
-  const timers = caused().filter(isPackageTimer).toSorted((one, other) => isForeign(one) - isForeign(other))
+  // A loop may set its first timer at another place than the later ones.
+  const distance = ({ housekeeper: { name, place } }: PackageTimer): number =>
+    Number(place !== timer.housekeeper.place) + Number(name !== timer.housekeeper.name)
+  const timers = caused().filter(isPackageTimer).toSorted((one, other) => distance(one) - distance(other))
   return { timer, time, effects, callsFirst: places.size > 0 && handler === undefined, timers }
 }
 
@@ -140,12 +144,15 @@ export const fireWithPollers: typeof fire = async (execution, timer, earliest, h
   const round = await fire(execution, timer, earliest, horizon)
   const effects = new Set(round.effects)
   const isPoller = (other: PackageTimer): boolean =>
-    other.housekeeper.name === timer.housekeeper.name && other.timer.delay <= HORIZON && packageTimers.isEndless(other)
+    other.housekeeper.name === timer.housekeeper.name && other.timer.delay < timer.timer.delay &&
+    packageTimers.isEndless(other)
   for (const poller of agenda.events.filter(isPackageTimer).filter(isPoller)) {
-    if (!agenda.events.includes(poller)) continue
+    // With jitter, the timer's own successor may be shorter than it is.
+    if (round.timers.includes(poller) || !agenda.events.includes(poller)) continue
     Object.assign(poller.timer, { due: round.time })
     const polled = await fire(execution, poller, round.time, horizon)
-    for (const place of codeIn(packageTimers.workIn(poller, polled.effects))) effects.add(place)
+    // Further requests alone are no work: a poller may have to reconnect.
+    if (codeIn(packageTimers.workIn(poller, polled.effects)).size > 0) effects.add(RECOVERY)
   }
   return { ...round, effects }
 }

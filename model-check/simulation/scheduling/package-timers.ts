@@ -121,6 +121,8 @@ export class PackageTimers {
   constructor(replay?: { readonly timers?: TimerPlan | undefined }) {
     this.isFixed = replay?.timers !== undefined
     this.mayLeap = replay === undefined
+    // A replay cannot see the schedule that has passed.
+    if (replay !== undefined) this.cronJobs = "optional"
     this.plan = replay?.timers ??
       {
         work: new Map(),

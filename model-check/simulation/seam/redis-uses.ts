@@ -30,6 +30,9 @@ const ANY_KEYS = new Set(["DEL", "UNLINK", "EXISTS", "MGET"])
 /** The uses of an opaque command. Like any other, it commutes with the code of clients, and with PostgreSQL. */
 export const OPAQUE: ReadonlyArray<TableUse> = [{ table: "redis", how: "write" }]
 
+/** Each key makes every footprint longer, and one script may use thousands. */
+const MAX_SUBJECTS = 256
+
 type Side = "client" | "server"
 
 const numbers: Record<Side, WeakMap<Network, Map<unknown, number>>> = { client: new WeakMap(), server: new WeakMap() }
@@ -46,10 +49,11 @@ export const usesOfWrite = (network: Network, connection: object): ReadonlyArray
 ]
 
 /** The uses of the server's turn for a connection or a key. */
-export const usesOfServer = (network: Network, subject: object | string): ReadonlyArray<TableUse> => [
-  { table: "redis", how: "read" },
-  partOf(network, "server", subject),
-]
+export const usesOfServer = (network: Network, subject: object | string): ReadonlyArray<TableUse> => {
+  const known = numbers.server.get(network)
+  if (known !== undefined && known.size >= MAX_SUBJECTS && !known.has(subject)) return OPAQUE
+  return [{ table: "redis", how: "read" }, partOf(network, "server", subject)]
+}
 
 /** The uses of a command that is no script. Keys of the same name conflict even in different databases. */
 export const usesOfCommand = (network: Network, name: string, arity: number, key: string): ReadonlyArray<TableUse> => {

@@ -51,7 +51,7 @@ describe("the poller of a started application", () => {
     const faulty = started(relay(`${MARK}; ${PUBLISH}`), traits)
     const { replay, report } = await publishing(faulty, options)
     expect(report).toMatch(/^violated[^]*FAULT .*main.js crashes\n.*main.js starts again[^]*\(sent before its crash\)/)
-    expect(await publishing(faulty, { ...options, replay })).toMatchObject({ verdict: "violated", replay })
+    expect(await publishing(faulty, { ...options, replay: replay! })).toMatchObject({ verdict: "violated", replay })
     const fixed = await publishing(started(relay(`${PUBLISH}; ${MARK}`), traits), options)
     expect(fixed.report).toMatch(/^holds.*crash: 1[^]*crash together/)
   })

@@ -61,7 +61,7 @@ describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
     const { replay, report } = await booking(url, 2, isRefundedOnce)
     expect(report).toMatch(/^violated[^]*the clock leaps/)
     expect(replay).toMatch(ticks ? /^[78]:/ : /^9:/)
-    expect((await booking(url, 2, isRefundedOnce, { replay })).verdict).toBe("violated")
+    expect((await booking(url, 2, isRefundedOnce, { replay: replay! })).verdict).toBe("violated")
     expect(warn.mock.calls.filter(([text]) => /miss/i.test(text))).toEqual([])
   })
 
@@ -111,12 +111,15 @@ schedule("0 ${distantHour()} * * *", async () => { await pool.query("update coun
     `const { rowCount } = await pool.query("select from counter where n = 0")
     if (rowCount) ${REFUND}`,
   )
-  const { report } = await explore(async (world) => {
-    world.fetch(await world.start(url))
-    for (const name of ["ann", "bob"]) world.process(name, () => fetch("http://shop.test"))
-    return async () => await count() <= 1
-  })
+  const run = (options?: SimulationOptions) =>
+    explore(async (world) => {
+      world.fetch(await world.start(url))
+      for (const name of ["ann", "bob"]) world.process(name, () => fetch("http://shop.test"))
+      return async () => await count() <= 1
+    }, options)
+  const { replay, report } = await run()
   expect(report).toMatch(/^violated/)
+  expect((await run({ replay: replay! })).verdict).toBe("violated")
 })
 
 it("leaves a sweep that the check does not need alone after a crash too", async () => {

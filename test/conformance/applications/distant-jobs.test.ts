@@ -6,7 +6,7 @@
  */
 import Bull from "bull"
 import { Queue, Worker } from "bullmq"
-import { Logger, run, runMigrations } from "graphile-worker"
+import { Logger, makeWorkerUtils, run, runMigrations } from "graphile-worker"
 import { Redis } from "ioredis"
 import { Client } from "pg"
 import { PgBoss } from "pg-boss"
@@ -189,14 +189,30 @@ describe.each(["BullMQ", "Bull"])("the job of a crashed worker of %s", (name) =>
   })
 })
 
-it("waits the four hours until graphile-worker frees the job of a crashed worker", async () => {
-  const { reset, start } = LIBRARIES["graphile-worker"]
+it.each([
+  ["a crash", { crash: 1 }, 30_000, /^incomplete.*maxDeviations[^]*The clock leaps/],
+  // The search gets past the lost job, to a loss that the worker does not catch.
+  ["a lost reply", { lost: 1 }, 2_000, /^violated[^]*FAULT lost: .*delete from[^]*unhandled rejection/],
+])("waits the four hours until graphile-worker frees a job after %s", async (_, faults, pollInterval, expected) => {
   const { report } = await simulate(async (world) => {
-    await postgres.query(`${reset}; select graphile_worker.add_job('deposit')`)
+    await postgres.query(LIBRARIES["graphile-worker"].reset!)
     world.server(urls.postgres)
     let runs = 0
-    world.process("worker", () => start({ ...world, teardown: () => {} }, () => runs++), { restart: true })
+    const options = {
+      connectionString: urls.postgres,
+      logger,
+      pollInterval,
+      taskList: { deposit: async () => void runs++ },
+    }
+    const shop = await makeWorkerUtils({ connectionString: urls.postgres, logger })
+    if ("crash" in faults) {
+      await shop.addJob("deposit")
+      world.process("worker", () => run(options), { restart: true })
+    } else {
+      await run(options)
+      world.process("shop", () => shop.addJob("deposit"), { reliable: true })
+    }
     return () => void expect(runs).toBeGreaterThan(0)
-  }, { ...LIMITS, faults: { crash: 1 }, maxDeviations: 1 })
-  expect(report).toMatch(/^incomplete.*maxDeviations[^]*The clock leaps/)
+  }, { ...LIMITS, faults, maxDeviations: 1 })
+  expect(report).toMatch(expected)
 })

@@ -14,6 +14,7 @@ import https from "node:https"
 import { type AddressInfo, connect, createServer, Socket } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
+import { monitorEventLoopDelay } from "node:perf_hooks"
 import { setTimeout as sleep } from "node:timers/promises"
 import tls from "node:tls"
 import { promisify } from "node:util"
@@ -293,4 +294,8 @@ describe("other real I/O", () => {
     expect(report).toMatch(/^holds/)
     expect(shop.seen).toEqual(NOTHING)
   })
+})
+
+it("lets a process monitor the event loop, as the worker of a queue may", async () => {
+  expect((await simulate(alone(() => void monitorEventLoopDelay()))).verdict).toBe("holds")
 })
