@@ -141,13 +141,16 @@ export class LogInterleaving {
       steps[log] = stepsOf(this.#compiled, state, expected, enabled).map((step) => ({ ...further, ...step }))
     }
     // Advance the log with the fewest matching steps. Break ties by the lowest Lamport clock, so that causes come
-    // first.
+    // first. Otherwise keep the logs abreast: if one ran ahead, its messages would pile up in every state.
     const clockOf = (log: number): number => {
       const clock = this.#events.after(log, done[log])?.event.clock
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
     }
+    const shareOf = (log: number): number => this.#events.share(log, done[log])
     const [first] = [...steps.keys()].filter((log) => steps[log]?.length !== 0)
-      .toSorted((one, other) => steps[one].length - steps[other].length || clockOf(one) - clockOf(other))
+      .toSorted((one, other) =>
+        steps[one].length - steps[other].length || clockOf(one) - clockOf(other) || shareOf(one) - shareOf(other)
+      )
     this.#path.push({
       explanation,
       key,

@@ -1,3 +1,4 @@
+import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
@@ -150,6 +151,24 @@ describe("the logs of several machines", () => {
       verdict: "inconsistent",
       explained: 63,
     })
+  })
+
+  it("are kept abreast, so that the messages of one do not pile up", () => {
+    const { action, each, model } = variables({ sent: Schema.Int, messages: set(Schema.Int) })
+    const backlogs: Array<number> = []
+    const queue = model({
+      name: "A queue",
+      initial: { sent: 0, messages: [] },
+      actions: {
+        send: action((s) => (backlogs.push(s.messages.size), { sent: s.sent + 1, messages: add(s.sent) })),
+        take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
+      },
+      properties: {},
+    })
+    const sends = Array.from({ length: 50 }, () => ({ action: "send" }))
+    const takes = sends.map((_, message) => ({ action: "take", parameters: { message } }))
+    expect(new Oracle(queue).judge(sends, takes).verdict).toBe("consistent")
+    expect(Math.max(...backlogs)).toBeLessThan(10)
   })
 
   it("are validated within the time and memory limits", () => {
