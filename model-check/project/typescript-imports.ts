@@ -14,8 +14,9 @@ const EXTENSIONS = [".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".json
 /** The paths that an import may mean, before extensions are tried. */
 const targetsOf = (specifier: string, file: string, failure: unknown): ReadonlyArray<string> => {
   if (/^(?:\.{0,2}\/|\.{1,2}$)/.test(specifier)) return [resolvePath(dirname(file), specifier)]
-  // Node has already applied the `imports` of package.json, and its error has the file that it did not find.
-  const isMapped = specifier.startsWith("#") && failure instanceof Error && "url" in failure
+  if (specifier.startsWith("file:")) return [fileURLToPath(specifier)]
+  // Node has already applied the `imports` or `exports` of package.json, and its error has the file that it did not find.
+  const isMapped = failure instanceof Error && "url" in failure && String(failure.url).startsWith("file:")
   return [...pathsOf(specifier, file), ...isMapped ? [fileURLToPath(String(failure.url))] : []]
 }
 

@@ -13,6 +13,7 @@ import { isPackageTimer, loopOf, wokenAmong } from "../scheduling/package-timers
 import { thrown } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
 import { Idleness } from "./idleness.ts"
+import { SilentTimers } from "./silent-timers.ts"
 
 const LEAPS =
   "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
@@ -24,6 +25,7 @@ export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "ser
 export class Scheduler {
   readonly idleness = new Idleness()
   readonly #execution: Execution
+  readonly #silentTimers = new SilentTimers()
   /** How many leaps of the plan it has passed. */
   #leaps = 0
 
@@ -62,6 +64,7 @@ export class Scheduler {
     const { haveEnded } = population
     // Under endless faults, some heartbeat would always be in flight.
     if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
+    this.#silentTimers.thinOut(execution)
     const { comparesValues } = execution.timeline
     for (const { actor, content = 0, housekeeper, kind } of execution.fresh) {
       // The test's own pool sets its timers in some setups only.

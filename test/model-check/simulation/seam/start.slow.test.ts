@@ -48,6 +48,28 @@ describe("an entry point", () => {
     expect(await verdictOf(counter(`server.listen(require("./port.mjs")())`, "", files))).toBe("holds")
   })
 
+  it.each<[string, string, Files]>([
+    [
+      "a package's exports name",
+      `await import("app/port")`,
+      { "package.json": { name: "app", type: "module", exports: { "./port": "./port.js" } } },
+    ],
+    ["a framework imports by its URL", `await import(new URL("port.js", import.meta.url).href)`, {}],
+  ])("finds the TypeScript source of a .js file that %s", async (_, imported, files) => {
+    const url = counter(`server.listen((${imported}).port)`, "", {
+      ...files,
+      "port.ts": "export const port: number = 1",
+    })
+    expect(await verdictOf(url)).toBe("holds")
+  })
+
+  it("may wrap a stream in TLS during a request, as a client does when it is loaded", async () => {
+    const wrap = `new (require("node:tls").TLSSocket)(new (require("node:stream").PassThrough)())`
+    const { report } = await simulate(visits(counter(LISTEN, wrap), areDistinct))
+    expect(report).toMatch(/^holds/)
+    expect(report).not.toContain("real I/O")
+  })
+
   it.each([
     ["listens at once", LISTEN],
     ["listens after a delay and a read", `setTimeout(() => fs.readFile(import.meta.filename, () => ${LISTEN}), 5_000)`],
