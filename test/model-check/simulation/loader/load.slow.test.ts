@@ -31,6 +31,14 @@ describe("world.load", () => {
         @((it) => it) export class A { constructor(private b: B, options: Options, size: number) {} }`,
       "b.ts": `import { A } from "./a"; export interface Options {}; export class B { @(() => {}) a: A }`,
     }, ["B", "Object", "Number"]],
+    ["a decorator of a declared field", { experimentalDecorators: true }, {
+      "a.ts": `export let result
+        const column = (_, name) => void (result = name)
+        class User {
+          @column
+          declare id: number
+        }`,
+    }, "id"],
     ["standard decorators", {}, {
       "a.ts": "export let result; class A { @((_, { kind }) => void (result = kind)) run() {} }",
     }, "method"],
