@@ -59,6 +59,13 @@ const add = (to: Footprint, { reads, takes, until, writes }: Footprint): void =>
   takes.forEach((field) => to.takes.add(field))
 }
 
+/** The number of fields that are set, such as those of the members of sets. */
+const sizeOf = (state: CompiledState): number => {
+  let size = 0
+  for (let field = 0; field < state.length; field++) if ((state[field] ?? 0) !== 0) size++
+  return size
+}
+
 /** Searches for an interleaving of several logs that the model allows. Every step must be logged. */
 export class LogInterleaving {
   readonly #compiled: CompiledModel
@@ -141,15 +148,15 @@ export class LogInterleaving {
       steps[log] = stepsOf(this.#compiled, state, expected, enabled).map((step) => ({ ...further, ...step }))
     }
     // Advance the log with the fewest matching steps. Break ties by the lowest Lamport clock, so that causes come
-    // first. Otherwise keep the logs abreast: if one ran ahead, its messages would pile up in every state.
+    // first. Otherwise keep the state small: if a sender ran ahead, its messages would pile up in every state.
     const clockOf = (log: number): number => {
       const clock = this.#events.after(log, done[log])?.event.clock
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
     }
-    const shareOf = (log: number): number => this.#events.share(log, done[log])
+    const sizeAfter = (log: number): number => sizeOf(steps[log][0].state)
     const [first] = [...steps.keys()].filter((log) => steps[log]?.length !== 0)
       .toSorted((one, other) =>
-        steps[one].length - steps[other].length || clockOf(one) - clockOf(other) || shareOf(one) - shareOf(other)
+        steps[one].length - steps[other].length || clockOf(one) - clockOf(other) || sizeAfter(one) - sizeAfter(other)
       )
     this.#path.push({
       explanation,

@@ -76,11 +76,6 @@ export class LoggedEvents {
     return this.since(done).every((count, log) => count === this.#logs[log]?.length)
   }
 
-  /** The part of a log that lies before this index. */
-  share(log: number, count: number): number {
-    return (count - this.first[log]) / this.#logs[log].length
-  }
-
   /** The event of a log at this index. */
   after(log: number, count: number): Expected | undefined {
     return this.#logs[log]?.[count - this.first[log]]

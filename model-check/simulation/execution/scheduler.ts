@@ -13,7 +13,7 @@ import { isPackageTimer, loopOf, wokenAmong } from "../scheduling/package-timers
 import { thrown } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
 import { Idleness } from "./idleness.ts"
-import { SilentTimers } from "./silent-timers.ts"
+import { SilentRounds } from "./silent-rounds.ts"
 
 const LEAPS =
   "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
@@ -25,9 +25,11 @@ export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "ser
 export class Scheduler {
   readonly idleness = new Idleness()
   readonly #execution: Execution
-  readonly #silentTimers = new SilentTimers()
+  readonly #silentRounds = new SilentRounds()
   /** How many leaps of the plan it has passed. */
   #leaps = 0
+  /** The step at which the last hidden rounds have started, and the length of the trace then. */
+  #hidden: { readonly step: number; readonly lines: number } | undefined
 
   constructor(execution: Execution) {
     this.#execution = execution
@@ -64,7 +66,7 @@ export class Scheduler {
     const { haveEnded } = population
     // Under endless faults, some heartbeat would always be in flight.
     if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
-    this.#silentTimers.thinOut(execution)
+    this.#silentRounds.observe(execution)
     const { comparesValues } = execution.timeline
     for (const { actor, content = 0, housekeeper, kind } of execution.fresh) {
       // The test's own pool sets its timers in some setups only.
@@ -107,8 +109,9 @@ export class Scheduler {
       choices = agenda.choices(population.crashable)
     }
     if (choices.length === 0) return "deadlock"
+    if (this.#silentRounds.hides(choices, execution)) return void this.#takeHidden(choices[0])
     this.idleness.observe(execution.step, agenda, execution.trace)
-    if (execution.step >= execution.session.settings.maxSteps) {
+    if (execution.step - this.#silentRounds.steps >= execution.session.settings.maxSteps) {
       return this.idleness.isDeadlock(execution.step, agenda) ? "idle" : "cut"
     }
     execution.signature = mix(execution.signature, choices.length)
@@ -121,6 +124,18 @@ export class Scheduler {
     realTime.stepped()
     this.#take(choices[index])
     return undefined
+  }
+
+  /** The trace keeps only the last of consecutive hidden rounds, which may have had an effect. */
+  #takeHidden(choice: Choice): void {
+    const execution = this.#execution
+    const { realTime, step, trace, watchdog } = execution
+    if (this.#hidden?.step !== step) this.#hidden = { step, lines: trace?.steps.length ?? 0 }
+    trace?.steps.splice(this.#hidden.lines)
+    execution.fresh = []
+    watchdog.stepped()
+    realTime.stepped()
+    this.#take(choice)
   }
 
   #take(choice: Choice): void {

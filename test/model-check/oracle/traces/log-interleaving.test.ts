@@ -162,12 +162,15 @@ describe("the logs of several machines", () => {
       actions: {
         send: action((s) => (backlogs.push(s.messages.size), { sent: s.sent + 1, messages: add(s.sent) })),
         take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
+        tick: action(() => ({})),
       },
       properties: {},
     })
     const sends = Array.from({ length: 50 }, () => ({ action: "send" }))
     const takes = sends.map((_, message) => ({ action: "take", parameters: { message } }))
     expect(new Oracle(queue).judge(sends, takes).verdict).toBe("consistent")
+    const ticks = sends.map(() => ({ action: "tick" }))
+    expect(new Oracle(queue).judge([...ticks, ...takes], sends).verdict).toBe("consistent")
     expect(Math.max(...backlogs)).toBeLessThan(10)
   })
 
