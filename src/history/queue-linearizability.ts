@@ -88,6 +88,20 @@ const queueOrder = (items: ReadonlyArray<Item>): ReadonlyArray<Item> | undefined
   return found
 }
 
+/** The first item to be dequeued ahead of one that was certainly enqueued before it, with that one. */
+const firstOvertaking = (items: ReadonlyArray<Item>): readonly [overtaken: Item, early: Item] | undefined => {
+  const byEnd = items.toSorted((one, other) => one.until - other.until)
+  let [next, latest, pair] = [0, byEnd[0], undefined as readonly [Item, Item] | undefined]
+  for (const item of items.toSorted((one, other) => one.from - other.from)) {
+    for (; next < byEnd.length && byEnd[next].until < item.from; next++) {
+      if (byEnd[next].takenFrom > latest.takenFrom) latest = byEnd[next]
+    }
+    const overtakes = next > 0 && item.takenUntil < latest.takenFrom
+    if (overtakes && item.takenUntil < (pair?.[1].takenUntil ?? Infinity)) pair = [latest, item]
+  }
+  return pair
+}
+
 /** Merges the enqueues and dequeues of the sorted items by their earliest linearization points. */
 const operationsOn = (items: ReadonlyArray<Item>): ReadonlyArray<number> => {
   let [putAt, takenAt] = [-Infinity, -Infinity]
@@ -286,7 +300,10 @@ export const checkQueueHistory = (
   const order: Array<number> = []
   for (const [index, segment] of segmentsOf(items, emptyDequeues).entries()) {
     const ordered = queueOrder(segment)
-    if (ordered === undefined) return isSplitAmbiguous ? undefined : wrong(segment)
+    if (ordered === undefined) {
+      const pair = firstOvertaking(segment)
+      return isSplitAmbiguous ? undefined : { ...wrong(segment), ...pair && { suspects: entriesOf(pair) } }
+    }
     for (const entry of operationsOn(ordered)) order.push(entry)
     const dequeue = emptyDequeues[index]
     if (dequeue !== undefined) order.push(dequeue.entry)

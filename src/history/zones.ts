@@ -13,8 +13,14 @@ import { INITIAL_WRITE, readsFrom } from "./reads-from.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import type { Entry } from "./witness.ts"
 
-/** A linearization, which includes pending entries only if they were observed; or entries whose results conflict. */
-export type ZoneVerdict = { readonly order: ReadonlyArray<number> } | { readonly wrong: ReadonlyArray<number> }
+/**
+ * A linearization, which includes pending entries only if they were observed; or entries whose results conflict. Their
+ * `suspects` show the place of the conflict, but may not suffice for it.
+ */
+export type ZoneVerdict = { readonly order: ReadonlyArray<number> } | {
+  readonly wrong: ReadonlyArray<number>
+  readonly suspects?: ReadonlyArray<number>
+}
 
 /** A run of operations that no other state change interrupts. */
 export interface Block {

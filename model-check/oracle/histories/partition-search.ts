@@ -53,7 +53,7 @@ class PartitionSearch {
     this.#problem = problem
     this.#threads = threads
     if (quick !== undefined && "order" in quick) this.witness = this.#operationsAt(quick.order)
-    else if (quick !== undefined) this.#suspects = this.#operationsAt(quick.wrong)
+    else if (quick !== undefined) this.#suspects = this.#operationsAt(quick.suspects ?? quick.wrong)
   }
 
   /** The time up to which the subproblem has a witness: the earliest response that is missing from some valid order. */
