@@ -302,7 +302,7 @@ export const checkQueueHistory = (
     const ordered = queueOrder(segment)
     if (ordered === undefined) {
       const pair = firstOvertaking(segment)
-      return isSplitAmbiguous ? undefined : { ...wrong(segment), ...pair && { suspects: entriesOf(pair) } }
+      return isSplitAmbiguous ? undefined : { ...wrong(segment), ...pair && { leads: entriesOf(pair) } }
     }
     for (const entry of operationsOn(ordered)) order.push(entry)
     const dequeue = emptyDequeues[index]

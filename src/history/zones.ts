@@ -15,11 +15,11 @@ import type { Entry } from "./witness.ts"
 
 /**
  * A linearization, which includes pending entries only if they were observed; or entries whose results conflict. Their
- * `suspects` show the place of the conflict, but may not suffice for it.
+ * `leads` show the place of the conflict, but may not suffice for it.
  */
 export type ZoneVerdict = { readonly order: ReadonlyArray<number> } | {
   readonly wrong: ReadonlyArray<number>
-  readonly suspects?: ReadonlyArray<number>
+  readonly leads?: ReadonlyArray<number>
 }
 
 /** A run of operations that no other state change interrupts. */

@@ -33,6 +33,7 @@ class PartitionSearch {
   readonly #transitions: Transitions
   /** Operations whose results conflict, if a fast path or a probe has found some. */
   #suspects: Operations | undefined
+  readonly #leads: Operations = []
   #impossible: RecordedOperation | undefined
   #holders: Operations | undefined
   #nextProbe = FIRST_PROBE_STEPS
@@ -53,7 +54,10 @@ class PartitionSearch {
     this.#problem = problem
     this.#threads = threads
     if (quick !== undefined && "order" in quick) this.witness = this.#operationsAt(quick.order)
-    else if (quick !== undefined) this.#suspects = this.#operationsAt(quick.suspects ?? quick.wrong)
+    else if (quick !== undefined) {
+      this.#suspects = this.#operationsAt(quick.wrong)
+      this.#leads = this.#operationsAt(quick.leads ?? [])
+    }
   }
 
   /** The time up to which the subproblem has a witness: the earliest response that is missing from some valid order. */
@@ -95,6 +99,7 @@ class PartitionSearch {
       longest: this.#operationsAt(hasOrder ? search.longest : []),
       stuck: this.#operationsAt(hasOrder ? search.stuck : []),
       suspects: this.#suspects,
+      leads: this.#leads,
       impossible: this.#impossible,
       holders: this.#holders,
       window,

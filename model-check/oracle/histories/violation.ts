@@ -23,6 +23,8 @@ export interface Refutation extends Pick<InconsistentHistory<any, any>, "longest
   readonly stuck: Operations
   /** The operations whose results a fast path has found to conflict. */
   readonly suspects?: Operations | undefined
+  /** Those of them that a core lists first, unless it is minimal. */
+  readonly leads?: Operations
   /** A result that is impossible in every state, if one is known. */
   readonly impossible?: RecordedOperation | undefined
   /** The result of {@link twoHolders}, if it is known. */
@@ -72,7 +74,7 @@ export const violationOf = (
   object: JudgedObject,
   operations: Operations,
   criterion: Criterion,
-  { holders, impossible, longest, problem, stuck, suspects, window }: Refutation,
+  { holders, impossible, leads = [], longest, problem, stuck, suspects, window }: Refutation,
 ): InconsistentHistory<any, any> => {
   const shrink = (): Core => {
     // In a long history of a lock, two overlapping holders say more than a core that shrinking would find.
@@ -82,7 +84,10 @@ export const violationOf = (
     if (two !== undefined) return { operations: two, isMinimal: true }
     if (impossible !== undefined) return { operations: [impossible], isMinimal: true }
     const around = window ?? refutedWindow(criterion, problem.operations, suspects ?? stuck, WINDOW_STEPS)
-    return around === undefined ? coreOf(criterion, problem, suspects, stuck) : coreOfWindow(criterion, problem, around)
+    const found = around === undefined
+      ? coreOf(criterion, problem, suspects, stuck)
+      : coreOfWindow(criterion, problem, around)
+    return found.isMinimal ? found : { ...found, operations: [...new Set([...leads, ...found.operations])] }
   }
   let core: Core | undefined
   const expectedOf = expectedAfter(object, longest)

@@ -59,11 +59,15 @@ const add = (to: Footprint, { reads, takes, until, writes }: Footprint): void =>
   takes.forEach((field) => to.takes.add(field))
 }
 
-/** The number of fields that are set, such as those of the members of sets. */
-const sizeOf = (state: CompiledState): number => {
-  let size = 0
-  for (let field = 0; field < state.length; field++) if ((state[field] ?? 0) !== 0) size++
-  return size
+/** Negative if a step clears a field, as by taking a message from a set. Otherwise the number of fields that it sets. */
+const growthOf = (before: CompiledState, after: CompiledState): number => {
+  let growth = 0
+  for (let field = 0; field < Math.max(before.length, after.length); field++) {
+    const [was, is] = [(before[field] ?? 0) !== 0, (after[field] ?? 0) !== 0]
+    if (was && !is) return -1
+    if (is && !was) growth++
+  }
+  return growth
 }
 
 /** Searches for an interleaving of several logs that the model allows. Every step must be logged. */
@@ -153,10 +157,10 @@ export class LogInterleaving {
       const clock = this.#events.after(log, done[log])?.event.clock
       return typeof clock === "object" ? 0 : Number(clock ?? 0)
     }
-    const sizeAfter = (log: number): number => sizeOf(steps[log][0].state)
+    const growth = (log: number): number => growthOf(state, steps[log][0].state)
     const [first] = [...steps.keys()].filter((log) => steps[log]?.length !== 0)
       .toSorted((one, other) =>
-        steps[one].length - steps[other].length || clockOf(one) - clockOf(other) || sizeAfter(one) - sizeAfter(other)
+        steps[one].length - steps[other].length || clockOf(one) - clockOf(other) || growth(one) - growth(other)
       )
     this.#path.push({
       explanation,

@@ -132,6 +132,7 @@ export class Scheduler {
     const { realTime, step, trace, watchdog } = execution
     if (this.#hidden?.step !== step) this.#hidden = { step, lines: trace?.steps.length ?? 0 }
     trace?.steps.splice(this.#hidden.lines)
+    trace?.note(undefined, "further rounds of this timer, which cause no event, are not shown")
     execution.fresh = []
     watchdog.stepped()
     realTime.stepped()

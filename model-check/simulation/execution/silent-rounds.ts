@@ -5,11 +5,10 @@
  * @module
  */
 import { keepsAlive, type PendingEvent } from "../base/actor.ts"
-import { realTime } from "../base/event-loop.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 import type { Execution } from "./execution.ts"
 
-/** A longer sleep is cut off, so that the search has time for other schedules. */
+/** An execution with more is cut off, so that the search has time for other schedules. */
 const MAX_ROUNDS = 200_000
 
 /** The silent rounds of one execution. */
@@ -19,6 +18,7 @@ export class SilentRounds {
   /** Whether the last step, apart from an advance, was such a round. */
   #isSilent = false
   #isCounted = true
+  #hidden = 0
 
   /** Is called after each step. */
   observe({ agenda: { events, now }, current, fresh }: Execution): void {
@@ -38,7 +38,8 @@ export class SilentRounds {
   hides(choices: ReadonlyArray<Choice>, { session, step }: Execution): boolean {
     const [{ action, event }] = choices
     const isForced = choices.length === 1 && (action === "advance" || event?.housekeeper !== undefined)
-    const isHidden = this.#isSilent && isForced && step >= session.settings.maxSteps && realTime() < session.deadline
+    const isHidden = this.#isSilent && isForced && step >= session.settings.maxSteps && this.#hidden < 2 * MAX_ROUNDS
+    if (isHidden) this.#hidden++
     this.#isCounted = !isHidden && step < session.settings.maxSteps
     return isHidden
   }

@@ -154,14 +154,22 @@ describe("the logs of several machines", () => {
   })
 
   it("are kept abreast, so that the messages of one do not pile up", () => {
-    const { action, each, model } = variables({ sent: Schema.Int, messages: set(Schema.Int) })
+    const { action, each, model } = variables({
+      sent: Schema.Int,
+      messages: set(Schema.Int),
+      seen: set(Schema.Int),
+      acks: set(Schema.Int),
+    })
     const backlogs: Array<number> = []
     const queue = model({
       name: "A queue",
-      initial: { sent: 0, messages: [] },
+      initial: { sent: 0, messages: [], seen: [], acks: [] },
       actions: {
         send: action((s) => (backlogs.push(s.messages.size), { sent: s.sent + 1, messages: add(s.sent) })),
-        take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
+        take: action(
+          { message: each("messages") },
+          (_, { message }) => ({ messages: remove(message), seen: add(message), acks: add(message) }),
+        ),
         tick: action(() => ({})),
       },
       properties: {},
