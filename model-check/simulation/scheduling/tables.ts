@@ -10,9 +10,9 @@ import type { Footprint } from "./happens-before.ts"
 
 /** `lock` is a read that takes or tests row locks, or a write that is not committed yet. */
 interface PlainUse {
-  /** The id of a relation, or the name of other state that the reduction treats like one. */
+  /** A relation, or other state that the reduction treats like one. Its name must be the same in all executions. */
   readonly table:
-    | number
+    | `table ${string}`
     | "postgres"
     | "redis"
     | "redis connections"

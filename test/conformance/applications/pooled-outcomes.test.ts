@@ -23,7 +23,7 @@ import {
 } from "../postgres/pooled-program.ts"
 import { startRequests, usesRedis } from "./pooled-requests.ts"
 
-const { explore, newRedis, real } = useServers(SCHEMA)
+const { explore, newPool, newRedis, real } = useServers(SCHEMA)
 
 /** Even a reference that is cut short has outcomes that the reduction must find. */
 const MAX_EXECUTIONS = 150
@@ -154,6 +154,31 @@ it("orders a command that serves a blocked one with the readers of that one's ke
   }, { isolated: true })
   expect(assumed).toContainEqual(expect.objectContaining({ kind: "pooled" }))
   expect(outcomes).toEqual(new Set(["1 0", "1 1", "2 0", "2 1"]))
+})
+
+it("loses no outcome on a table that each execution creates anew", async () => {
+  const outcomesOf = async (setup: string): Promise<Set<string>> => {
+    const outcomes = new Set<string>()
+    await explore(async (world) => {
+      const pool = newPool()
+      await pool.query(`${setup}; create table if not exists profile (bio text, image text);
+        delete from profile; insert into profile default values`)
+      const read = async () => (await pool.query("table profile")).rows[0]
+      for (const column of ["bio", "image"]) {
+        // As an ORM does, it writes the columns that differ from a second reading.
+        world.process(column, async () => {
+          const [wanted, now] = [{ ...await read(), [column]: "new" }, await read()]
+          const changed = Object.keys(wanted).filter((one) => wanted[one] !== now[one])
+          await pool.query(`update profile set ${changed.map((one) => `${one} = ${wanted[one] && "'new'"}`)}`)
+        })
+      }
+      return async () => void outcomes.add(JSON.stringify(await read()))
+    }, { isolated: true })
+    return outcomes
+  }
+  const kept = await outcomesOf("select")
+  expect(kept.size).toBe(3)
+  expect(await outcomesOf("drop table profile")).toEqual(kept)
 })
 
 it("finds every outcome of random requests", async () => {

@@ -52,7 +52,7 @@ const search = async (
     const execution = currentExecution()
     const [pool, tables] = [new Pool(size), ["", ""]]
     const run = world.remote("db", async (name: string, [how, table]: Statement) => {
-      if (execution.isPooled) execution.tableUses.push([{ how, table }])
+      if (execution.isPooled) execution.tableUses.push([{ how, table: `table ${table}` }])
       return how === "read" ? tables[table] : tables[table] += name
     }, { ordered: false })
     declaredIn.set(execution, new Map())
