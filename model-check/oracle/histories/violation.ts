@@ -10,7 +10,7 @@ import type { Criterion, JudgedObject } from "./consistency.ts"
 import { type Core, coreOf, coreOfWindow, type Subproblem } from "./core.ts"
 import type { InconsistentHistory } from "./history-verdict.ts"
 import { findHolder } from "./holder.ts"
-import { answerOf, type Operations, type RecordedOperation } from "./recorded-operation.ts"
+import { answerOf, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 import { twoHolders } from "./two-holders.ts"
 import { refutedWindow, type Window, WINDOW_STEPS } from "./window.ts"
 
@@ -87,7 +87,9 @@ export const violationOf = (
     const found = around === undefined
       ? coreOf(criterion, problem, suspects, stuck)
       : coreOfWindow(criterion, problem, around)
-    return found.isMinimal ? found : { ...found, operations: [...new Set([...leads, ...found.operations])] }
+    return found.isMinimal
+      ? found
+      : { ...found, operations: [...new Set([...leads.filter(isCompleted), ...found.operations])] }
   }
   let core: Core | undefined
   const expectedOf = expectedAfter(object, longest)
