@@ -19,7 +19,6 @@ export interface JudgedHistory {
   readonly verdict: "consistent" | "inconsistent" | "unknown"
   /** The number of operations and processes, as text. */
   readonly size: string
-  readonly seconds: number
   /** The progress made before a limit was reached, if known. */
   readonly progress: string | undefined
   /** Explains the verdict. This may be expensive. */
@@ -88,13 +87,17 @@ const found = { consistent: "is", inconsistent: "is not", unknown: "may or may n
 
 const judgeOne = Effect.fnUntraced(
   function*(file: string, { property, judge }: HistoryJudge, { html, json }: JudgeFlags) {
+    const startedAt = performance.now()
     const judged = yield* judge(file)
     if (Option.isSome(html)) yield* write(html.value, judged.page())
+    // Reading the file and shrinking a counterexample can each take longer than the search.
+    const reason = json || judged.verdict === "consistent" ? [] : ["", judged.reason()]
+    const seconds = (performance.now() - startedAt) / 1_000
     yield* Console.log(
       json ? printed(judged.result()) : [
         `${file} ${found[judged.verdict]} ${property}`,
-        `${judged.size}, checked in ${judged.seconds.toFixed(2)} s`,
-        ...(judged.verdict === "consistent" ? [] : ["", judged.reason()]),
+        `${judged.size}, checked in ${seconds.toFixed(2)} s`,
+        ...reason,
       ].join("\n"),
     )
     process.exitCode = statuses[judged.verdict]

@@ -87,7 +87,6 @@ export const objectJudge = Effect.fnUntraced(function*(
     return {
       verdict: verdict.verdict,
       size: `${sizeOf("operation", operations)}${torn === undefined ? "" : `, ignoring the truncated line ${torn}`}`,
-      seconds,
       progress: explained === undefined ? undefined : `the first ${count(explained)} operations are consistent`,
       reason: () => explain(verdict, (recorded) => `   (line ${lineOf(recorded)})`),
       result: () =>

@@ -31,7 +31,9 @@ const JudgeResult = Schema.Struct({
     description: "the number of the last line, if it was truncated because its writer was killed; that line is ignored",
   }),
   answered: Schema.optionalKey(Count).annotate({ description: "the number of operations that received a response" }),
-  seconds: Seconds,
+  seconds: Seconds.annotate({
+    description: "the time of the search, without reading the file or shrinking a counterexample",
+  }),
   reached: Schema.optionalKey(Schema.Literals(["time", "memory", "end"])).annotate({
     description: "the limit that made the verdict unknown",
   }),

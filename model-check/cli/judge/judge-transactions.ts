@@ -5,15 +5,13 @@
  */
 import { Effect } from "effect"
 import {
-  type Anomaly,
   type IsolationLevel,
   judgeTransactions,
   type JudgeTransactionsOptions,
-  type RecordedTransaction,
   transactionPage,
   TransactionReader,
-  transactionText,
 } from "../../oracle/index.ts"
+import { explainIsolation } from "../../oracle/transactions/isolation-explanation.ts"
 import { UsageError } from "../usage-error.ts"
 import { readHistoryText } from "./history-text.ts"
 import type { JudgeFlags } from "./judge-flags.ts"
@@ -39,25 +37,10 @@ export const transactionJudge = (
       )
     }
     yield* withEvidence(file, verdict, transactions.length, flags)
-    const numbers = new Map(transactions.map((transaction, index) => [transaction, index]))
-    const numberOf = (transaction: RecordedTransaction): number => numbers.get(transaction) as number
-    const lineOf = (transaction: RecordedTransaction): number => reader.lines[numberOf(transaction)]
-    const anomalies = verdict.verdict === "inconsistent" ? verdict.anomalies : []
-    const anomalyText = ({ explanation, name, phenomenon, transactions }: Anomaly): string =>
-      [
-        `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
-        ...[...new Set(transactions)].map((one) =>
-          `  T${numberOf(one)}  ${one.process}  ${transactionText(one)}   (line ${lineOf(one)})`
-        ),
-      ].join("\n")
-    const reason = () =>
-      verdict.verdict === "unknown"
-        ? "No verdict: the time limit was reached before a valid order was found or ruled out."
-        : anomalies.map(anomalyText).join("\n\n")
+    const reason = () => explainIsolation(verdict, (index) => `   (line ${reader.lines[index]})`)
     return {
       verdict: verdict.verdict,
       size: sizeOf("transaction", transactions),
-      seconds,
       progress: undefined,
       reason,
       result: () => ({
@@ -70,11 +53,11 @@ export const transactionJudge = (
         seconds,
         ...(verdict.verdict === "unknown" && { reached: verdict.reached }),
         ...(verdict.verdict === "inconsistent" && {
-          anomalies: anomalies.map(({ explanation, name, phenomenon, transactions }) => ({
+          anomalies: verdict.anomalies.map(({ explanation, indices, name, phenomenon }) => ({
             name,
             ...(phenomenon !== undefined && { phenomenon }),
             explanation,
-            lines: transactions.map(lineOf),
+            lines: indices.map((index) => reader.lines[index]),
           })),
         }),
       }),

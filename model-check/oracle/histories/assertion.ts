@@ -5,15 +5,17 @@
  */
 import { Data } from "effect"
 import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
+import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { warn } from "../../../src/model/validation/warning.ts"
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { type Annotation, chronology } from "./annotation.ts"
-import type { JudgedObject } from "./consistency.ts"
+import { isJudgedObject, type JudgedObject } from "./consistency.ts"
 import { emptiness } from "./evidence.ts"
 import { explain } from "./explanation.ts"
 import type { ConsistentHistory, HistoryVerdict } from "./history-verdict.ts"
 import { judge, type JudgeOptions } from "./judge.ts"
+import { positionsOf } from "./position.ts"
 import type { RecordedOperation } from "./recorded-operation.ts"
 import { timeLinePage } from "./time-line.ts"
 
@@ -69,7 +71,7 @@ export const judgeEvidence = <Operation, Result>(
   const verdict = judge(object, operations, options)
   const isMisrecorded = verdict.verdict === "inconsistent" && verdict.slip !== undefined
   if (verdict.verdict === "unknown" || isMisrecorded) {
-    throw new NotConsistent({ verdict: verdict.verdict, message: explain(verdict) })
+    throw new NotConsistent({ verdict: verdict.verdict, message: explain(verdict, positionsOf(verdict)) })
   }
   const empty = allowEmpty ? undefined : emptiness(verdict, operations.length)
   const fail = (message: string): never => {
@@ -98,7 +100,7 @@ export const judgeEvidence = <Operation, Result>(
 export const messageOf = <Operation, Result>(
   history: RecordedHistory<Operation, Result>,
   verdict: HistoryVerdict<Operation, Result>,
-  explanation = explain(verdict),
+  explanation = explain(verdict, positionsOf(verdict)),
 ): string => {
   if (verdict.verdict !== "inconsistent") return explanation
   const { annotations = [], saveLogs } = "operations" in history ? history : {}
@@ -150,6 +152,10 @@ export const assertConsistent = <Operation, Result>(
   history: RecordedHistory<Operation, Result>,
   options?: AssertionOptions,
 ): ConsistentHistory<Operation, Result> => {
+  if (!isJudgedObject(object) || !Array.isArray(Object(history).operations ?? history)) {
+    const reason = "pass a sequential object and then a history, as in assertConsistent(mutex(), history)"
+    throw new InvalidDefinition({ reason })
+  }
   const verdict = judgeEvidence(object, history, options)
   if (verdict.verdict === "consistent") return verdict
   throw new NotConsistent({ verdict: verdict.verdict, message: messageOf(history, verdict) })

@@ -71,7 +71,8 @@ export type JudgedObject<Operation = any, Result = any> =
 /** Whether a value is a sequential specification. */
 export const isJudgedObject = (given: unknown): given is JudgedObject => {
   const { apply, step } = Object(given)
-  return typeof apply === "function" || typeof step === "function"
+  // Every function inherits an `apply`, so `mutex` would pass for `mutex()`.
+  return (typeof apply === "function" && apply !== Function.prototype.apply) || typeof step === "function"
 }
 
 /** Recorded operations as search threads, and the same operations as a flat list. */

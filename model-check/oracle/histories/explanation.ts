@@ -29,29 +29,9 @@ const lines = (
 }
 
 /**
- * Explains the verdict on a history in a few lines: the conflicting results, and the longest valid order that was
- * found.
+ * Explains the verdict on a history of operations: the conflicting results, and the longest valid order that was found.
  *
- * @param where - describes where an operation was recorded, such as a line of a file.
- *
- * @example
- * ```ts
- * import { explain, judge, operationsOf } from "touchstone/oracle"
- * import { register } from "touchstone"
- *
- * const operations = operationsOf([
- *   { process: "a", _tag: "Invoked", operation: { _tag: "Read" } },
- *   { process: "a", _tag: "Ok", result: { _tag: "ReadOk", value: 7 } },
- * ])
- * explain(judge(register(0), operations))
- * // => `No order of the operations explains the results.
- * // This result is impossible, whatever the others were:
- * //   a  Read → 7
- * // None of these can be the first operation:
- * //   a  Read → 7, but expected 0`
- * ```
- *
- * @category Explanations
+ * @param where - describes where an operation was recorded.
  */
 export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,

@@ -11,13 +11,21 @@ import { locatingUnencodable } from "../../../src/history/unencodable-record.ts"
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { withoutMutations } from "../../../src/model/values/snapshots.ts"
-import { CONSISTENCIES, type Consistency, criterionOf, type JudgedObject, withStaleReads } from "./consistency.ts"
+import {
+  CONSISTENCIES,
+  type Consistency,
+  criterionOf,
+  isJudgedObject,
+  type JudgedObject,
+  withStaleReads,
+} from "./consistency.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
 import { LONG_HISTORY, registerWitnesses } from "./long-registers.ts"
 import { longestOrder } from "./longest-order.ts"
 import { searchPartitions } from "./partition-search.ts"
+import { withHistory } from "./position.ts"
 import {
   answerOf,
   completedAt,
@@ -124,6 +132,10 @@ const judgeHistory = (
   operations: Operations,
   options: JudgeOptions,
 ): HistoryVerdict<any, any> & Evidence => {
+  if (!isJudgedObject(object) || !Array.isArray(operations as unknown)) {
+    const reason = "pass a sequential object and then an array, as in judge(mutex(), history.operations)"
+    throw new InvalidDefinition({ reason })
+  }
   withKnownKeys("the options of judge", options, ["consistency", "staleness", "milliseconds", "bytes"])
   const { bytes = 2 ** 30, consistency = "linearizable", milliseconds = Infinity, staleness = {} } = options
   oneOf("consistency", consistency, CONSISTENCIES)
@@ -159,7 +171,8 @@ const judgeHistory = (
   return withGuardedObject(object, (guarded, isMerged) => {
     const evidence: Evidence = { answered, ...isMerged && { mergedOrders: true }, ...uncopied && { uncopied } }
     // A spread would evaluate the lazy fields of a violation.
-    return Object.assign(verdictOf(guarded, operations, happened, settings), evidence)
+    const verdict = Object.assign(verdictOf(guarded, operations, happened, settings), evidence)
+    return verdict.verdict === "inconsistent" ? withHistory(verdict, operations) : verdict
   })
 }
 

@@ -61,12 +61,14 @@ export type AnomalyName =
  *
  * @category Transactions
  */
-export interface Anomaly {
+export interface Anomaly<Transaction = RecordedTransaction> {
   readonly name: AnomalyName
   /** Its name in Adya's or Elle's classification, if it has one. */
   readonly phenomenon: Phenomenon | undefined
   /** The transactions involved. In a cycle, each depends on the previous one, and the first on the last. */
-  readonly transactions: ReadonlyArray<RecordedTransaction>
+  readonly transactions: ReadonlyArray<Transaction>
+  /** The index in the history of each of these {@link transactions}. */
+  readonly indices: ReadonlyArray<number>
   /** A description of the anomaly. `T0` is the first transaction of the history. */
   readonly explanation: string
 }

@@ -85,6 +85,7 @@ export const cycleAnomaly = (
     name: nameOf(cycle, phenomenon),
     phenomenon: cycle.some(({ kind }) => kind === "real-time") ? `${phenomenon}-realtime` : phenomenon,
     transactions: cycle.map(({ from }) => transactions[from]),
+    indices: cycle.map(({ from }) => from),
     explanation: cycle.map((dependency) => dependencyText(dependency, false)).join("; "),
   }
 }

@@ -8,6 +8,7 @@
  *
  * @module
  */
+import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf } from "../../../src/model/validation/definition.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
 import type { Evidence } from "../histories/evidence.ts"
@@ -17,6 +18,7 @@ import { cycleAnomaly } from "./cycle-anomaly.ts"
 import { type Dependency, dependencyGraph } from "./dependency-graph.ts"
 import { excludedCycles } from "./excluded-cycles.ts"
 import { guarantees, type IsolationLevel, levels, levelsUpTo } from "./isolation-level.ts"
+import { withKeyNames } from "./key-names.ts"
 import { cycleInAnyOrder } from "./missing-order.ts"
 import { observe } from "./observed-anomalies.ts"
 import { withRealTime } from "./real-time.ts"
@@ -45,11 +47,11 @@ export interface JudgeTransactionsOptions {
  *
  * @category Transactions
  */
-export type IsolationVerdict =
+export type IsolationVerdict<Transaction = RecordedTransaction> =
   /** The history satisfies the isolation level. */
   | { readonly verdict: "consistent" }
   /** The history violates it. At most one anomaly of each name is reported. */
-  | { readonly verdict: "inconsistent"; readonly anomalies: ReadonlyArray<Anomaly> }
+  | { readonly verdict: "inconsistent"; readonly anomalies: ReadonlyArray<Anomaly<Transaction>> }
   /** The time limit was reached. */
   | { readonly verdict: "unknown"; readonly reached: "time" }
 
@@ -149,11 +151,23 @@ const verdictOn = (
  *
  * @category Transactions
  */
-export const judgeTransactions = (
+export const judgeTransactions = <Transaction extends RecordedTransaction<string | number> = RecordedTransaction>(
   level: IsolationLevel,
-  transactions: ReadonlyArray<RecordedTransaction>,
+  transactions: ReadonlyArray<Transaction>,
   options: JudgeTransactionsOptions = {},
-): IsolationVerdict & Evidence => ({
-  ...verdictOn(level, transactions, knownOptions("judgeTransactions", options, ["milliseconds"])),
-  answered: transactions.filter(({ outcome }) => outcome._tag === "Ok").length,
-})
+): IsolationVerdict<Transaction> & Evidence => {
+  if (!Array.isArray(transactions as unknown)) {
+    const reason = `pass a level and then an array, as in judgeTransactions("serializable", transactions)`
+    throw new InvalidDefinition({ reason })
+  }
+  const limits = knownOptions("judgeTransactions", options, ["milliseconds"])
+  const verdict = verdictOn(level, withKeyNames(transactions), limits)
+  const answered = transactions.filter(({ outcome }) => outcome._tag === "Ok").length
+  if (verdict.verdict !== "inconsistent") return { ...verdict, answered }
+  // The caller gets its own transactions back, rather than the copies with converted keys.
+  const anomalies = verdict.anomalies.map((one) => ({
+    ...one,
+    transactions: one.indices.map((at) => transactions[at]),
+  }))
+  return { ...verdict, anomalies, answered }
+}

@@ -69,7 +69,7 @@ class Findings {
   report(name: AnomalyName, involved: ReadonlyArray<number>, explanation: string): void {
     if (this.anomalies.has(name)) return
     const transactions = involved.map((index) => this.#transactions[index])
-    this.anomalies.set(name, { name, phenomenon: phenomena[name], transactions, explanation })
+    this.anomalies.set(name, { name, phenomenon: phenomena[name], transactions, indices: involved, explanation })
   }
 }
 

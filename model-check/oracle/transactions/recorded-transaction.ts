@@ -21,12 +21,12 @@ export type TransactionValue = string | number
  *
  * @category Transactions
  */
-export type TransactionStep =
-  | { readonly _tag: "Append"; readonly key: string; readonly value: TransactionValue }
-  | { readonly _tag: "ReadList"; readonly key: string; readonly values: ReadonlyArray<TransactionValue> }
-  | { readonly _tag: "Write"; readonly key: string; readonly value: TransactionValue; readonly revision?: number }
+export type TransactionStep<Key extends string | number = string> =
+  | { readonly _tag: "Append"; readonly key: Key; readonly value: TransactionValue }
+  | { readonly _tag: "ReadList"; readonly key: Key; readonly values: ReadonlyArray<TransactionValue> }
+  | { readonly _tag: "Write"; readonly key: Key; readonly value: TransactionValue; readonly revision?: number }
   /** The value is `null` if the key had never been written. */
-  | { readonly _tag: "Read"; readonly key: string; readonly value: TransactionValue | null; readonly revision?: number }
+  | { readonly _tag: "Read"; readonly key: Key; readonly value: TransactionValue | null; readonly revision?: number }
 
 /**
  * One transaction of a history. A process runs its transactions sequentially. Times are numbers in any unit, from one
@@ -40,11 +40,13 @@ export type TransactionStep =
  *
  * Only the reads of `Ok` transactions are checked; the others may omit theirs.
  *
+ * For integer keys, write `RecordedTransaction<number>`. A history that has both `1` and `"1"` as keys is rejected.
+ *
  * @category Transactions
  */
-export interface RecordedTransaction {
+export interface RecordedTransaction<Key extends string | number = string> {
   readonly process: string
-  readonly steps: ReadonlyArray<TransactionStep>
+  readonly steps: ReadonlyArray<TransactionStep<Key>>
   readonly invoked: number
   readonly outcome:
     | { readonly _tag: "Ok"; readonly at: number }

@@ -9,8 +9,11 @@ import { outcomeIn, Process, Time } from "../formats/json-lines.ts"
 import { byTag, JsonText, validator } from "../formats/json-text.ts"
 import type { WrittenValue } from "../formats/text-values.ts"
 import type { TimedOperation } from "../formats/written-time.ts"
+import type { keyNames } from "./key-names.ts"
 
-const Key = Schema.String
+const Key = Schema.Union([Schema.String, Schema.Int]).annotate({
+  description: "a history must not have both 1 and \"1\"",
+})
 const Value = Schema.Union([Schema.String, Schema.Finite]).annotate({
   description: "each value is written to a key only once",
 })
@@ -76,13 +79,16 @@ const step = byTag("a step", steps)
  *
  * @throws UnreadableHistory
  */
-export const transactionLine = (written: WrittenValue): TimedOperation => {
+export const transactionLine = (written: WrittenValue, nameOf: ReturnType<typeof keyNames>): TimedOperation => {
   const json = new JsonText(written)
   json.validateSpelling(["process", "steps", "invoked", "outcome"])
   json.validate(shape)
   const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
   steps.forEach((_, index) => json.validate(step, ["steps", index]))
-  // Go serialises a nil slice as null.
-  const operation = steps.map((step) => step._tag === "ReadList" ? { ...step, values: step.values ?? [] } : step)
+  const operation = steps.map((step, index) => {
+    const key = nameOf(step.key, (reason) => json.reject(["steps", index, "key"], reason))
+    // Go serialises a nil slice as null.
+    return step._tag === "ReadList" ? { ...step, key, values: step.values ?? [] } : { ...step, key }
+  })
   return { process: String(process), operation, ...outcomeIn(json) }
 }

@@ -10,7 +10,7 @@ import type { RecordedTransaction, TransactionStep } from "./recorded-transactio
 
 const show = (value: unknown): string => JSON.stringify(value)
 
-const stepText = (step: TransactionStep): string => {
+const stepText = (step: TransactionStep<string | number>): string => {
   switch (step._tag) {
     case "Append":
       return `append ${show(step.value)} to ${step.key}`
@@ -36,7 +36,8 @@ const stepText = (step: TransactionStep): string => {
  *
  * @category Explanations
  */
-export const transactionText = ({ steps }: RecordedTransaction): string => steps.map(stepText).join(", ")
+export const transactionText = ({ steps }: RecordedTransaction<string | number>): string =>
+  steps.map(stepText).join(", ")
 
 /**
  * Renders a transaction history and its verdict as a self-contained HTML page, with one lane per process. The
@@ -60,11 +61,11 @@ export const transactionText = ({ steps }: RecordedTransaction): string => steps
  */
 export const transactionPage = (
   title: string,
-  transactions: ReadonlyArray<RecordedTransaction>,
-  verdict: IsolationVerdict,
+  transactions: ReadonlyArray<RecordedTransaction<string | number>>,
+  verdict: IsolationVerdict<RecordedTransaction<string | number>>,
   reason: string,
 ): string => {
-  const drawn = new Map(transactions.map((transaction): [RecordedTransaction, RecordedOperation] => {
+  const drawn = new Map(transactions.map((transaction): [object, RecordedOperation] => {
     const { invoked, outcome, process } = transaction
     return [transaction, {
       process,

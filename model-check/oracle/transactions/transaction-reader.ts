@@ -10,6 +10,7 @@ import { type JepsenOperation, naming, NO_PROCESS } from "../formats/jepsen.ts"
 import { RecordingReader } from "../formats/recording-reader.ts"
 import type { TimedOperation } from "../formats/written-time.ts"
 import type { HistoryEvent, RecordedOperation } from "../histories/recorded-operation.ts"
+import { keyNames } from "./key-names.ts"
 import type { RecordedTransaction, TransactionStep, TransactionValue } from "./recorded-transaction.ts"
 import { transactionLine } from "./transaction-lines.ts"
 
@@ -157,8 +158,10 @@ export class TransactionReader {
    * input.
    */
   constructor(format: HistoryFormat = "json-lines") {
-    if (format === "json-lines") this.#recording = new RecordingReader(valuesOf(format), transactionLine)
-    else {
+    if (format === "json-lines") {
+      const nameOf = keyNames()
+      this.#recording = new RecordingReader(valuesOf(format), (written) => transactionLine(written, nameOf))
+    } else {
       const [read, elle] = [jepsenReader(format), new ElleSteps()]
       this.#elle = elle
       this.#recording = new RecordingReader(valuesOf(format), (written) => {
@@ -200,7 +203,7 @@ export class TransactionReader {
   }
 
   /**
-   * Ends the input, and returns the transactions.
+   * Ends the input, and returns the transactions. Integer keys become strings.
    *
    * @param options - `allowEmpty`: accepts an input without transactions.
    * @throws UnreadableHistory if the history is empty or malformed.

@@ -34,6 +34,18 @@ describe("touchstone judge", () => {
     expect(stdout).toContain(`${good} is linearizable as a register\n2 operations by 2 processes`)
   })
 
+  it("counts the reading of a history in the printed time, but not in the seconds of --json", async () => {
+    let now = 0
+    function* slowly() {
+      now += 5_000
+      yield Buffer.from([...write, ...read(2)].join("\n"))
+    }
+    using _clock = vi.spyOn(performance, "now").mockImplementation(() => now)
+    using _stdin = vi.spyOn(process, "stdin", "get").mockImplementation(() => Readable.from(slowly()) as never)
+    expect((await touchstone("judge", "-", "--as", "register")).stdout).toContain("checked in 5.00 s")
+    expect(JSON.parse((await touchstone("judge", "-", "--as", "register", "--json")).stdout).seconds).toBe(0)
+  })
+
   it("reads - from standard input, once", async () => {
     const input = Readable.from([Buffer.from([...write, ...read(2)].join("\n"))])
     const stdin = vi.spyOn(process, "stdin", "get").mockReturnValue(input as never)

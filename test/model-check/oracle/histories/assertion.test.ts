@@ -234,3 +234,21 @@ describe("an inconclusive history fails, even if the matcher is negated", () => 
     )
   })
 })
+
+it("says in which order to pass the arguments", () => {
+  const { store } = replicated()
+  const mistakes: ReadonlyArray<readonly [any, any]> = [
+    [store.operations, mutex()],
+    [store, mutex()],
+    [store, undefined],
+    [mutex, store.operations],
+    ["serializable", store.operations],
+  ]
+  for (const [first, second] of mistakes) {
+    expect(() => judge(first, second))
+      .toThrow(/^pass a sequential object and then an array, as in judge\(mutex\(\), history.operations\)$/)
+    expect(() => assertConsistent(first, second))
+      .toThrow(/^pass a sequential object and then a history, as in assertConsistent\(mutex\(\), history\)$/)
+  }
+  expect(() => judge(mutex(), store as any)).toThrow("history.operations")
+})

@@ -138,7 +138,9 @@ describe("a queue history", () => {
     for (const consistency of ["linearizable", "sequential", "causal"]) {
       const verdict = violationOf(queue(), [...busy, wrong], { consistency, milliseconds: 60_000 })
       expect(verdict).toMatchObject({ core: [wrong], longest: [], stuck: [] })
-      expect(explain(verdict)).toMatch(/whatever the others were:\n {2}q {2}Dequeue → "nobody put it in"$/)
+      expect(explain(verdict)).toMatch(
+        /whatever the others were:\n {2}q {2}Dequeue → "nobody put it in" {3}\(index 60\)$/,
+      )
     }
   })
 

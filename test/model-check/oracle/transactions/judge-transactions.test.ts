@@ -548,8 +548,21 @@ describe("a history", () => {
       "operation 0: \"Delete\" is not a kind of transaction step, at the key x",
       concurrent([{ _tag: "Delete", key: "x" } as unknown as TransactionStep]),
     ],
+    [
+      "operation 1: a key is recorded both as 1 and as \"1\"; use one type for it",
+      concurrent([write(1 as unknown as string, 1)], [read("1", null)]),
+    ],
+    [
+      "operation 0: a key must be a string or a safe integer, but is [1,2]",
+      concurrent([write([1, 2] as unknown as string, 1)]),
+    ],
   ])("is rejected: %s", (message, history) => {
     expect(errorOf(() => judgeTransactions("serializable", history))).toBe(message)
+  })
+
+  it.each<any>(["serializable", { consistency: "serializable" }])("must not precede the level %j", (level) => {
+    expect(() => judgeTransactions(concurrent([write("x", 1)]) as any, level))
+      .toThrow(/^pass a level and then an array, as in judgeTransactions\("serializable", transactions\)$/)
   })
 
   it("cannot be checked with an invalid limit", () => {

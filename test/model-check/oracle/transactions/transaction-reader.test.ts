@@ -76,3 +76,29 @@ describe("a history of completions alone", () => {
     expect(() => read(event("invoke", "[]", 0), event("ok", "[]"))).toThrow("an operation needs a numeric :process")
   })
 })
+
+describe("an integer key in JSON Lines", () => {
+  /** The second transaction starts after the first has committed, and finds nothing. */
+  const judged = (written: string, sought: string) => {
+    const reader = new TransactionReader()
+    for (
+      const [at, step] of [`"Append","key":${written},"value":7`, `"ReadList","key":${sought},"values":[]`].entries()
+    ) {
+      reader.read(`{"process":${at},"steps":[{"_tag":${step}}],"invoked":${at},"outcome":{"_tag":"Ok","at":${at}}}`)
+    }
+    return judgeTransactions("strict-serializable-per-key", reader.end())
+  }
+
+  it("identifies a key", () => {
+    expect(judged("1", "2").verdict).toBe("consistent")
+    expect(judged("1", "1")).toMatchObject({ anomalies: [{ name: "stale read" }] })
+  })
+
+  it("must not also be written as a string", () => {
+    expect(() => judged("1", `"1"`)).toThrow(`a key is recorded both as 1 and as "1"`)
+  })
+
+  it("is never rounded to another key", () => {
+    expect(() => judged("9007199254740992", "9007199254740993")).toThrow("is too large here; write it as a string")
+  })
+})

@@ -1,0 +1,36 @@
+/**
+ * Explains the verdict on a history of transactions in words.
+ *
+ * @module
+ */
+import type { Anomaly } from "./anomaly.ts"
+import type { IsolationVerdict } from "./judge-transactions.ts"
+import type { RecordedTransaction } from "./recorded-transaction.ts"
+import { transactionText } from "./transaction-page.ts"
+
+type Transaction = RecordedTransaction<string | number>
+
+/**
+ * Lists each anomaly with its transactions.
+ *
+ * @param where - describes where the transaction with an index was recorded, such as a line of a file.
+ */
+export const explainIsolation = (
+  verdict: IsolationVerdict<Transaction>,
+  where: (index: number) => string = () => "",
+): string => {
+  if (verdict.verdict === "consistent") return "The history has no anomaly that the isolation level forbids."
+  if (verdict.verdict === "unknown") {
+    return "No verdict: the time limit was reached before a valid order was found or ruled out."
+  }
+  const anomalyText = ({ explanation, indices, name, phenomenon, transactions }: Anomaly<Transaction>): string =>
+    [
+      `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
+      ...new Set(
+        transactions.map((one, at) =>
+          `  T${indices[at]}  ${one.process}  ${transactionText(one)}${where(indices[at])}`
+        ),
+      ),
+    ].join("\n")
+  return verdict.anomalies.map(anomalyText).join("\n\n")
+}
