@@ -156,7 +156,7 @@ export const judgeTransactions = <Transaction extends RecordedTransaction<string
   transactions: ReadonlyArray<Transaction>,
   options: JudgeTransactionsOptions = {},
 ): IsolationVerdict<Transaction> & Evidence => {
-  if (!Array.isArray(transactions as unknown)) {
+  if (!Array.isArray(transactions)) {
     const reason = `pass a level and then an array, as in judgeTransactions("serializable", transactions)`
     throw new InvalidDefinition({ reason })
   }
