@@ -5,8 +5,6 @@
  */
 import { Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
-import { getOrInsert } from "../../model/values/lookup.ts"
-import { show } from "../../model/values/show.ts"
 import { withOperationSchemas } from "../operation-schemas.ts"
 import type { SequentialObject } from "../sequential-object.ts"
 
@@ -47,22 +45,6 @@ export const SetResult = Schema.TaggedUnion({
 export type SetResult = typeof SetResult.Type
 
 /**
- * Names the partition of each value for a reader. `show` alone will not do: it follows the order of an object's keys,
- * which would split a partition, and truncates long values, which would merge two.
- */
-const memberNames = () => {
-  const names = new Map<string, string>()
-  const taken = new Set<string>()
-  return ({ value }: SetOperation): string =>
-    getOrInsert(names, encode(value), () => {
-      const shown = show(value)
-      const name = taken.has(shown) ? `${shown} #${names.size}` : shown
-      taken.add(shown)
-      return name
-    })
-}
-
-/**
  * The specification of a set with add, remove and membership test, which starts empty. Each operation touches one
  * value, so each value's history is checked separately. The state is the sorted encodings of the members.
  *
@@ -81,7 +63,8 @@ const memberNames = () => {
 export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperation, SetResult> =>
   withOperationSchemas({ operations: SetOperation.cases, results: SetResult.cases }, {
     initial: [],
-    part: memberNames(),
+    // Reports show the name, so the usual members are written as in JSON.
+    part: ({ value }) => typeof value === "number" || typeof value === "string" ? JSON.stringify(value) : encode(value),
     isQuery: ({ _tag }) => _tag === "Has",
     apply: (state, operation) => {
       const value = encode(operation.value)

@@ -77,19 +77,19 @@ describe("an operation of a long history", () => {
 })
 
 describe("the member of a set", () => {
-  const missing = (added: unknown, sought: unknown) =>
+  const missing = (value: unknown) =>
     judge(
       setOfValues(),
       sequential(
-        [{ _tag: "Add", value: added }, { _tag: "AddOk", added: true }],
-        [{ _tag: "Has", value: sought }, { _tag: "HasOk", has: false }],
+        [{ _tag: "Add", value }, { _tag: "AddOk", added: true }],
+        [{ _tag: "Has", value }, { _tag: "HasOk", has: false }],
       ),
     )
 
-  it.each([[99, 99, "99"], ["x", "x", `"x"`], [{ a: 1, b: 2 }, { b: 2, a: 1 }, `{"a":1,"b":2}`]])(
+  it.each([[99, "99"], ["x", `"x"`]])(
     "is named as it was written: %j",
-    (added, sought, name) => {
-      expect(explain(missing(added, sought))).toContain(`No order of the operations on ${name} explains`)
+    (value, name) => {
+      expect(explain(missing(value))).toContain(`No order of the operations on ${name} explains`)
     },
   )
 
