@@ -16,6 +16,9 @@ import { type Explanation, stepsOf } from "./explanation.ts"
 import type { LoggedEvents, NextEvent } from "./logged-events.ts"
 import { readField, withReading } from "./logged-state.ts"
 
+/** The number of exhausted states after which a merge gives way to a slower, more general search. */
+export const MAX_MERGE_STATES = 5_000
+
 /** All fields. */
 const ALL = -1
 
@@ -100,6 +103,16 @@ export class LogInterleaving {
   /** The number of states that were exhausted without explaining all events. */
   get exhausted(): number {
     return this.#exhausted.size
+  }
+
+  /** The number of explanations on the current path, including its start. */
+  get depth(): number {
+    return this.#path.length
+  }
+
+  /** The explanation on the current path that has this many more events than its start. */
+  prefix(events: number): Explanation {
+    return this.#path[events].explanation
   }
 
   /** Takes one search step. Returns a complete explanation, `none` if there is none, or undefined to continue. */

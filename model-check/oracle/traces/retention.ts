@@ -12,6 +12,8 @@ export const JOURNAL_EVENTS = 2 ** 21
 export const JOURNAL_PAGE_EVENTS = 2 ** 12
 /** The number of events between two checkpoints, from which a search for duplicates can start. */
 export const CHECKPOINT_EVENTS = 16
+/** The number of events in a segment of a long merge. */
+export const SEGMENT_EVENTS = 1_024
 /** The number of settled events over which the growth of a compilation is measured. */
 export const RENEWAL_EVENTS = 128
 /** A compilation that has grown by this many bytes is replaced if its cache keeps missing. */

@@ -68,6 +68,12 @@ export class TraceCoverage {
     this.#last = { explanation: to, state: state! }
   }
 
+  /** Adds what another coverage of the same model has covered. */
+  include(other: TraceCoverage): void {
+    for (const action of other.#actions) this.#actions.add(action)
+    for (const milestone of other.milestones) this.#compiled.transitions.milestones.add(milestone)
+  }
+
   #renew(): void {
     const { milestones } = this
     this.#compiled = new CompiledModel(this.#compiled.model)

@@ -116,6 +116,10 @@ const verdictText = (
     return [
       `No verdict: the ${verdict.reached} limit was reached before the search finished.`,
       "Raise it, or log more: which process acted, and with what result.",
+      ...verdict.unexplained === undefined ? [] : [
+        "The search got no further than this. If it stops here with a higher limit too, suspect the system:",
+        ...verdict.unexplained.map(({ event, index, log }) => `  ${eventText(event)}${where(log, index)}`),
+      ],
       ...(verdict.notAlike !== undefined
         ? [`Symmetry reduction is off for these names, which slows the search: ${verdict.notAlike}.`]
         : alike.length + symmetric.length === 0

@@ -13,6 +13,7 @@ import { appliedRulesFields } from "../../report/reporters/rules-schema.ts"
 import { json } from "./agreement.ts"
 import { modelOf } from "./expected-event.ts"
 import type { CoverageGaps } from "./trace-coverage.ts"
+import type { TraceEvent } from "./trace-event.ts"
 import type { TraceVerdict } from "./trace-verdict.ts"
 
 const Count = Schema.Int.check(Schema.isGreaterThanOrEqualTo(0))
@@ -30,6 +31,9 @@ const TraceResult = Schema.Struct({
   reached: Schema.optionalKey(Schema.Literals(["time", "memory"])).annotate({
     description: "the limit that made the verdict unknown",
   }),
+  unexplained: Schema.optionalKey(
+    Schema.Array(Schema.Struct({ file: Schema.String, line: Schema.Int, event: Schema.Unknown })),
+  ).annotate({ description: "if the verdict is unknown: the events after the longest explanation so far" }),
   window: Schema.optionalKey(Count).annotate({
     description: "the size of the sliding window, if the trace is longer: duplicates are recognised within it",
   }),
@@ -94,17 +98,24 @@ export const traceResult = (
   unseen: CoverageGaps,
   lineOf: (log: number, index: number) => number,
 ): TraceResult => {
-  if (verdict.verdict !== "inconsistent") return { ...about, ...appliedRulesOf(verdict), ...verdict, unseen }
+  const common = { ...about, ...appliedRulesOf(verdict) }
+  const located = ({ event, index, log }: { event: TraceEvent; index: number; log: number }) => ({
+    file: about.files[log],
+    line: lineOf(log, index),
+    event: json(event),
+  })
+  if (verdict.verdict === "consistent") return { ...common, ...verdict, unseen }
+  if (verdict.verdict === "unknown") {
+    const { unexplained, ...rest } = verdict
+    return { ...common, ...rest, ...unexplained && { unexplained: unexplained.map(located) }, unseen }
+  }
   return {
-    ...about,
-    ...appliedRulesOf(verdict),
+    ...common,
     ...verdict,
     nearest: verdict.nearest.map(({ next, trace }) => ({
       trace: asJson.trace(modelOf(model, next[0]?.event), trace),
-      next: next.map(({ event, index, instead, log, reasons }) => ({
-        file: about.files[log],
-        line: lineOf(log, index),
-        event: json(event),
+      next: next.map(({ instead, reasons, ...place }) => ({
+        ...located(place),
         instead: instead.map(({ action, differences, parameters }) => ({
           action,
           parameters: asJson.values(parameters),

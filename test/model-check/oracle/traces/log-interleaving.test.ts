@@ -1,14 +1,16 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { afterEach, describe, expect, it } from "vitest"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
+import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
 import { add, type AnyModel, fifo, record, remove, set, unordered, variables } from "../../../../src/index.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow, slowRows } from "../../../support/slow.ts"
+import { lower } from "../../../support/thresholds.ts"
 import { choices, chooser, corrupted, naivelyExplained, naivelyLogged } from "./naive-judge.ts"
 import { post, reactions } from "./post.ts"
 
@@ -18,6 +20,11 @@ const commitment = fc.record({
   maxDecisionRequests: fc.nat(1),
   network: fc.constantFrom(unordered(), unordered({ duplication: 1 }), fifo()),
 }).map((definition) => () => twoPhaseCommit(definition).model())
+
+/** The usual thresholds, or those with which even short logs are merged in segments, each in a new compilation. */
+const segments = fc.constantFrom({}, { SEGMENT_EVENTS: 1, MAX_GROWTH_BYTES: 0 }, { SEGMENT_EVENTS: 2 })
+
+afterEach(() => lower({}))
 
 describe("the logs of several machines", () => {
   it.each<{
@@ -50,7 +57,8 @@ describe("the logs of several machines", () => {
   ])("get the same verdict as from trying all interleavings: $what", ({ described, length, runs }) => {
     const seen = { consistent: 0, inconsistent: 0, unknown: 0 }
     fc.assert(
-      fc.property(described, choices, fc.integer({ min: 2, max: 4 }), (modelOf, choices, machines) => {
+      fc.property(described, choices, fc.integer({ min: 2, max: 4 }), segments, (modelOf, choices, machines, low) => {
+        lower(low)
         const model = modelOf()
         const choose = chooser(choices)
         const events = naivelyLogged(model, choose, length, 0)
@@ -180,6 +188,47 @@ describe("the logs of several machines", () => {
     const ticks = sends.map(() => ({ action: "tick" }))
     expect(new Oracle(queue).judge([...ticks, ...takes], sends).verdict).toBe("consistent")
     expect(Math.max(...backlogs)).toBeLessThan(10)
+  })
+
+  describe("that are long", () => {
+    const { action, each, model } = variables({ sent: Schema.Int, messages: set(Schema.Int), isOpen: [false, true] })
+    const queue = model({
+      name: "A queue",
+      initial: { sent: 0, messages: [], isOpen: false },
+      actions: {
+        open: action(() => ({ isOpen: true })),
+        close: action(() => ({ isOpen: false })),
+        peek: action((s) => s.isOpen && {}),
+        send: action((s) => ({ sent: s.sent + 1, messages: add(s.sent) })),
+        take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
+      },
+    })
+    const logs = (length: number): Array<Array<TraceEvent>> => [
+      Array.from({ length }, () => ({ action: "send" })),
+      Array.from({ length }, (_, message) => ({ action: "take", parameters: { message } })),
+    ]
+
+    it("need no more memory than short ones, and are covered from their start", () => {
+      const [sends, takes] = logs(1_500)
+      const oracle = new Oracle(queue, { bytes: 2 ** 23 })
+      expect(oracle.judge([{ action: "open" }, ...sends], takes).verdict).toBe("consistent")
+      expect(oracle.unseen.actions).toEqual(["close", "peek"])
+    })
+
+    it("are accepted if an early choice turns out wrong in a later segment", () => {
+      lower({ SEGMENT_EVENTS: 4, MAX_GROWTH_BYTES: 0 })
+      const [sends, takes] = logs(20)
+      const [open, close, peek] = ["open", "close", "peek"].map((action) => ({ action }))
+      expect(new Oracle(queue).judge([open, ...sends], [close, ...takes, peek]).verdict).toBe("consistent")
+    })
+
+    it("name the event at which the search stopped, if it reaches a limit", () => {
+      const [sends, takes] = logs(1_500)
+      const verdict = new Oracle(queue, { bytes: 2 ** 23 }).judge(sends, takes.toSpliced(1_400, 0, takes[1_399]))
+      expect(verdict).toMatchObject({ verdict: "unknown", unexplained: [{ log: 1, index: 1_400 }] })
+      expect(explainTrace(queue, verdict, (log, index) => ` at ${log}:${index}`))
+        .toContain("suspect the system:\n  take(message: 1399) at 1:1400\n")
+    })
   })
 
   it("are validated within the time and memory limits", () => {

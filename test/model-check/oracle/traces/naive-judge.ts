@@ -7,6 +7,7 @@
 import * as fc from "fast-check"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import type { AnyModel } from "../../../../src/index.ts"
+import { withIgnoredDeliveries } from "../../../../src/model/ignored-deliveries.ts"
 import { naiveInitial, naiveSteps, plain, text } from "../../../support/naive-twin.ts"
 
 type Values = { readonly [name: string]: unknown }
@@ -22,12 +23,23 @@ const matches = (whole: any, logged: any): boolean =>
     ? whole.length === logged.length && whole.every((item, at) => matches(item, logged[at]))
     : text(plain(whole)) === text(logged)
 
+/** The actions that an event may be. A delivery that another event repeats may have left a copy in flight. */
+const actionsOf = (logs: ReadonlyArray<ReadonlyArray<TraceEvent>>, log: number, at: number): Array<unknown> => {
+  const isDelivery = ({ action }: TraceEvent) => action?.startsWith("deliver")
+  const message = ({ parameters = {}, receives = [] }: TraceEvent) => text(plain([parameters, receives]))
+  const event = logs[log][at]
+  const others = logs.flatMap((events, other) => other === log ? events.slice(at + 1) : events)
+  const isRepeated = others.some((other) => isDelivery(other) && message(other) === message(event))
+  return isDelivery(event) && isRepeated ? [event.action, `re${event.action}`] : [event.action]
+}
+
 /** The maximum number of events that can be explained, over all interleavings of the logs. */
 export const naivelyExplained = (
-  model: AnyModel,
+  searched: AnyModel,
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
   unlogged: number,
 ): number => {
+  const model = withIgnoredDeliveries(searched)
   let level = new Map(
     naiveInitial(model).map((state) => {
       const done = logs.map(() => 0)
@@ -52,8 +64,9 @@ export const naivelyExplained = (
         )
         if (!isReceived) return
         const further = done.with(log, done[log] + 1)
+        const actions = actionsOf(logs, log, done[log])
         const reached = typeof event.action !== "string" ? [state] : naiveSteps(model, state)
-          .filter(({ action, parameters }) => action === event.action && matches(parameters, event.parameters ?? {}))
+          .filter(({ action, parameters }) => actions.includes(action) && matches(parameters, event.parameters ?? {}))
           .map((step) => step.state)
         for (const state of reached) {
           if (matches(state, event.state ?? {})) next.set(`${further} ${text(state)}`, { state, done: further })

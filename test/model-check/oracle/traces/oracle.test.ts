@@ -242,11 +242,12 @@ describe("Oracle", () => {
 
   it("returns unknown at a limit, and remains usable for the next trace", () => {
     const long = [{ state: { n: -1 } }]
+    const unknown = { verdict: "unknown", unlogged: 1_000, unexplained: [{ event: long[0], log: 0, index: 0 }] }
     const slow = new Oracle(counter, { unlogged: 1_000, milliseconds: 20 })
-    expect(slow.judge(long)).toEqual({ verdict: "unknown", unlogged: 1_000, reached: "time" })
+    expect(slow.judge(long)).toEqual({ ...unknown, reached: "time" })
     expect(slow.record({ action: "double" }).verdict).toBe("unknown")
     const small = new Oracle(counter, { unlogged: 1_000, bytes: 2 ** 20 })
-    expect(small.judge(long)).toEqual({ verdict: "unknown", unlogged: 1_000, reached: "memory" })
+    expect(small.judge(long)).toEqual({ ...unknown, reached: "memory" })
     expect(small.judge([{ action: "add", state: { n: 2 } }]).verdict).toBe("consistent")
   })
 
