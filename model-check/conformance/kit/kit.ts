@@ -25,6 +25,7 @@ import { excerptOf } from "./diagram-excerpt.ts"
 import { Incidents } from "./incidents.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import { ProgramExit } from "./program-dialogue.ts"
+import { ProgressLog } from "./progress-log.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
@@ -92,11 +93,13 @@ export class KitRun<Case extends string> {
   readonly #faults = new Map<string, number>()
   readonly #caveats = new Caveats()
   readonly #incidents = new Incidents()
+  readonly #progress: ProgressLog
   #steps = 0
   #cut: { readonly reason: string; readonly replay: string; readonly story?: ReadonlyArray<string> } | undefined
 
-  constructor(kit: Kit<Case>, settings: KitSettings) {
+  constructor(kit: Kit<Case>, settings: KitSettings, progress = new ProgressLog(kit.name)) {
     this.#kit = kit
+    this.#progress = progress
     this.#settings = settings
   }
 
@@ -104,7 +107,9 @@ export class KitRun<Case extends string> {
   async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
     const reach = (reached: Case): void => void this.#reached.add(reached)
     const { connector } = this.#kit
+    const logProgress = this.#progress.search(options.maxTotalSteps)
     const watched: Scenario = (world) => {
+      logProgress(currentExecution())
       if (connector !== undefined) this.#incidents.started(currentExecution())
       return scenario(world, reach)
     }
@@ -205,11 +210,12 @@ export class KitRun<Case extends string> {
       return { verdict: "violated", property, executions, report: legible(report.join("\n")), warnings }
     }
     const cut = this.#cut
+    const remedy = effort < 1 ? "raise effort" : "raise effort, and communicate only through what the kit passes in"
     const gaps = [
       ...cut ? [`${cut.reason}; rerun it with { replay: "${cut.replay}" }`] : [],
       ...Object.entries(cases).flatMap(([key, text]) => this.#reached.has(key) ? [] : [`in no execution did ${text}`]),
       ...faults.filter((fault) => !without.includes(fault) && !this.#faults.get(fault)).map((fault) =>
-        `no execution had the fault "${fault}"; raise effort, and communicate only through what the kit passes in`
+        `no execution had the fault "${fault}"; ${remedy}`
       ),
     ]
     const verdict = gaps.length > 0 ? "incomplete" : success
@@ -269,12 +275,13 @@ export const runKit = async <Case extends string>(
     readonly workloads: string
   },
 ): Promise<KitResult> => {
-  let run = new KitRun(kit, settings)
+  const progress = new ProgressLog(kit.name)
+  let run = new KitRun(kit, settings, progress)
   if (settings.replay !== undefined) return run.replay(settings.replay, () => ({ scenario }), options)
   let result = await run.search(scenario, { maxSteps: ordinarySteps, ...options })
   // The second search starts afresh, so that the executions which the first cut off do not make it incomplete.
   if (result.violation === undefined && result.cut > 0 && ordinarySteps < SEARCH_LIMITS.maxSteps) {
-    run = new KitRun(kit, settings)
+    run = new KitRun(kit, settings, progress)
     result = await run.search(scenario, options)
   }
   return result.violation === undefined ? run.finish("passed", workloads) : run.violated(result)
