@@ -130,7 +130,7 @@ export class NotConsistent extends Data.TaggedError("NotConsistent")<{
  * It also fails if the check would be vacuous: if no operation completed, or a result is malformed.
  *
  * @param object - the sequential specification.
- * @throws {@link NotConsistent}, whose message is the explanation; InvalidHistory; InvalidLimit.
+ * @throws {@link NotConsistent}, whose message is the explanation; InvalidHistory; InvalidLimit; InvalidDefinition.
  *
  * @example
  * ```ts

@@ -13,7 +13,8 @@ import type { Expected, Reading } from "./expected-event.ts"
 
 type Test = (state: CompiledState) => boolean
 
-const tests = new WeakMap<Expected, { readonly of: CompiledModel; readonly test: Test }>()
+/** A test refers to its compilation, which an event that is still retained must not keep alive. */
+const tests = new WeakMap<CompiledModel, WeakMap<Expected, Test>>()
 
 /** Per path, the slot of a value, a set or a bag. A list has several slots. */
 const slotsOf = new WeakMap<Layout, ReadonlyMap<string, number>>()
@@ -56,8 +57,9 @@ const partTest = ({ layout }: CompiledModel, slot: number, matches: (value: unkn
 /** Whether a state matches the logged state of an event. */
 export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: CompiledState): boolean => {
   if (expected.parts.length === 0) return true
-  const known = tests.get(expected)
-  if (known?.of === compiled) return known.test(state)
+  const cache = getOrInsert(tests, compiled, () => new WeakMap<Expected, Test>())
+  const known = cache.get(expected)
+  if (known !== undefined) return known(state)
   const slots = slotsByPath(compiled.layout)
   const parts = expected.parts.map(({ matches, path }): Test | undefined => {
     const slot = slots.get(JSON.stringify(path))
@@ -70,6 +72,6 @@ export const isAsLogged = (compiled: CompiledModel, expected: Expected, state: C
     if (wrong > 0) parts.unshift(...parts.splice(wrong, 1))
     return wrong < 0 && (isWhole || expected.differences(() => compiled.plain(state)).length === 0)
   }
-  tests.set(expected, { of: compiled, test })
+  cache.set(expected, test)
   return test(state)
 }

@@ -117,7 +117,7 @@ const verdictText = (
       `No verdict: the ${verdict.reached} limit was reached before the search finished.`,
       "Raise it, or log more: which process acted, and with what result.",
       ...verdict.unexplained === undefined ? [] : [
-        "The search got no further than this. If it stops here with a higher limit too, suspect the system:",
+        "The search got no further than this. The system may be wrong here, or the search may have misplaced an earlier step:",
         ...verdict.unexplained.map(({ event, index, log }) => `  ${eventText(event)}${where(log, index)}`),
       ],
       ...(verdict.notAlike !== undefined

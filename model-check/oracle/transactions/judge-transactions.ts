@@ -151,11 +151,32 @@ const verdictOn = (
  *
  * @category Transactions
  */
-export const judgeTransactions = <Transaction extends RecordedTransaction<string | number> = RecordedTransaction>(
+export function judgeTransactions(
   level: IsolationLevel,
-  transactions: ReadonlyArray<Transaction>,
+  transactions: ReadonlyArray<RecordedTransaction>,
+  options?: JudgeTransactionsOptions,
+): IsolationVerdict & Evidence
+/** The same, for transactions with integer keys. */
+export function judgeTransactions(
+  level: IsolationLevel,
+  transactions: ReadonlyArray<RecordedTransaction<string | number>>,
+  options?: JudgeTransactionsOptions,
+): IsolationVerdict<RecordedTransaction<string | number>> & Evidence
+/**
+ * Repeats the first signature, because `ReturnType` and `Parameters` read the last.
+ *
+ * @hidden
+ */
+export function judgeTransactions(
+  level: IsolationLevel,
+  transactions: ReadonlyArray<RecordedTransaction>,
+  options?: JudgeTransactionsOptions,
+): IsolationVerdict & Evidence
+export function judgeTransactions(
+  level: IsolationLevel,
+  transactions: ReadonlyArray<RecordedTransaction<string | number>>,
   options: JudgeTransactionsOptions = {},
-): IsolationVerdict<Transaction> & Evidence => {
+): IsolationVerdict<RecordedTransaction<string | number>> & Evidence {
   if (!Array.isArray(transactions)) {
     const reason = `pass a level and then an array, as in judgeTransactions("serializable", transactions)`
     throw new InvalidDefinition({ reason })

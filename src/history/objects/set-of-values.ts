@@ -64,7 +64,7 @@ export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperat
   withOperationSchemas({ operations: SetOperation.cases, results: SetResult.cases }, {
     initial: [],
     // Reports show the name, so the usual members are written as in JSON.
-    part: ({ value }) => typeof value === "number" || typeof value === "string" ? JSON.stringify(value) : encode(value),
+    part: ({ value }) => Number.isFinite(value) || typeof value === "string" ? JSON.stringify(value) : encode(value),
     isQuery: ({ _tag }) => _tag === "Has",
     apply: (state, operation) => {
       const value = encode(operation.value)

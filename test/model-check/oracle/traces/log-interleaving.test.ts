@@ -5,7 +5,8 @@ import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
-import { add, type AnyModel, fifo, record, remove, set, unordered, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, fifo, record, remove, sampled, set, unordered, variables } from "../../../../src/index.ts"
+import { MILESTONES } from "../../../../src/model/actions/update.ts"
 import { randomModel, soundDescription } from "../../../support/random-model.ts"
 import { randomSystem, systemDescription } from "../../../support/random-system.ts"
 import { reaching } from "../../../support/reaching.ts"
@@ -191,43 +192,44 @@ describe("the logs of several machines", () => {
   })
 
   describe("that are long", () => {
-    const { action, each, model } = variables({ sent: Schema.Int, messages: set(Schema.Int), isOpen: [false, true] })
+    const { action, each, model } = variables({ messages: set(Schema.Int), isOpen: [false, true] })
     const queue = model({
       name: "A queue",
-      initial: { sent: 0, messages: [], isOpen: false },
+      initial: { messages: [], isOpen: false },
       actions: {
-        open: action(() => ({ isOpen: true })),
+        open: action(() => ({ isOpen: true, [MILESTONES]: ["opened"] })),
         close: action(() => ({ isOpen: false })),
-        peek: action((s) => s.isOpen && {}),
-        send: action((s) => ({ sent: s.sent + 1, messages: add(s.sent) })),
+        send: action({ message: sampled(Schema.Int, [0]) }, (_, { message }) => ({ messages: add(message) })),
         take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
       },
+      milestones: [{ name: "opened", otherwise: "never opened" }],
     })
-    const logs = (length: number): Array<Array<TraceEvent>> => [
-      Array.from({ length }, () => ({ action: "send" })),
-      Array.from({ length }, (_, message) => ({ action: "take", parameters: { message } })),
-    ]
+    const logs = (length: number): Array<Array<TraceEvent>> =>
+      ["send", "take"].map((action) => Array.from({ length }, (_, message) => ({ action, parameters: { message } })))
 
     it("need no more memory than short ones, and are covered from their start", () => {
-      const [sends, takes] = logs(1_500)
-      const oracle = new Oracle(queue, { bytes: 2 ** 23 })
+      lower({ SEGMENT_EVENTS: 32 })
+      const [sends, takes] = logs(300)
+      const oracle = new Oracle(queue, { bytes: 2 ** 21 })
       expect(oracle.judge([{ action: "open" }, ...sends], takes).verdict).toBe("consistent")
-      expect(oracle.unseen.actions).toEqual(["close", "peek"])
+      expect(oracle.unseen).toEqual({ actions: ["close"], milestones: [] })
     })
 
     it("are accepted if an early choice turns out wrong in a later segment", () => {
       lower({ SEGMENT_EVENTS: 4, MAX_GROWTH_BYTES: 0 })
       const [sends, takes] = logs(20)
-      const [open, close, peek] = ["open", "close", "peek"].map((action) => ({ action }))
-      expect(new Oracle(queue).judge([open, ...sends], [close, ...takes, peek]).verdict).toBe("consistent")
+      // `close` changes nothing at first, so it is tried before `open`.
+      const closed = [{ action: "close" }, ...takes, { state: { isOpen: false } }]
+      expect(new Oracle(queue).judge([{ action: "open" }, ...sends], closed).verdict).toBe("consistent")
     })
 
     it("name the event at which the search stopped, if it reaches a limit", () => {
-      const [sends, takes] = logs(1_500)
-      const verdict = new Oracle(queue, { bytes: 2 ** 23 }).judge(sends, takes.toSpliced(1_400, 0, takes[1_399]))
-      expect(verdict).toMatchObject({ verdict: "unknown", unexplained: [{ log: 1, index: 1_400 }] })
+      lower({ SEGMENT_EVENTS: 32 })
+      const [sends, takes] = logs(300)
+      const verdict = new Oracle(queue, { bytes: 2 ** 21 }).judge(sends, takes.toSpliced(290, 0, takes[289]))
+      expect(verdict).toMatchObject({ verdict: "unknown", unexplained: [{ log: 1, index: 290 }] })
       expect(explainTrace(queue, verdict, (log, index) => ` at ${log}:${index}`))
-        .toContain("suspect the system:\n  take(message: 1399) at 1:1400\n")
+        .toContain("an earlier step:\n  take(message: 289) at 1:290\n")
     })
   })
 
