@@ -112,6 +112,8 @@ interface Message {
   readonly call?: {
     /** What it does to the application's data, without any values. A driver's warm-up does nothing. */
     readonly work: ReadonlyArray<string>
+    /** Identifies similar requests: a statement without its literals, or the name of a command or method. */
+    readonly shape: string
     /** Describes it, even in an execution that is not traced. */
     readonly summary: string
   }

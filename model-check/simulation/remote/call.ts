@@ -175,6 +175,10 @@ export abstract class Call implements OpenCall {
     return []
   }
 
+  get shape(): string {
+    return this.label
+  }
+
   /** Describes the request, even in an execution that is not traced. */
   get summary(): string {
     return this.#descriptions.map((describe) => describe()).join("")

@@ -13,6 +13,7 @@ import {
   type Block,
   checkRandomPrograms,
   CONTENTS,
+  demandOf,
   DRIVERS,
   lengthOf,
   LEVELS,
@@ -41,15 +42,18 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
   return { ...result, outcomes }
 }
 
+const mayExhaustPool = ({ max, requests }: PooledProgram): boolean =>
+  max < requests.reduce((sum, blocks) => sum + demandOf(blocks), 0)
+
 /** Returns nothing if the reduction does not apply or does not end, so that it claims nothing. */
 const compare = async (program: PooledProgram) => {
   const reduced = await search(program, true, true)
   // If no connection of the pool changes hands, the requests count as `isolated`.
   const isReduced = reduced.assumed?.some(({ kind }) => kind === "pooled" || kind === "isolated")
   if (reduced.verdict !== "holds" || !isReduced) return undefined
-  const { driver, max, requests } = program
+  const { requests } = program
   // The order on a shared Redis connection, and the timers with which postgres.js connects, exclude some outcomes.
-  const isSeparable = max >= requests.length && !usesRedis(program) && driver !== "postgres.js"
+  const isSeparable = !mayExhaustPool(program) && !usesRedis(program) && program.driver !== "postgres.js"
   const isUnreduced = !isSeparable || lengthOf(requests.flat()) <= 3
   const reference = await search({ ...program, hasHandler: false }, isUnreduced, !isUnreduced)
   expect(reference.outcomes.difference(reduced.outcomes)).toEqual(new Set())
@@ -182,15 +186,16 @@ it("loses no outcome on a table that each execution creates anew", async () => {
 })
 
 it("finds every outcome of random requests", async () => {
-  const traits = ["pool of one", "three requests", "unreduced", "saves", "concurrent"]
+  const traits = ["pool of one", "three requests", "unreduced", "saves", "concurrent", "concurrent and exhausted"]
   const cases = [...Object.keys(THEMES), ...LEVELS, ...DRIVERS, ...traits]
   const checked = checkRandomPrograms(cases, async (program) => {
     const { isUnreduced, outcomes = 0, saves } = await compare(program) ?? {}
     // Only a program with several outcomes can lose one.
     if (outcomes <= 1) return []
     const { driver, max, requests, theme } = program
-    const isConcurrent = requests.flat().some((one) => one.isConcurrent && !one.level && one.statements.length > 1)
-    const has = [max === 1, requests.length === 3, isUnreduced, saves, isConcurrent]
+    const isConcurrent = demandOf(requests.flat()) > 1
+    const hasHiddenWait = isConcurrent && max > 1 && mayExhaustPool(program) && !usesRedis(program)
+    const has = [max === 1, requests.length === 3, isUnreduced, saves, isConcurrent, hasHiddenWait]
     return [
       theme!,
       driver,

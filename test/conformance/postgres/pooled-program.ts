@@ -109,9 +109,6 @@ export interface PooledProgram {
 export const lengthOf = (blocks: ReadonlyArray<Block>): number =>
   blocks.reduce((sum, { level, statements }) => sum + statements.length + (level ? 2 : 0), 0)
 
-const sequential = (blocks: ReadonlyArray<Block>): Array<Block> =>
-  blocks.map((block) => ({ ...block, isConcurrent: false }))
-
 const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   fc.constantFrom(...Object.keys(THEMES) as Array<keyof typeof THEMES>),
   fc.constantFrom(2, 2, 3),
@@ -134,8 +131,23 @@ const pooledProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   })
     // If requests wait for the pool, the reduction saves little, and a handler only multiplies the schedules.
     .map((program) => ({ ...program, hasHandler: program.hasHandler && program.max >= count }))
-    // A race for the last connection is outside the reduction's guarantee.
-    .map((program) => program.max >= 2 * count ? program : { ...program, requests: program.requests.map(sequential) })
+})
+
+/** The most connections that a request asks for concurrently. */
+export const demandOf = (blocks: ReadonlyArray<Block>): number =>
+  Math.max(...blocks.map(({ isConcurrent, level, statements }) => isConcurrent && !level ? statements.length : 1))
+
+/** Concurrent statements compete with another request for two connections. Few programs above are small enough. */
+const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "unique").chain((theme) => {
+  const statement = fc.constantFrom(...THEMES[theme])
+  const rival = fc.record({ statements: fc.tuple(statement), level: fc.constantFrom(undefined, LEVELS[0]) })
+  const concurrent = fc.record({ statements: fc.tuple(statement, statement), isConcurrent: fc.constant(true) })
+  return fc.record({
+    theme: fc.constant(theme),
+    driver: fc.constantFrom(...DRIVERS),
+    max: fc.constant(2),
+    requests: fc.tuple(fc.tuple(rival), fc.tuple(concurrent)),
+  })
 })
 
 /**
@@ -148,8 +160,11 @@ export const checkRandomPrograms = (
   check: (program: PooledProgram) => Promise<ReadonlyArray<string>>,
 ): Promise<void> => {
   const seen: { [name: string]: number } = {}
-  const property = fc.asyncProperty(pooledProgram, async (program) => {
-    for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
-  })
+  const property = fc.asyncProperty(
+    fc.oneof({ arbitrary: pooledProgram, weight: 3 }, exhaustingProgram),
+    async (program) => {
+      for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
+    },
+  )
   return fc.assert(property, reaching(30, sameCount(cases, 1), () => seen))
 }

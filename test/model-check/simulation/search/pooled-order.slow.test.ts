@@ -6,32 +6,38 @@
  */
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
-import { declaredIn } from "../../../../model-check/simulation/control/addresses.ts"
+import { type Actor, currentActor } from "../../../../model-check/simulation/base/actor.ts"
+import { type Declared, declaredIn } from "../../../../model-check/simulation/control/addresses.ts"
 import { currentExecution } from "../../../../model-check/simulation/execution/execution.ts"
 import { simulate } from "../../../../model-check/simulation/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 
 type Statement = readonly [how: "read" | "write", table: number]
 
+type Line = Declared["lines"][number] & { holder: Actor; isBusy: boolean }
+
 /** Like that of `pg`, it runs the next waiter within the call that frees a connection. */
 class Pool {
   hasWaited = false
-  #free: number
-  readonly #waiters: Array<() => void> = []
+  readonly lines: ReadonlyArray<Line>
+  readonly #waiters: Array<(line: Line) => void> = []
 
-  constructor(size: number) {
-    this.#free = size
+  constructor(size: number, holder: Actor) {
+    const unused = { isOpen: true, isFrozen: false, checkForLeak: () => {}, isMultiplexedBy: () => false }
+    this.lines = Array.from({ length: size }, () => ({ ...unused, holder, isBusy: false }))
   }
 
-  acquire(use: () => void): void {
-    if (this.#free-- > 0) return use()
+  acquire(use: (line: Line) => void): void {
+    const line = this.lines.find(({ isBusy }) => !isBusy)
+    if (line !== undefined) return use(Object.assign(line, { isBusy: true }))
     this.hasWaited = true
     this.#waiters.push(use)
   }
 
-  release(): void {
-    this.#free++
-    this.#waiters.shift()?.()
+  release(line: Line): void {
+    const waiter = this.#waiters.shift()
+    line.isBusy = waiter !== undefined
+    waiter?.(line)
   }
 }
 
@@ -50,26 +56,32 @@ const search = async (
   let hasWaited = false
   const result = await simulate((world) => {
     const execution = currentExecution()
-    const [pool, tables] = [new Pool(size), ["", ""]]
-    const run = world.remote("db", async (name: string, [how, table]: Statement) => {
+    const [pool, tables] = [new Pool(size, execution.scenario), ["", ""]]
+    const db = world.remote("db", async (name: string, [how, table]: Statement) => {
       if (execution.isPooled) execution.tableUses.push([{ how, table: `table ${table}` }])
       return how === "read" ? tables[table] : tables[table] += name
     }, { ordered: false })
-    declaredIn.set(execution, new Map())
+    const run = (line: Line, name: string, statement: Statement): Promise<string> => {
+      line.holder = currentActor()!
+      return db(name, statement)
+    }
+    declaredIn.set(execution, new Map([["db", { urls: [], lines: pool.lines, accept: () => {} }]]))
     execution.population.remotes.get("db")!.isReal = true
     execution.noteSharing(false)
     const logs = processes.map((blocks, index) => {
       const [name, log] = ["abc"[index], [] as Array<string>]
       const query = (statement: Statement): Promise<string> =>
-        new Promise((resolve) => pool.acquire(() => run(name, statement).then((row) => (pool.release(), resolve(row)))))
+        new Promise((resolve) =>
+          pool.acquire((line) => run(line, name, statement).then((row) => (pool.release(line), resolve(row))))
+        )
       world.process(name, async () => {
         for (const statements of blocks) {
           if (isConcurrent || statements.length === 1) {
             await Promise.all(statements.map(async (one, at) => log.push(`${at}:${await query(one)}`)))
           } else {
-            await new Promise<void>((resolve) => pool.acquire(resolve))
-            for (const statement of statements) log.push(await run(name, statement))
-            pool.release()
+            const line = await new Promise<Line>((resolve) => pool.acquire(resolve))
+            for (const statement of statements) log.push(await run(line, name, statement))
+            pool.release(line)
           }
         }
       })
@@ -116,6 +128,22 @@ it("finds every outcome of processes that send statements concurrently", async (
       }
     }),
     reaching(25, { reads: 3, conflict: 3 }, () => seen),
+  )
+})
+
+it("finds every outcome of concurrent statements that exhaust the pool", async () => {
+  const seen = { one: 0, several: 0 }
+  const options = { isConcurrent: true }
+  await fc.assert(
+    fc.asyncProperty(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
+      fc.pre(processes.flat().some(({ length }) => length > 1))
+      const reduced = await search(size, processes, true, options)
+      fc.pre(reduced.verdict === "holds")
+      const full = await search(size, processes, false, options)
+      expect(full.outcomes.difference(reduced.outcomes)).toEqual(new Set())
+      if (full.hasWaited) seen[size === 1 ? "one" : "several"]++
+    }),
+    reaching(25, { one: 3, several: 6 }, () => seen),
   )
 })
 
