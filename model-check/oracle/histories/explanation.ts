@@ -4,7 +4,9 @@
  * @module
  */
 import { uncopiedCaveat } from "../../../src/history/mutated-value.ts"
+import { encode } from "../../../src/model/values/encoding.ts"
 import { maximum } from "../../../src/model/values/extremes.ts"
+import { show } from "../../../src/model/values/show.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, InconsistentHistory, UndecidedHistory } from "./history-verdict.ts"
 import { recordedText, resultText } from "./operation-text.ts"
@@ -56,6 +58,13 @@ const undecidedText = ({ explained = 0, reached }: UndecidedHistory): string => 
   return `No verdict: the ${reached} limit was reached before the search finished.${explained === 0 ? "" : progress}`
 }
 
+/** The parts of a set are named by the encodings of its members, which a reader would not recognise. */
+const partText = (part: string, [first]: ReadonlyArray<RecordedOperation<any, any>>): string => {
+  const member: unknown = first?.operation?.value
+  const isPrimitive = ["string", "number", "boolean"].includes(typeof member)
+  return isPrimitive && part === encode(member) ? show(member) : part
+}
+
 const violationLines = (
   verdict: InconsistentHistory<any, any>,
   where: (recorded: any) => string,
@@ -74,7 +83,7 @@ const violationLines = (
       "The recording may be at fault, rather than the system:",
       ...lines([slip.recorded], (recorded) => `${format(recorded)}: ${slip.reason}`),
     ]),
-    `No order of the operations${part === undefined ? "" : ` on ${part}`} explains the results${
+    `No order of the operations${part === undefined ? "" : ` on ${partText(part, core)}`} explains the results${
       process === undefined ? "" : ` of ${process}`
     }.`,
     ...(isCoreMinimal

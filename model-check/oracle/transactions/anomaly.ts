@@ -67,8 +67,8 @@ export interface Anomaly<Transaction = RecordedTransaction> {
   readonly phenomenon: Phenomenon | undefined
   /** The transactions involved. In a cycle, each depends on the previous one, and the first on the last. */
   readonly transactions: ReadonlyArray<Transaction>
-  /** The index in the history of each of these {@link transactions}. */
-  readonly indices: ReadonlyArray<number>
+  /** The index in the history of each of these {@link transactions}. {@link judgeTransactions} always sets it. */
+  readonly indices?: ReadonlyArray<number>
   /** A description of the anomaly. `T0` is the first transaction of the history. */
   readonly explanation: string
 }

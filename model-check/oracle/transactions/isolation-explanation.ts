@@ -27,8 +27,8 @@ export const explainIsolation = (
     [
       `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
       ...new Set(
-        transactions.map((one, at) =>
-          `  T${indices[at]}  ${one.process}  ${transactionText(one)}${where(indices[at])}`
+        indices?.map((index, at) =>
+          `  T${index}  ${transactions[at].process}  ${transactionText(transactions[at])}${where(index)}`
         ),
       ),
     ].join("\n")

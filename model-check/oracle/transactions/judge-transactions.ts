@@ -188,7 +188,7 @@ export function judgeTransactions(
   // The caller gets its own transactions back, rather than the copies with converted keys.
   const anomalies = verdict.anomalies.map((one) => ({
     ...one,
-    transactions: one.indices.map((at) => transactions[at]),
+    transactions: one.indices!.map((at) => transactions[at]),
   }))
   return { ...verdict, anomalies, answered }
 }

@@ -15,9 +15,7 @@ import type { RecordedTransaction } from "./recorded-transaction.ts"
 export const keyNames = () => {
   const spellings = new Map<string, unknown>()
   return (key: unknown, reject: (reason: string) => never): string => {
-    if (typeof key !== "string" && typeof key !== "bigint" && !Number.isSafeInteger(key)) {
-      reject(`a key must be a string or a safe integer, but is ${show(key)}`)
-    }
+    if (Object(key) === key || key === undefined) reject(`a key must be a string or a number, but is ${show(key)}`)
     const name = String(key)
     const first = getOrInsert(spellings, name, () => key)
     if (first !== key) reject(`a key is recorded both as ${show(first)} and as ${show(key)}; use one type for it`)

@@ -63,8 +63,7 @@ export type SetResult = typeof SetResult.Type
 export const setOfValues = (): SequentialObject<ReadonlyArray<string>, SetOperation, SetResult> =>
   withOperationSchemas({ operations: SetOperation.cases, results: SetResult.cases }, {
     initial: [],
-    // Reports show the name, so the usual members are written as in JSON.
-    part: ({ value }) => Number.isFinite(value) || typeof value === "string" ? JSON.stringify(value) : encode(value),
+    part: ({ value }) => encode(value),
     isQuery: ({ _tag }) => _tag === "Has",
     apply: (state, operation) => {
       const value = encode(operation.value)

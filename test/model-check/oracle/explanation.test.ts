@@ -93,9 +93,7 @@ describe("the member of a set", () => {
     },
   )
 
-  it("has its own partition, even if another member is shown the same", () => {
-    const { part } = setOfValues()
-    const values = [1, "1", ...["a", "b"].map((end) => "x".repeat(3_000) + end)]
-    expect(new Set(values.map((value) => part?.({ _tag: "Has", value }))).size).toBe(4)
+  it("keeps its encoding in the verdict", () => {
+    expect(missing(99)).toMatchObject({ part: "n99;" })
   })
 })

@@ -223,6 +223,16 @@ describe("the logs of several machines", () => {
       expect(new Oracle(queue).judge([{ action: "open" }, ...sends], closed).verdict).toBe("consistent")
     })
 
+    it("leave the arguments of earlier traces available to the next", () => {
+      const oracle = new Oracle(queue)
+      const parameters = { message: 77 }
+      oracle.judge([{ action: "send", parameters }])
+      lower({ SEGMENT_EVENTS: 4, MAX_GROWTH_BYTES: 0 })
+      expect(oracle.judge(...logs(20)).verdict).toBe("consistent")
+      lower({})
+      expect(oracle.judge([{ action: "send" }], [{ action: "take", parameters }]).verdict).toBe("consistent")
+    })
+
     it("name the event at which the search stopped, if it reaches a limit", () => {
       lower({ SEGMENT_EVENTS: 32 })
       const [sends, takes] = logs(300)

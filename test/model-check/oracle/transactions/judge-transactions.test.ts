@@ -553,11 +553,16 @@ describe("a history", () => {
       concurrent([write(1 as unknown as string, 1)], [read("1", null)]),
     ],
     [
-      "operation 0: a key must be a string or a safe integer, but is [1,2]",
+      "operation 0: a key must be a string or a number, but is [1,2]",
       concurrent([write([1, 2] as unknown as string, 1)]),
     ],
   ])("is rejected: %s", (message, history) => {
     expect(errorOf(() => judgeTransactions("serializable", history))).toBe(message)
+  })
+
+  it.each<any>([[1.5, 2.5], [true, false]])("may have the keys %j and %j", (x, y) => {
+    const skew = concurrent([read(x, null), write(y, 1)], [read(y, null), write(x, 1)])
+    expect(judgeTransactions("serializable", skew)).toMatchObject({ anomalies: [{ name: "write skew" }] })
   })
 
   it.each<any>(["serializable", { consistency: "serializable" }])("must not precede the level %j", (level) => {
