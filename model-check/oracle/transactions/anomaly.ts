@@ -69,6 +69,8 @@ export interface Anomaly<Transaction = RecordedTransaction> {
   readonly transactions: ReadonlyArray<Transaction>
   /** The index in the history of each of these {@link transactions}. {@link judgeTransactions} always sets it. */
   readonly indices?: ReadonlyArray<number>
+  /** The other transactions that the {@link explanation} names, if any, with their indices in the history. */
+  readonly cited?: ReadonlyArray<{ readonly index: number; readonly transaction: Transaction }>
   /** A description of the anomaly. `T0` is the first transaction of the history. */
   readonly explanation: string
 }

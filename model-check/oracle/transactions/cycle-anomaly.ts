@@ -4,7 +4,8 @@
  * @module
  */
 import type { Anomaly, AnomalyName, CyclePhenomenon } from "./anomaly.ts"
-import type { Dependency } from "./dependency-graph.ts"
+import type { Dependency, Succession } from "./dependency-graph.ts"
+import { guarantees, type IsolationLevel } from "./isolation-level.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
 
 /** Classifies a cycle in the terms of Adya, and of Kingsbury and Alvaro. */
@@ -66,7 +67,8 @@ const dependencyText = ({ after, before, from, kind, succession, to }: Dependenc
 /** Contracts the junctions of a cycle into direct dependencies. */
 const direct = (cycle: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => {
   const merged: Array<Dependency> = []
-  for (const dependency of cycle) {
+  const start = cycle.findIndex(({ kind }) => kind !== "junction")
+  for (const dependency of [...cycle.slice(start), ...cycle.slice(0, start)]) {
     const { after, kind, to } = dependency
     if (kind === "junction") merged.push({ ...merged.pop() as Dependency, to, after })
     else merged.push(dependency)
@@ -74,18 +76,76 @@ const direct = (cycle: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => 
   return merged
 }
 
-/** Classifies and explains a cycle that starts at a transaction. */
+/**
+ * Restates a G0 or G1c cycle that rests on first-committer-wins, a rule that the levels which forbid only those lack.
+ * A write-write dependency that was inferred from a read becomes a dependency of that read.
+ */
+const inTermsOfReads = (cycle: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => {
+  if (cycle.some(({ kind }) => kind === "read-write" || kind === "real-time")) return cycle
+  for (const [at, edge] of cycle.entries()) {
+    const joinsChains = edge.kind === "write-write" && edge.after?.before !== edge.before
+    let first = edge.before
+    while (first?.ownBefore !== undefined) first = first.ownBefore
+    if (joinsChains && first?.followsRead) return cycle.with(at, { ...edge, kind: "read-write", before: first.before })
+  }
+  return cycle.map((edge) => edge.after?.followsRead ? { ...edge, kind: "write-read" } : edge)
+}
+
+const FORBIDDEN_FROM: { readonly [phenomenon in CyclePhenomenon]: IsolationLevel } = {
+  G0: "read-uncommitted",
+  G1c: "read-committed",
+  "G-single": "snapshot-isolation",
+  "G-nonadjacent": "snapshot-isolation",
+  G2: "serializable",
+}
+
+/** The weakest level that forbids every cycle of this shape. The transactions of a pair share a key. */
+const levelOf = (cycle: ReadonlyArray<Dependency>): IsolationLevel => {
+  if (cycle.every(({ kind }) => kind !== "real-time")) return FORBIDDEN_FROM[phenomenonOf(cycle)]
+  return cycle.length === 2 ? "strict-serializable-per-key" : "strict-serializable"
+}
+
+/**
+ * Chooses the cycle to report from a refutation: its last cycle, and those that ruled out the other version orders.
+ * Every order has one of them, so only a level that forbids them all is known to be violated.
+ */
+const mildest = (last: ReadonlyArray<Dependency>): ReadonlyArray<Dependency> => {
+  const cycles = new Set([last])
+  /** For each refuted hypothesis, a cycle that its negation leads to. */
+  const alternatives = new Map<Succession, ReadonlyArray<Dependency>>()
+  for (const cycle of cycles) {
+    for (const { succession } of cycle) {
+      const { negates, otherwise } = succession ?? {}
+      if (negates === undefined || otherwise === undefined) continue
+      cycles.add(otherwise)
+      if (!alternatives.has(negates)) alternatives.set(negates, cycle)
+    }
+  }
+  return Array.from(cycles, (cycle) => inTermsOfReads(direct(cycle)))
+    .reduce((one, other) => guarantees(levelOf(one), levelOf(other)) ? one : other)
+    .map((edge) => {
+      const { succession } = edge
+      const otherwise = succession && alternatives.get(succession)
+      return succession && otherwise ? { ...edge, succession: { ...succession, otherwise } } : edge
+    })
+}
+
+/** Classifies and explains an unavoidable cycle. */
 export const cycleAnomaly = (
   transactions: ReadonlyArray<RecordedTransaction>,
   dependencies: ReadonlyArray<Dependency>,
 ): Anomaly => {
-  const cycle = direct(dependencies)
+  const cycle = mildest(dependencies)
+  const indices = cycle.map(({ from }) => from)
+  const reasons = cycle.flatMap(({ succession }) => direct(succession?.otherwise ?? []))
+  const cited = new Set(reasons.map(({ from }) => from)).difference(new Set(indices))
   const phenomenon = phenomenonOf(cycle)
   return {
     name: nameOf(cycle, phenomenon),
     phenomenon: cycle.some(({ kind }) => kind === "real-time") ? `${phenomenon}-realtime` : phenomenon,
     transactions: cycle.map(({ from }) => transactions[from]),
-    indices: cycle.map(({ from }) => from),
+    indices,
+    ...cited.size > 0 && { cited: Array.from(cited, (index) => ({ index, transaction: transactions[index] })) },
     explanation: cycle.map((dependency) => dependencyText(dependency, false)).join("; "),
   }
 }

@@ -37,6 +37,8 @@ export interface Succession {
   readonly first: Version
   /** The cycle that the opposite order would create. If undefined, the ordering is only a hypothesis. */
   readonly otherwise: ReadonlyArray<Dependency> | undefined
+  /** That opposite order, as it appears in `otherwise` or in the cycles on which that rests. */
+  readonly negates?: Succession
 }
 
 /**

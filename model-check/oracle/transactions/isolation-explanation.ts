@@ -23,14 +23,15 @@ export const explainIsolation = (
   if (verdict.verdict === "unknown") {
     return "No verdict: the time limit was reached before a valid order was found or ruled out."
   }
-  const anomalyText = ({ explanation, indices, name, phenomenon, transactions }: Anomaly<Transaction>): string =>
+  const line = (index: number, transaction: Transaction): string =>
+    `  T${index}  ${transaction.process}  ${transactionText(transaction)}${where(index)}`
+  const anomalyText = (
+    { cited = [], explanation, indices, name, phenomenon, transactions }: Anomaly<Transaction>,
+  ): string =>
     [
       `${name}${phenomenon === undefined ? "" : ` (${phenomenon})`}: ${explanation}`,
-      ...new Set(
-        indices?.map((index, at) =>
-          `  T${index}  ${transactions[at].process}  ${transactionText(transactions[at])}${where(index)}`
-        ),
-      ),
+      ...new Set(indices?.map((index, at) => line(index, transactions[at]))),
+      ...cited.map(({ index, transaction }) => line(index, transaction)),
     ].join("\n")
   return verdict.anomalies.map(anomalyText).join("\n\n")
 }

@@ -189,6 +189,7 @@ export function judgeTransactions(
   const anomalies = verdict.anomalies.map((one) => ({
     ...one,
     transactions: one.indices!.map((at) => transactions[at]),
+    ...one.cited && { cited: one.cited.map(({ index }) => ({ index, transaction: transactions[index] })) },
   }))
   return { ...verdict, anomalies, answered }
 }

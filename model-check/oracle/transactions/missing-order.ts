@@ -43,9 +43,10 @@ const contracted = (cycle: Cycle): Cycle => {
 }
 
 /** The negation of a hypothesis that leads to the cycle `otherwise`. */
-const opposite = ({ first, last }: Succession, otherwise: Cycle): Succession => ({
-  last: lastOf(first),
-  first: firstOf(last),
+const opposite = (negates: Succession, otherwise: Cycle): Succession => ({
+  last: lastOf(negates.first),
+  first: firstOf(negates.last),
+  negates,
   otherwise,
 })
 

@@ -34,10 +34,11 @@ export const firstOf = (version: Version): Version => {
 }
 
 /** Links two versions, unless `before` already has a successor or `after` a predecessor. */
-const follow = (before: Version, after: Version): void => {
+const follow = (before: Version, after: Version, followsRead = false): void => {
   if (before.after !== undefined || after.before !== undefined) return
   before.after = after
   after.before = before
+  after.followsRead = followsRead
 }
 
 /** Links the versions of a key into chains. */
@@ -62,7 +63,7 @@ export const versionOrder = (key: VersionedKey, committed: Uint8Array, level: Is
     // First committer wins: no other write to the key lies between a transaction's snapshot and its commit.
     for (const version of versions) {
       const read = key.reads[version.reads - 1]
-      if (version.ownBefore === undefined && read?.reader === version.writer) follow(read.version, version)
+      if (version.ownBefore === undefined && read?.reader === version.writer) follow(read.version, version, true)
     }
   }
   return {

@@ -30,6 +30,8 @@ export interface Version {
   /** Its direct predecessor, if known; `after` is its direct successor. */
   before: Version | undefined
   after: Version | undefined
+  /** Whether `before` is known only because the writer read it, which proves nothing below snapshot isolation. */
+  followsRead: boolean
 }
 
 /** A read by a committed transaction. */
@@ -71,6 +73,7 @@ const versionOf = (
   place: -1,
   before: undefined,
   after: undefined,
+  followsRead: false,
 })
 
 const versionedKey = (name: string, isList: boolean) => {

@@ -2,6 +2,7 @@ import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import {
   type AnomalyName,
+  explain,
   InvalidHistory,
   InvalidLimit,
   type IsolationLevel,
@@ -93,13 +94,28 @@ const blindHistory: fc.Arbitrary<ReadonlyArray<RecordedTransaction>> = fc.intege
   })
 })
 
+/** Compares the verdict with brute force, and requires that no level which the history satisfies forbids an anomaly. */
+const expectAsBruteForce = (level: IsolationLevel, history: ReadonlyArray<RecordedTransaction>): boolean => {
+  const verdict = judgeTransactions(level, history)
+  expect(verdict.verdict).toBe(bruteForce(level, history) ? "consistent" : "inconsistent")
+  if (verdict.verdict !== "inconsistent") return true
+  for (const { explanation, name } of verdict.anomalies) {
+    const weakest = examples.findLast((example) => example.name === name)!.level
+    // Read uncommitted ignores the writes of transactions that may have aborted, even if they were read.
+    const isIgnored = weakest === "read-uncommitted" && history.some(({ outcome }) => outcome._tag !== "Ok")
+    // Brute force would take too long at the two weakest levels, where it tries every order of the blind writes.
+    const weaker = judgeTransactions(isIgnored ? "read-committed" : weakest, history)
+    expect(weaker.verdict, `${name}: ${explanation}`).toBe("inconsistent")
+    expect(explanation).not.toContain("undefined")
+  }
+  return false
+}
+
 describe("histories of blind writes", () => {
   it.each(levels.slice(2))("get the same verdict as from brute force: %s", (level) => {
     fc.assert(
       fc.property(blindHistory, (history) => {
-        expect(judgeTransactions(level, history).verdict).toBe(
-          bruteForce(level, history) ? "consistent" : "inconsistent",
-        )
+        expectAsBruteForce(level, history)
       }),
       { numRuns: models(1_500), ...replay },
     )
@@ -111,10 +127,8 @@ describe.each([{ of: "lists", isList: true }, { of: "registers", isList: false }
     let [yes, no] = [0, 0]
     fc.assert(
       fc.property(smallHistory(isList), (history) => {
-        const isPossible = bruteForce(level, history)
-        if (isPossible) yes++
+        if (expectAsBruteForce(level, history)) yes++
         else no++
-        expect(judgeTransactions(level, history).verdict).toBe(isPossible ? "consistent" : "inconsistent")
       }),
       reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
     )
@@ -470,6 +484,26 @@ describe("an unobserved version order", () => {
         }),
       ],
     })
+  })
+
+  it("gives an anomaly that no satisfied level forbids, and lists each transaction that it cites", () => {
+    const history = concurrent(
+      [write("x", 1), write("y", 1)],
+      [write("x", 2)],
+      [read("y", 1), read("x", 2)],
+      [read("x", 1), write("y", 2)],
+    )
+    expect(judgeTransactions("snapshot-isolation", history).verdict).toBe("consistent")
+    const verdict = judgeTransactions("serializable", history)
+    expect(verdict).toMatchObject({ anomalies: [{ phenomenon: "G2" }] })
+    expect(explain(verdict).match(/^ {2}T\d/gm)).toHaveLength(4)
+  })
+
+  it("gives no G0 or G1c that rests on first-committer-wins", () => {
+    const skew = concurrent([read("x", null), write("x", 1), read("y", 2)], [write("x", 2), write("y", 2)])
+    expect(judgeTransactions("serializable", skew)).toMatchObject({ anomalies: [{ name: "read skew" }] })
+    const circle = concurrent([read("x", 2), write("x", 1)], [read("x", 1), write("x", 2)])
+    expect(judgeTransactions("serializable", circle)).toMatchObject({ anomalies: [{ phenomenon: "G1c" }] })
   })
 
   it("is not guessed when time runs out", () => {
