@@ -113,12 +113,19 @@ const verdictText = (
   if (verdict.verdict === "consistent") return `A behaviour explains all events, ${bounded(unlogged)}.`
   if (verdict.verdict === "unknown") {
     const { alike = [], symmetric = [] } = model
+    const headline = `No verdict: the ${verdict.reached} limit was reached before the search finished.`
+    const events = (verdict.unexplained ?? []).map(({ event, index, log }) =>
+      `  ${eventText(event)}${where(log, index)}`
+    )
+    if (verdict.advancing && events.length > 0) {
+      return [headline, "Raise it: the search was still making progress, and had reached:", ...events].join("\n")
+    }
     return [
-      `No verdict: the ${verdict.reached} limit was reached before the search finished.`,
+      headline,
       "Raise it, or log more: which process acted, and with what result.",
       ...verdict.unexplained === undefined ? [] : [
         "The search got no further than this. The system may be wrong here, or the search may have misplaced an earlier step:",
-        ...verdict.unexplained.map(({ event, index, log }) => `  ${eventText(event)}${where(log, index)}`),
+        ...events,
       ],
       ...(verdict.notAlike !== undefined
         ? [`Symmetry reduction is off for these names, which slows the search: ${verdict.notAlike}.`]

@@ -106,7 +106,7 @@ export const traceResult = (
   })
   if (verdict.verdict === "consistent") return { ...common, ...verdict, unseen }
   if (verdict.verdict === "unknown") {
-    const { unexplained, ...rest } = verdict
+    const { advancing: _, unexplained, ...rest } = verdict
     return { ...common, ...rest, ...unexplained && { unexplained: unexplained.map(located) }, unseen }
   }
   return {

@@ -1,10 +1,11 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { walks } from "../../../../model-check/engine/walk/walks.ts"
 import { InvalidOrder } from "../../../../model-check/oracle/traces/log-order.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
+import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import type { OracleOptions, TraceVerdict } from "../../../../model-check/oracle/traces/trace-verdict.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
 import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
@@ -249,6 +250,17 @@ describe("Oracle", () => {
     const small = new Oracle(counter, { unlogged: 1_000, bytes: 2 ** 20 })
     expect(small.judge(long)).toEqual({ ...unknown, reached: "memory" })
     expect(small.judge([{ action: "add", state: { n: 2 } }]).verdict).toBe("consistent")
+  })
+
+  it("suspects an event at the time limit only if the search was stuck there", () => {
+    let now = 0
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => now++)
+    onTestFinished(() => clock.mockRestore())
+    const adds = Array.from({ length: 200 }, () => ({ action: "add", parameters: { by: 1 } }))
+    expect(explainTrace(counter, new Oracle(counter, { milliseconds: 50 }).judge(adds)).split("\n").slice(1))
+      .toEqual(["Raise it: the search was still making progress, and had reached:", "  add(by: 1)"])
+    const stuck = new Oracle(counter, { milliseconds: 50, unlogged: 1_000 }).judge([adds[0], { state: { n: -1 } }])
+    expect(explainTrace(counter, stuck)).toContain("The system may be wrong here")
   })
 
   slow("uses constant memory while the explanation is unique", () => {
