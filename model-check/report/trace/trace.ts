@@ -85,7 +85,7 @@ const changesOfMembers = (before: ReadonlyArray<unknown>, after: ReadonlyArray<u
   ].join(", ")
 
 /** A queue grows at its tail and shrinks at its head, or at its tail when a crash drops unsent messages. */
-const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>): string => {
+const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unknown>, isList: boolean): string => {
   const startsWith = (whole: ReadonlyArray<unknown>, part: ReadonlyArray<unknown>) =>
     encode(whole.slice(0, part.length)) === encode(part)
   const show = (sign: "+" | "-", messages: ReadonlyArray<unknown>, where = "") =>
@@ -96,9 +96,12 @@ const changesOfQueue = (before: ReadonlyArray<unknown>, after: ReadonlyArray<unk
   if (aging !== undefined) return aging
   const taken = before.findIndex((_, index) => startsWith(after, before.slice(index)))
   const left = taken < 0 ? [] : before.slice(taken)
+  const [added, removed] = [after.length - left.length, before.length - left.length]
+  // Any other change to a list, such as a move, would appear as removing most items and adding them again.
+  if (isList && added > 1 && removed > left.length) return `now ${showValue(after)}`
   return [
     ...show("+", after.slice(left.length)),
-    ...show("-", before.slice(0, before.length - left.length)),
+    ...show("-", before.slice(0, removed)),
   ].join(", ")
 }
 
@@ -206,9 +209,10 @@ export const changes = (model: AnyModel, before: PlainState, after: PlainState):
   shownSlots(model, before, after).flatMap((slot) => {
     const { kind, name, path } = slot
     const [old, now] = [at(before, path), at(after, path)]
-    const isOrdered = isQueue(model, slot) || slot.place !== undefined
+    const isList = slot.place !== undefined && !isQueue(model, slot)
+    const isOrdered = isList || isQueue(model, slot)
     if (kind === "value" && !isOrdered) return changesOfValue(name, old, now)
-    const changed = (isOrdered ? changesOfQueue : changesOfMembers)(members(old), members(now))
+    const changed = (isOrdered ? changesOfQueue : changesOfMembers)(members(old), members(now), isList)
     return changed === "" ? [] : [`${name}: ${changed}`]
   })
 

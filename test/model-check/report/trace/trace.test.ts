@@ -1,7 +1,7 @@
 import { Option } from "effect"
 import { describe, expect, it } from "vitest"
 import { changes, stateLines, traceLines } from "../../../../model-check/report/trace/trace.ts"
-import { emptyHistory, type History, invoked, returned } from "../../../../src/index.ts"
+import { emptyHistory, type History, invoked, list, returned, variables } from "../../../../src/index.ts"
 import { everything, initial } from "../fixture.ts"
 
 const changed = (part: object) => changes(everything, initial, { ...initial, ...part })
@@ -116,4 +116,12 @@ describe("a trace", () => {
     expect(lines[0]).toBe(" 0 initial state")
     expect(lines.slice(-2)).toEqual(["10 go", "     phase: \"9\" → \"10\""])
   })
+})
+
+it("prints a reordered list whole, and only the changes of one that is used as a queue", () => {
+  const { action, model } = variables({ order: list([1, 2, 3, 4], 4) })
+  const cache = model({ name: "cache", initial: { order: [] }, actions: { clear: action(() => ({ order: [] })) } })
+  const to = (...order: ReadonlyArray<number>) => changes(cache, { order: [1, 2, 3] }, { order })
+  expect([to(2, 1, 3), to(3, 1, 2), to(2, 3, 4), to(1, 2, 3)])
+    .toEqual([["order: now [2, 1, 3]"], ["order: now [3, 1, 2]"], ["order: + 4, - 1"], []])
 })
