@@ -34,6 +34,9 @@ interface EmptyDequeue {
   readonly at: number
 }
 
+/** Whether no result names an item. */
+const isUnseen = ({ takenUntil }: Item): boolean => takenUntil === Infinity
+
 const entriesOf = (items: ReadonlyArray<Item>): ReadonlyArray<number> =>
   items.flatMap(({ put, taken }) => taken === undefined ? [put] : [put, taken])
 
@@ -194,6 +197,24 @@ export const unmatchedDequeues = (
   return undefined
 }
 
+/**
+ * Lets the pending dequeues take the items that no result names, in order. No other assignment is better: a pending
+ * dequeue has no deadline, and the enqueue that returned first needs its dequeue soonest.
+ */
+const withPendingDequeues = (
+  items: ReadonlyArray<Item>,
+  pending: ReadonlyArray<number>,
+  entries: ReadonlyArray<Entry>,
+): ReadonlyArray<Item> => {
+  const left = items.filter(({ taken }) => taken === undefined).toSorted((one, other) => one.until - other.until)
+  const dequeues = pending.toSorted((one, other) => entries[one].invoked - entries[other].invoked)
+  const takers = new Map(left.slice(0, dequeues.length).map((item, at) => [item, dequeues[at]]))
+  return items.map((item) => {
+    const taken = takers.get(item)
+    return taken === undefined ? item : { ...item, taken, takenFrom: Math.max(item.from, entries[taken].invoked) }
+  })
+}
+
 /** Matches each enqueue with its dequeue, and lists the empty dequeues. Returns `undefined` if only a search can. */
 const matchItems = (
   { apply, initial, queued }: SequentialObject<any, any, any>,
@@ -205,7 +226,7 @@ const matchItems = (
   const put = new Map<number, number>()
   const taken = new Map<number, number>()
   const empty: Array<number> = []
-  let isAnyUnknown = false
+  const pending: Array<number> = []
   for (const [index, { answer, operation }] of entries.entries()) {
     const effect = answer === ANY_RESULT ? undefined : queued(operation, answer)
     if (effect === undefined) return undefined
@@ -215,7 +236,7 @@ const matchItems = (
       put.set(value, index)
     } else if (effect._tag === "Taken") taken.set(interner.of(effect.value), index)
     else if (effect._tag === "Empty") empty.push(index)
-    else isAnyUnknown = true
+    else pending.push(index)
   }
   /** Whether a result is valid for its operation. Invalid results are left to the general search. */
   const isValidResult = (index: number, state: unknown): boolean => {
@@ -246,9 +267,9 @@ const matchItems = (
       after: out !== undefined && follows(out) ? out - 1 : undefined,
     }]
   })
-  // A pending dequeue may have taken any of the remaining items.
-  if (isAnyUnknown && items.some(({ taken }) => taken === undefined)) return undefined
-  return { items, empty }
+  // A user's specification may call a completed dequeue unknown too, and that one has a deadline.
+  if (pending.some((index) => entries[index].answer !== undefined) && items.some(isUnseen)) return undefined
+  return { items: withPendingDequeues(items, pending, entries), empty }
 }
 
 /** The items of each segment between two empty dequeues. Each is enqueued and dequeued within its segment. */
@@ -273,8 +294,7 @@ const segmentsOf = (
 }
 
 /**
- * Checks the history of a queue without a search. It applies if no value was enqueued twice, and every dequeue that
- * took a value has a result.
+ * Checks the history of a queue without a search. It applies if no value was enqueued twice.
  *
  * @param entries - a history in which {@link unmatchedDequeues} finds nothing.
  * @param follows - whether an entry follows the previous one although their times are equal.
@@ -292,9 +312,13 @@ export const checkQueueHistory = (
   const emptyDequeues = placeEmptyDequeues(items, empty, entries)
   const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
     // That an item was never dequeued follows only from all results together.
-    wrong: items.some(({ taken }) => taken === undefined) ? all : [...entriesOf(items), ...others],
+    wrong: items.some(isUnseen) ? all : [...entriesOf(items), ...others],
   })
-  if ("wrong" in emptyDequeues) return wrong(emptyDequeues.wrong, emptyDequeues.dequeue)
+  if ("wrong" in emptyDequeues) {
+    const { dequeue, wrong: inside } = emptyDequeues
+    const missed = inside.find(({ takenFrom }) => takenFrom > entries[dequeue].returned)!
+    return { ...wrong(inside, dequeue), leads: [missed.put, dequeue] }
+  }
   // A drain may span an empty dequeue, so its items may belong to other segments. A failure is then inconclusive.
   const isSplitAmbiguous = emptyDequeues.length > 0 && items.some(({ after }) => after !== undefined)
   const order: Array<number> = []

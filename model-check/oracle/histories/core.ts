@@ -152,8 +152,13 @@ export const coreOf = (
  * window ended when they did.
  */
 export const coreOfWindow = (criterion: Criterion, problem: Subproblem, window: Window): Core => {
-  const trials = new Trials(criterion, undefined)
+  const { object = criterion.object, premise } = window
+  const trials = new Trials({ ...criterion, object }, undefined)
   const core = trials.shrink(window)
+  // Under the history's own specification, fewer results may conflict.
+  if (object !== criterion.object) {
+    return { operations: [...premise ? [premise] : [], ...core.operations], isMinimal: false }
+  }
   if (core.operations.length > 1) return core
   // A single result is impossible in the window, but earlier operations may have produced it.
   const wider = withSource(criterion, problem.operations, window, core.operations[0])

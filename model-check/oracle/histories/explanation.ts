@@ -97,7 +97,7 @@ const violationLines = (
       : core.length > MAX_UNSHRUNK && stuck.length > 0
       ? []
       : [
-        "The conflicting results are among these (shrinking hit its limit):",
+        "The conflicting results are among these:",
         ...lines(core, format, MAX_LISTED),
       ]),
     ...(stuck.length === 0 ? [] : [

@@ -19,6 +19,7 @@ import {
   type JudgedObject,
   withStaleReads,
 } from "./consistency.ts"
+import { withMonotonicity } from "./counters.ts"
 import type { Evidence } from "./evidence.ts"
 import type { HistoryVerdict, UndecidedHistory } from "./history-verdict.ts"
 import { acrossPartitions, firstTieAcrossPartitions } from "./locality.ts"
@@ -39,7 +40,7 @@ import {
 } from "./recorded-operation.ts"
 import { timesOf } from "./recorded-times.ts"
 import { violationOf } from "./violation.ts"
-import { refutedWindow, WINDOW_STEPS } from "./window.ts"
+import { MIN_WINDOWED, refutedWindow, WINDOW_STEPS } from "./window.ts"
 
 /**
  * The options of {@link judge}.
@@ -188,11 +189,14 @@ interface Settings {
 
 /** @param happened - the operations that have not failed, in invocation order. */
 const verdictOf = (
-  object: JudgedObject,
+  specification: JudgedObject,
   operations: Operations,
   happened: Operations,
   { bytes, consistency, hasTime, time, times, versions }: Settings,
 ): HistoryVerdict<any, any> => {
+  // In a short history, the longest order that pruning would cut off explains a violation best.
+  const isPruned = consistency === "linearizable" && happened.length >= MIN_WINDOWED
+  const object = isPruned ? withMonotonicity(specification, happened) : specification
   const judged = versions > 1 ? withStaleReads(object, versions) : object
   const criterion = criterionOf(judged, happened, consistency, time, times)
   if (criterion.isEmpty) return { verdict: "unknown", reached: "end" }

@@ -111,11 +111,13 @@ class PartitionSearch {
     const search = this.search!
     const { longest, patience, since } = this.#stall
     if (search.longest.length > longest) {
-      this.#stall = { longest: search.longest.length, since: search.steps, patience: FIRST_PROBE_STEPS }
+      // The patience stays, so that a correct history pays for few windows, however often it stalls.
+      this.#stall = { longest: search.longest.length, since: search.steps, patience }
     } else if (search.steps - since >= patience || search.ending === "memory") {
       this.#stall.patience *= 4
       // The longest order is recorded only at dead ends, so the search may be past it.
-      if (search.order.length > longest) return undefined
+      const resultsIn = (order: ReadonlyArray<number>): number => this.#operationsAt(order).filter(isCompleted).length
+      if (resultsIn(search.order) > resultsIn(search.longest)) return undefined
       return refutedWindow(
         this.#criterion,
         this.#problem.operations,

@@ -16,6 +16,8 @@ import { refutedWindow, type Window, WINDOW_STEPS } from "./window.ts"
 
 /** The most operations that an explanation can list and stay readable. */
 const MAX_LISTED = 12
+/** Shrinking more suspects than this would reach its limit, and say no more than their leads. */
+const MAX_SUSPECTS = 2_000
 
 /** What a search knows when it refutes a subproblem. */
 export interface Refutation extends Pick<InconsistentHistory<any, any>, "longest"> {
@@ -83,13 +85,16 @@ export const violationOf = (
       : undefined
     if (two !== undefined) return { operations: two, isMinimal: true }
     if (impossible !== undefined) return { operations: [impossible], isMinimal: true }
+    const withLeads = (others: Operations): Core => ({
+      operations: [...new Set([...leads, ...others])].filter(isCompleted),
+      isMinimal: false,
+    })
+    if (leads.length > 0 && suspects!.length > MAX_SUSPECTS) return withLeads(suspects!)
     const around = window ?? refutedWindow(criterion, problem.operations, suspects ?? stuck, WINDOW_STEPS)
     const found = around === undefined
       ? coreOf(criterion, problem, suspects, stuck)
       : coreOfWindow(criterion, problem, around)
-    return found.isMinimal
-      ? found
-      : { ...found, operations: [...new Set([...leads.filter(isCompleted), ...found.operations])] }
+    return found.isMinimal ? found : withLeads(found.operations)
   }
   let core: Core | undefined
   const expectedOf = expectedAfter(object, longest)

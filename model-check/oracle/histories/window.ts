@@ -3,16 +3,19 @@
  *
  * To refute a whole history, a search must try every order of everything before the violation. But a blind write makes
  * the past irrelevant: an operation that is invoked after it has returned can see only that write, and the updates that
- * overlap or follow it. So every linearization of the history contains one of these operations alone.
+ * overlap or follow it. So every linearization of the history contains one of these operations alone. A counter
+ * has no blind writes, but a read of it serves as well.
  *
  * @module
  */
 import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
-import type { Criterion } from "./consistency.ts"
+import type { Criterion, JudgedObject } from "./consistency.ts"
+import { countAfter, isCounter } from "./counters.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { answerOf, completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
+import { withRepeatableUpdates } from "./repeatable-updates.ts"
 
 /** Some consecutive operations of a partition, and the earlier ones that may still take effect among them. */
 export interface Window {
@@ -20,6 +23,10 @@ export interface Window {
   readonly operations: Operations
   /** Those whose results count. The others may or may not take effect. */
   readonly answers: Operations
+  /** The specification, if it differs from that of the history. */
+  readonly object?: JudgedObject
+  /** The operation whose result gives the initial state of that specification. */
+  readonly premise?: RecordedOperation
 }
 
 /** A partition with fewer operations is searched and explained as a whole. */
@@ -38,19 +45,21 @@ export const withBlindWrites = ({ byPart, isAtomic, object }: Criterion) =>
     : undefined
 
 /**
- * The window of the operations from index `from` to `to`, extended back to a blind write.
+ * The window of the operations from index `from` to `to`, extended back to an *anchor*.
  *
  * @param isBlind - whether an operation is a completed blind write.
+ * @param isAnchor - whether the state after an operation is known.
  */
 export const windowOf = (
   operations: Operations,
   [from, to]: readonly [number, number],
   isBlind: (recorded: RecordedOperation) => boolean,
-): Window => {
+  isAnchor = isBlind,
+): Window & { readonly anchor: RecordedOperation | undefined } => {
   const firstInvoked = operations[Math.max(0, from)].invoked
   let start = Math.max(0, from)
-  while (start >= 0 && !(isBlind(operations[start]) && completedAt(operations[start]) < firstInvoked)) start--
-  // Without such a write, the window starts in the initial state.
+  while (start >= 0 && !(isAnchor(operations[start]) && completedAt(operations[start]) < firstInvoked)) start--
+  // Without an anchor, the window starts in the initial state.
   const [since, overwrittenAt] = start < 0
     ? [-Infinity, -Infinity]
     : [operations[start].invoked, completedAt(operations[start])]
@@ -59,7 +68,27 @@ export const windowOf = (
   // A result that came later may depend on an operation after the window. That of a blind write depends on nothing.
   const isKnown = (one: RecordedOperation): boolean =>
     isBlind(one) || (isCompleted(one) && one.invoked > overwrittenAt && completedAt(one) < until)
-  return { operations: inside, answers: inside.filter(isKnown) }
+  return { operations: inside, answers: inside.filter(isKnown), anchor: operations[start] }
+}
+
+/** A window of a counter's history, which starts with the value that its anchor has seen. */
+export const counterWindow = (object: JudgedObject, all: Operations, range: readonly [number, number]): Window => {
+  const { anchor, answers, operations } = windowOf(all, range, () => false, (one) => countAfter(one) !== undefined)
+  return {
+    operations: operations.filter((one) => one !== anchor),
+    answers,
+    object: { ...object, ...anchor && { initial: countAfter(anchor) } },
+    ...anchor && { premise: anchor },
+  }
+}
+
+/** Moves the updates with unknown outcomes that precede a window's results into its specification, if there are any. */
+export const relaxedWindow = (object: JudgedObject, { answers, operations }: Window): Window | undefined => {
+  const first = operations.findIndex(isCompleted)
+  const updates = operations.slice(0, first).map(({ operation }) => operation)
+  return first <= 0
+    ? undefined
+    : { operations: operations.slice(first), answers, object: withRepeatableUpdates(object, updates) }
 }
 
 /**
@@ -75,28 +104,39 @@ export const refutedWindow = (
   steps: number,
   hasTime = (): boolean => true,
 ): Window | undefined => {
-  const object = withBlindWrites(criterion)
-  if (object === undefined || operations.length < MIN_WINDOWED) return undefined
-  const isBlind = (one: RecordedOperation): boolean => isCompleted(one) && object.overwrites(one.operation)
-  let places = suspects.slice(0, MAX_SUSPECTS).map((suspect) => operations.indexOf(suspect))
+  const { isAtomic, object } = criterion
+  const overwrites = withBlindWrites(criterion)?.overwrites
+  const isCount = isAtomic && criterion.byPart && isCounter(object)
+  if (!(overwrites || isCount) || operations.length < MIN_WINDOWED) return undefined
+  const isBlind = (one: RecordedOperation): boolean => isCompleted(one) && overwrites!(one.operation)
+  let attempts = suspects.slice(0, MAX_SUSPECTS).map((suspect) => ({
+    place: operations.indexOf(suspect),
+    isExact: true,
+  }))
   for (const radius of RADII) {
-    for (const place of places) {
+    const consistent: typeof attempts = []
+    for (const { isExact, place } of attempts) {
       if (!hasTime()) return undefined
-      const window = windowOf(operations, [place - radius, place + radius], isBlind)
-      // Blind writes are too rare here.
-      const ending = window.answers.length > steps ? undefined : endingOf(criterion, window, steps)
+      const range = [place - radius, place + radius] as const
+      const exact = isCount ? counterWindow(object, operations, range) : windowOf(operations, range, isBlind)
+      const window = isExact ? exact : relaxedWindow(object, exact)
+      const ending = window && endingOf(criterion, window, steps)
       if (ending === "none") return window
-      // A larger window would be harder still.
-      if (ending === undefined) places = places.filter((other) => other !== place)
+      if (ending === "found") consistent.push({ place, isExact })
+      // A larger window would be harder still, but a relaxed one may be easier.
+      else if (isExact && !isCount) attempts.push({ place, isExact: false })
     }
+    attempts = consistent
   }
   return undefined
 }
 
-const endingOf = (criterion: Criterion, { answers, operations }: Window, steps: number) => {
-  const transitions = new Transitions(criterion.object)
+const endingOf = (criterion: Criterion, { answers, object = criterion.object, operations }: Window, steps: number) => {
+  // Anchors are too rare here.
+  if (answers.length > steps) return undefined
+  const transitions = new Transitions(object)
   const threads = criterion.threadsOf(operations, new Set(answers), undefined)
-  const quick = quickVerdict(criterion, transitions, threads)
+  const quick = quickVerdict({ ...criterion, object }, transitions, threads)
   if (quick !== undefined) return "wrong" in quick ? "none" : "found"
   const search = criterion.search(transitions, threads)
   search.run(steps)

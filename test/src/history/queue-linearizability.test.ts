@@ -16,7 +16,7 @@ const entries = fc.record({
   taken: fc.shuffledSubarray([0, 1, 2, 3, 4]),
   takes: fc.array(when, { minLength: 5, maxLength: 5 }),
   empty: fc.array(when, { maxLength: 2 }),
-  unknown: fc.nat(3),
+  unknown: fc.array(when, { maxLength: 3 }),
 }).map(({ empty, isTwice, puts, taken, takes, unknown }): ReadonlyArray<Entry> => {
   const entry = (
     operation: unknown,
@@ -43,12 +43,12 @@ const entries = fc.record({
       return entry({ _tag: "Dequeue" }, { invoked: since, lasts }, { _tag: "DequeueOk", value })
     }),
     ...empty.map((when) => entry({ _tag: "Dequeue" }, when, { _tag: "Empty" })),
-    ...(unknown === 0 ? [entry({ _tag: "Dequeue" }, { invoked: 9, lasts: 0 }, undefined)] : []),
+    ...unknown.map((when) => entry({ _tag: "Dequeue" }, when, undefined)),
   ]
 })
 
 it("the queue fast path agrees with the search, and returns a linearization or a self-contained conflict", () => {
-  let [yes, no] = [0, 0]
+  let [yes, no, needsPending] = [0, 0, 0]
   const hasWitness = (entries: ReadonlyArray<ReadonlyArray<Entry>>) => {
     const search = new WitnessSearch(new Transitions(queue()), entries)
     search.run()
@@ -68,6 +68,8 @@ it("the queue fast path agrees with the search, and returns a linearization or a
         return !isLinearizable && !hasWitness(known.map((entry) => [entry]))
       }
       yes++
+      const certain = entries.filter(({ answer, operation }) => answer || Object(operation)._tag === "Enqueue")
+      if (!hasWitness(certain.map((entry) => [entry]))) needsPending++
       // The order must respect real time, and be a valid sequential history.
       const inOrder = found.order.map((index) => entries[index])
       const inTime = inOrder.every((one, at) =>
@@ -77,6 +79,6 @@ it("the queue fast path agrees with the search, and returns a linearization or a
       return isLinearizable && inTime && isComplete &&
         hasWitness([inOrder.map((entry) => ({ ...entry, invoked: 0, returned: 0 }))])
     }),
-    reaching(1_000, { yes: 50, no: 50 }, () => ({ yes, no })),
+    reaching(1_000, { yes: 50, no: 50, needsPending: 20 }, () => ({ yes, no, needsPending })),
   )
 })

@@ -88,7 +88,7 @@ describe("the core of conflicting results", () => {
     }))
     const verdict = violationOf(members, history)
     expect(verdict.isCoreMinimal).toBe(false)
-    expect(explain(verdict)).toContain("The conflicting results are among these (shrinking hit its limit)")
+    expect(explain(verdict)).toContain("The conflicting results are among these")
   })
 
   it("is reported with the operation whose result became unreachable", () => {

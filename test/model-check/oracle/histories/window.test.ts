@@ -1,6 +1,7 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
+import { withMonotonicity } from "../../../../model-check/oracle/histories/counters.ts"
 import { LONG_HISTORY } from "../../../../model-check/oracle/histories/long-registers.ts"
 import {
   answerOf,
@@ -8,7 +9,13 @@ import {
   isCompleted,
   type Operations,
 } from "../../../../model-check/oracle/histories/recorded-operation.ts"
-import { MIN_WINDOWED, windowOf } from "../../../../model-check/oracle/histories/window.ts"
+import {
+  counterWindow,
+  MIN_WINDOWED,
+  relaxedWindow,
+  type Window,
+  windowOf,
+} from "../../../../model-check/oracle/histories/window.ts"
 import {
   compareAndSetRegister,
   type Consistency,
@@ -30,69 +37,103 @@ import { slow, slowRows } from "../../../support/slow.ts"
 
 const object = compareAndSetRegister(0)
 
-const isRefuted = (operations: Operations, answers: Operations): boolean => {
-  const criterion = criterionOf(object, operations, "linearizable", 0)
-  const search = criterion.search(new Transitions(object), criterion.threadsOf(operations, new Set(answers), undefined))
+const isRefuted = ({ answers, object: own = object, operations }: Window): boolean => {
+  const criterion = criterionOf(own, operations, "linearizable", 0)
+  const search = criterion.search(new Transitions(own), criterion.threadsOf(operations, new Set(answers), undefined))
   search.run()
   return search.ending === "none"
 }
 
 /** Histories with a few wrong reads and lost responses, on a clock that may be too coarse to order all events. */
-const histories = fc.tuple(
-  fc.constantFrom(1, 4),
-  fc.array(
-    fc.record({ process: fc.nat(3), kind: fc.nat(4), value: fc.nat(2), fate: fc.integer({ min: 1, max: 40 }) }),
-    {
-      minLength: 40,
-      maxLength: 90,
-      size: "max",
-    },
-  ),
-).map(([tick, steps]) => {
-  const history: Array<RecordedOperation<any, any>> = []
-  const open = new Map<number, { readonly index: number; result?: object }>()
-  let state = object.initial
-  for (const [step, { fate, kind, process, value }] of steps.entries()) {
-    const [own, at] = [open.get(process), Math.floor(step / tick)]
-    if (own === undefined) {
-      const operation = kind < 2
-        ? { _tag: "Read" }
-        : kind < 4
-        ? { _tag: "Write", value }
-        : { _tag: "CompareAndSet", expected: fate % 3, value }
-      const index = history.push({ process: `p${process}`, operation, invoked: at, outcome: { _tag: "Unknown" } }) - 1
-      open.set(process, { index })
-    } else if (own.result === undefined) {
-      const [next, result] = object.apply(state, history[own.index].operation)
-      state = next
-      own.result = result._tag === "ReadOk" && fate % 4 === 0 ? { _tag: "ReadOk", value } : result
-    } else {
-      if (fate % 13 > 0) history[own.index] = { ...history[own.index], outcome: { _tag: "Ok", result: own.result, at } }
-      open.delete(process)
+const historiesOf = (
+  object: SequentialObject<any, any, any>,
+  operationOf: (kind: number, value: number, fate: number) => unknown,
+) =>
+  fc.tuple(
+    fc.constantFrom(1, 4),
+    fc.array(
+      fc.record({ process: fc.nat(3), kind: fc.nat(4), value: fc.nat(2), fate: fc.integer({ min: 1, max: 40 }) }),
+      {
+        minLength: 40,
+        maxLength: 90,
+        size: "max",
+      },
+    ),
+  ).map(([tick, steps]) => {
+    const history: Array<RecordedOperation<any, any>> = []
+    const open = new Map<number, { readonly index: number; result?: object }>()
+    let state = object.initial
+    for (const [step, { fate, kind, process, value }] of steps.entries()) {
+      const [own, at] = [open.get(process), Math.floor(step / tick)]
+      if (own === undefined) {
+        const operation = kind < 2 ? { _tag: "Read" } : operationOf(kind, value, fate)
+        const index = history.push({ process: `p${process}`, operation, invoked: at, outcome: { _tag: "Unknown" } }) - 1
+        open.set(process, { index })
+      } else if (own.result === undefined) {
+        const [next, result] = object.apply(state, history[own.index].operation)
+        state = next
+        own.result = result._tag === "ReadOk" && fate % 4 === 0 ? { _tag: "ReadOk", value } : result
+      } else {
+        if (fate % 13 > 0) {
+          history[own.index] = { ...history[own.index], outcome: { _tag: "Ok", result: own.result, at } }
+        }
+        open.delete(process)
+      }
     }
-  }
-  return history
-})
+    return history
+  })
 
 it("refutes a window only if the whole history is inconsistent", () => {
-  const seen = { cutAndConsistent: 0, cutAndRefuted: 0 }
+  const histories = historiesOf(
+    object,
+    (kind, value, fate) => kind < 4 ? { _tag: "Write", value } : { _tag: "CompareAndSet", expected: fate % 3, value },
+  )
+  const seen = { cutAndConsistent: 0, cutAndRefuted: 0, relaxedAndRefuted: 0 }
   fc.assert(
     fc.property(histories, fc.nat(3), (history, radius) => {
-      const isWrong = isRefuted(history, history.filter(isCompleted))
+      const isWrong = isRefuted({ operations: history, answers: history.filter(isCompleted) })
       for (const place of history.keys()) {
         const { answers, operations } = windowOf(
           history,
           [place - radius, place + radius],
           (one) => isCompleted(one) && object.overwrites!(one.operation as never),
         )
-        const isWindowWrong = isRefuted(operations, answers)
+        const isWindowWrong = isRefuted({ operations, answers })
+        const relaxed = relaxedWindow(object, { operations, answers })
+        const isRelaxedWrong = relaxed !== undefined && isRefuted(relaxed)
+        expect(isRelaxedWrong && !isWindowWrong).toBe(false)
+        if (isRelaxedWrong) seen.relaxedAndRefuted++
         expect(isWindowWrong && !isWrong).toBe(false)
         if (operations[0] === history[0]) continue
         if (isWindowWrong) seen.cutAndRefuted++
         if (!isWrong) seen.cutAndConsistent++
       }
     }),
-    reaching(300, { cutAndConsistent: 300, cutAndRefuted: 30 }, () => seen),
+    reaching(300, { cutAndConsistent: 300, cutAndRefuted: 30, relaxedAndRefuted: 10 }, () => seen),
+  )
+})
+
+it("refutes a counter's history, by a window or with pruning, only if it is inconsistent", () => {
+  const counter = sharedCounter()
+  const histories = fc.constantFrom(0, -1).chain((least) =>
+    historiesOf(counter, (kind, value) => ({ _tag: kind < 4 ? "Add" : "AddAndGet", amount: least + value }))
+  )
+  const seen = { consistent: 0, refuted: 0, pruned: 0 }
+  fc.assert(
+    fc.property(histories, fc.nat(3), (history, radius) => {
+      const whole = { operations: history, answers: history.filter(isCompleted) }
+      const isWrong = isRefuted({ ...whole, object: counter })
+      const pruning = withMonotonicity(counter, history)
+      expect(isRefuted({ ...whole, object: pruning })).toBe(isWrong)
+      if (pruning !== counter && !isWrong) seen.pruned++
+      for (const place of history.keys()) {
+        const window = counterWindow(pruning, history, [place - radius, place + radius])
+        const isWindowWrong = isRefuted(window)
+        expect(isWindowWrong && !isWrong).toBe(false)
+        if (window.premise !== undefined && isWindowWrong === isWrong) seen[isWrong ? "refuted" : "consistent"]++
+      }
+    }),
+    reaching(200, { consistent: 200, refuted: 20, pruned: 10 }, () => seen),
   )
 })
 
@@ -200,12 +241,47 @@ slow("a stale result of a queue has a small core", () => {
   expect(verdict.core).toHaveLength(2)
 })
 
+slow("a stale result of a counter has a small core", () => {
+  const add = { _tag: "Add", amount: 1 }
+  const { alone, verdict } = violated(sharedCounter(), 3, () => below(2) === 0 ? read : add, [add, read])
+  expect(verdict.core.length).toBeLessThan(8)
+  expect(verdict.core.slice(-2)).toEqual(alone)
+})
+
 slow("a stale result of a counter is shown by the longest order, if its core is too long to shrink", () => {
   const add = { _tag: "Add", amount: 1 }
-  const { verdict } = violated(sharedCounter(), 3, () => below(2) === 0 ? read : add, [add, read])
+  // A copy of an object has no windows.
+  const { verdict } = violated({ ...sharedCounter() }, 3, () => below(2) === 0 ? read : add, [add, read])
   expect(verdict.isCoreMinimal).toBe(false)
   expect(explain(verdict)).not.toContain("among these")
 })
+
+const [dequeue, enqueue] = [{ _tag: "Dequeue" }, (value: number) => ({ _tag: "Enqueue", value })]
+const addition = (amount: number) => ({ _tag: "Add", amount })
+
+it.each(slowRows<readonly [string, SequentialObject<any, any, any>, (index: number) => unknown, Array<unknown>]>([
+  ["a queue", queue(), (index) => below(5) < 2 ? enqueue(index) : dequeue, [enqueue(-1), dequeue, dequeue]],
+  ["a counter", sharedCounter(), () => below(2) === 0 ? read : addition(1 + below(5)), [read, addition(1), read]],
+  [
+    "a register",
+    object,
+    () => [read, write(below(5)), { _tag: "CompareAndSet", expected: below(5), value: below(5) }][below(3)],
+    [write(-1), write(-2), read],
+  ],
+]))(
+  "a long history of %s gets its verdict although some operations have timed out",
+  (_, object, operationOf, operations) => {
+    const verdictOf = (isStale: boolean) => {
+      const history = operationsOf(
+        concurrentEvents(object, COUNT, 8, operationOf, { after: AFTER, operations, isStale }),
+      )
+        .map((one, at): RecordedOperation => at % 100 === 50 ? { ...one, outcome: { _tag: "Unknown" } } : one)
+      return judge(object, history, { bytes: 16_000_000 })
+    }
+    expect(verdictOf(false).verdict).toBe("consistent")
+    expect(explain(verdictOf(true))).toContain(`${AFTER + 2}`)
+  },
+)
 
 slow("a stale result is named under causal consistency", () => {
   const { verdict } = violated(
