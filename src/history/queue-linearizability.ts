@@ -9,6 +9,7 @@
  * @module
  */
 import { getOrInsert, partitionPoint } from "../model/values/lookup.ts"
+import { isBuiltIn } from "./built-in.ts"
 import type { SequentialObject } from "./sequential-object.ts"
 import { ANY_RESULT } from "./transitions.ts"
 import { ValueInterner } from "./value-interner.ts"
@@ -19,6 +20,8 @@ import type { ZoneVerdict } from "./zones.ts"
 interface Item {
   readonly put: number
   readonly taken: number | undefined
+  /** Whether the result of a dequeue names it. */
+  readonly isSeen: boolean
   /** The interval of the enqueue, followed by that of the dequeue. */
   readonly from: number
   readonly until: number
@@ -33,9 +36,6 @@ interface EmptyDequeue {
   readonly entry: number
   readonly at: number
 }
-
-/** Whether no result names an item. */
-const isUnseen = ({ takenUntil }: Item): boolean => takenUntil === Infinity
 
 const entriesOf = (items: ReadonlyArray<Item>): ReadonlyArray<number> =>
   items.flatMap(({ put, taken }) => taken === undefined ? [put] : [put, taken])
@@ -206,7 +206,7 @@ const withPendingDequeues = (
   pending: ReadonlyArray<number>,
   entries: ReadonlyArray<Entry>,
 ): ReadonlyArray<Item> => {
-  const left = items.filter(({ taken }) => taken === undefined).toSorted((one, other) => one.until - other.until)
+  const left = items.filter(({ isSeen }) => !isSeen).toSorted((one, other) => one.until - other.until)
   const dequeues = pending.toSorted((one, other) => entries[one].invoked - entries[other].invoked)
   const takers = new Map(left.slice(0, dequeues.length).map((item, at) => [item, dequeues[at]]))
   return items.map((item) => {
@@ -217,10 +217,11 @@ const withPendingDequeues = (
 
 /** Matches each enqueue with its dequeue, and lists the empty dequeues. Returns `undefined` if only a search can. */
 const matchItems = (
-  { apply, initial, queued }: SequentialObject<any, any, any>,
+  object: SequentialObject<any, any, any>,
   entries: ReadonlyArray<Entry>,
   follows: (entry: number) => boolean,
 ): { readonly items: ReadonlyArray<Item>; readonly empty: ReadonlyArray<number> } | undefined => {
+  const { apply, initial, queued } = object
   if (queued === undefined) return undefined
   const interner = new ValueInterner()
   const put = new Map<number, number>()
@@ -259,6 +260,7 @@ const matchItems = (
     return [{
       put: index,
       taken: out,
+      isSeen: out !== undefined,
       from: invoked,
       // A value is enqueued before it is dequeued, which narrows both intervals.
       until: Math.min(returned, other.returned),
@@ -267,8 +269,8 @@ const matchItems = (
       after: out !== undefined && follows(out) ? out - 1 : undefined,
     }]
   })
-  // A user's specification may call a completed dequeue unknown too, and that one has a deadline.
-  if (pending.some((index) => entries[index].answer !== undefined) && items.some(isUnseen)) return undefined
+  // In a user's specification, a pending dequeue may take several items, or only a certain one.
+  if (!isBuiltIn(object) && pending.length > 0 && items.some(({ isSeen }) => !isSeen)) return undefined
   return { items: withPendingDequeues(items, pending, entries), empty }
 }
 
@@ -312,7 +314,7 @@ export const checkQueueHistory = (
   const emptyDequeues = placeEmptyDequeues(items, empty, entries)
   const wrong = (items: ReadonlyArray<Item>, ...others: ReadonlyArray<number>): ZoneVerdict => ({
     // That an item was never dequeued follows only from all results together.
-    wrong: items.some(isUnseen) ? all : [...entriesOf(items), ...others],
+    wrong: items.some(({ isSeen }) => !isSeen) ? all : [...entriesOf(items), ...others],
   })
   if ("wrong" in emptyDequeues) {
     const { dequeue, wrong: inside } = emptyDequeues

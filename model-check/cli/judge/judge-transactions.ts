@@ -57,7 +57,7 @@ export const transactionJudge = (
             name,
             ...(phenomenon !== undefined && { phenomenon }),
             explanation,
-            lines: indices.map((index) => reader.lines[index]),
+            lines: indices!.map((index) => reader.lines[index]),
           })),
         }),
       }),

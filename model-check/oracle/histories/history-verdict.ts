@@ -60,7 +60,7 @@ export interface InconsistentHistory<Operation, Result> {
    * process's acquisition.
    */
   readonly held?: Held<Operation, Result> | undefined
-  /** Whether no operation can be removed from the {@link core}. False if shrinking hit its limit of work. */
+  /** Whether no operation can be removed from the {@link core}. False if shrinking could not establish that. */
   readonly isCoreMinimal?: boolean
 }
 

@@ -92,7 +92,8 @@ export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly li
  *
  * The worst case is exponential. Reads and writes of a built-in register or store take little more time than parsing.
  * Slow cases include queues with repeated values, counters with many processes, many concurrent appends, locks that
- * reject clients, and weaker models on long histories that are not linearizable.
+ * reject clients, dozens of unknown outcomes among appends or among additions of different amounts,
+ * and weaker models on long histories that are not linearizable.
  *
  * @param object - the sequential specification.
  * @param operations - the recorded operations, in any order.
@@ -194,7 +195,7 @@ const verdictOf = (
   happened: Operations,
   { bytes, consistency, hasTime, time, times, versions }: Settings,
 ): HistoryVerdict<any, any> => {
-  // In a short history, the longest order that pruning would cut off explains a violation best.
+  // Pruning shortens the longest order, which explains a violation, so short histories are not pruned.
   const isPruned = consistency === "linearizable" && happened.length >= MIN_WINDOWED
   const object = isPruned ? withMonotonicity(specification, happened) : specification
   const judged = versions > 1 ? withStaleReads(object, versions) : object

@@ -20,6 +20,8 @@ const FIRST_SLICE = 256
 const LAST_SLICE = 8_192
 /** The steps before the first check for a result that no operation can explain. The interval then doubles. */
 const FIRST_PROBE_STEPS = 4_096
+/** The search of a window observes neither the time limit nor the memory limit. */
+const MAX_WINDOW_STEPS = 2 ** 22
 
 /** The search of one subproblem, which can be stopped and started again with more memory. */
 class PartitionSearch {
@@ -122,7 +124,7 @@ class PartitionSearch {
         this.#criterion,
         this.#problem.operations,
         this.#operationsAt(search.stuck),
-        patience,
+        Math.min(patience, MAX_WINDOW_STEPS),
         hasTime,
       )
     }

@@ -12,7 +12,7 @@ import { isBuiltIn } from "../../../src/history/built-in.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
-import { countAfter, isCounter } from "./counters.ts"
+import { countAfter, isCounter, withUnseenAdditions } from "./counters.ts"
 import { quickVerdict } from "./quick-verdict.ts"
 import { answerOf, completedAt, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 import { withRepeatableUpdates } from "./repeatable-updates.ts"
@@ -83,12 +83,13 @@ export const counterWindow = (object: JudgedObject, all: Operations, range: read
 }
 
 /** Moves the updates with unknown outcomes that precede a window's results into its specification, if there are any. */
-export const relaxedWindow = (object: JudgedObject, { answers, operations }: Window): Window | undefined => {
-  const first = operations.findIndex(isCompleted)
-  const updates = operations.slice(0, first).map(({ operation }) => operation)
-  return first <= 0
-    ? undefined
-    : { operations: operations.slice(first), answers, object: withRepeatableUpdates(object, updates) }
+export const relaxedWindow = (specification: JudgedObject, window: Window): Window | undefined => {
+  const first = window.operations.findIndex(isCompleted)
+  if (first <= 0) return undefined
+  const object = isCounter(specification)
+    ? withUnseenAdditions(window.object!)
+    : withRepeatableUpdates(specification, window.operations.slice(0, first).map(({ operation }) => operation))
+  return object && { ...window, operations: window.operations.slice(first), object }
 }
 
 /**
@@ -123,8 +124,8 @@ export const refutedWindow = (
       const ending = window && endingOf(criterion, window, steps)
       if (ending === "none") return window
       if (ending === "found") consistent.push({ place, isExact })
-      // A larger window would be harder still, but a relaxed one may be easier.
-      else if (isExact && !isCount) attempts.push({ place, isExact: false })
+      // A larger window would be harder still, but a relaxed one may be easier. This loop will try it.
+      else if (isExact) attempts.push({ place, isExact: false })
     }
     attempts = consistent
   }

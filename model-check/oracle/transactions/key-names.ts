@@ -18,7 +18,9 @@ export const keyNames = () => {
     if (Object(key) === key || key === undefined) reject(`a key must be a string or a number, but is ${show(key)}`)
     const name = String(key)
     const first = getOrInsert(spellings, name, () => key)
-    if (first !== key) reject(`a key is recorded both as ${show(first)} and as ${show(key)}; use one type for it`)
+    if (typeof first !== typeof key) {
+      reject(`a key is recorded both as ${show(first)} and as ${show(key)}; use one type for it`)
+    }
     return name
   }
 }

@@ -60,7 +60,7 @@ describe.each(Object.entries(POOLS))("a pool of %s", (_, connect) => {
       let n: unknown
       world.process("a", () => db.transact(UNRELATED))
       world.process("b", async () => [[{ n }]] = await Promise.all([db.query(READ), db.query(WRITE)]))
-      return () => n === 0
+      return () => n !== 1
     })
     expect(verdict).toBe("violated")
   })
@@ -73,7 +73,7 @@ it("lets a request take the only connection first, although it also waits for Re
     let n: unknown
     world.process("a", () => Promise.all([db.query(WRITE), redis.get("n")]))
     world.process("b", async () => [[{ n }]] = await Promise.all([db.query(READ), redis.get("n")]))
-    return () => n === 1
+    return () => n !== 0
   })
   expect(verdict).toBe("violated")
 })

@@ -1,6 +1,6 @@
 import * as fc from "fast-check"
-import { it } from "vitest"
-import { queue } from "../../../model-check/oracle/index.ts"
+import { expect, it } from "vitest"
+import { judge, operationsOf, queue } from "../../../model-check/oracle/index.ts"
 import { checkQueueHistory, unmatchedDequeues } from "../../../src/history/queue-linearizability.ts"
 import { Transitions } from "../../../src/history/transitions.ts"
 import { type Entry, WitnessSearch } from "../../../src/history/witness.ts"
@@ -81,4 +81,20 @@ it("the queue fast path agrees with the search, and returns a linearization or a
     }),
     reaching(1_000, { yes: 50, no: 50, needsPending: 20 }, () => ({ yes, no, needsPending })),
   )
+})
+
+it("does not let a pending dequeue of a user's queue take an item that its specification leaves", () => {
+  const plain = queue()
+  const apply = (state: ReadonlyArray<unknown>, operation: any) =>
+    "only" in operation && state[0] !== operation.only
+      ? [state, { _tag: "Empty" }] as const
+      : plain.apply(state, operation)
+  const history = operationsOf<any, any>([
+    { process: "a", _tag: "Invoked", operation: { _tag: "Enqueue", value: 1 } },
+    { process: "a", _tag: "Ok", result: { _tag: "EnqueueOk" } },
+    { process: "b", _tag: "Invoked", operation: { _tag: "Dequeue", only: 2 } },
+    { process: "a", _tag: "Invoked", operation: { _tag: "Dequeue" } },
+    { process: "a", _tag: "Ok", result: { _tag: "Empty" } },
+  ])
+  expect(judge({ ...plain, apply }, history).verdict).toBe("inconsistent")
 })

@@ -3,12 +3,7 @@ import { expect, it } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
 import { withMonotonicity } from "../../../../model-check/oracle/histories/counters.ts"
 import { LONG_HISTORY } from "../../../../model-check/oracle/histories/long-registers.ts"
-import {
-  answerOf,
-  completedAt,
-  isCompleted,
-  type Operations,
-} from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { answerOf, completedAt, isCompleted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import {
   counterWindow,
   MIN_WINDOWED,
@@ -20,6 +15,7 @@ import {
   compareAndSetRegister,
   type Consistency,
   explain,
+  independentObjects,
   judge,
   type JudgedObject,
   keyValueStore,
@@ -118,7 +114,7 @@ it("refutes a counter's history, by a window or with pruning, only if it is inco
   const histories = fc.constantFrom(0, -1).chain((least) =>
     historiesOf(counter, (kind, value) => ({ _tag: kind < 4 ? "Add" : "AddAndGet", amount: least + value }))
   )
-  const seen = { consistent: 0, refuted: 0, pruned: 0 }
+  const seen = { consistent: 0, refuted: 0, pruned: 0, relaxed: 0 }
   fc.assert(
     fc.property(histories, fc.nat(3), (history, radius) => {
       const whole = { operations: history, answers: history.filter(isCompleted) }
@@ -130,10 +126,14 @@ it("refutes a counter's history, by a window or with pruning, only if it is inco
         const window = counterWindow(pruning, history, [place - radius, place + radius])
         const isWindowWrong = isRefuted(window)
         expect(isWindowWrong && !isWrong).toBe(false)
+        const relaxed = relaxedWindow(pruning, window)
+        const isRelaxedWrong = relaxed !== undefined && isRefuted(relaxed)
+        expect(isRelaxedWrong && !isWindowWrong).toBe(false)
+        if (isRelaxedWrong) seen.relaxed++
         if (window.premise !== undefined && isWindowWrong === isWrong) seen[isWrong ? "refuted" : "consistent"]++
       }
     }),
-    reaching(200, { consistent: 200, refuted: 20, pruned: 10 }, () => seen),
+    reaching(200, { consistent: 200, refuted: 20, pruned: 10, relaxed: 5 }, () => seen),
   )
 })
 
@@ -261,11 +261,11 @@ const addition = (amount: number) => ({ _tag: "Add", amount })
 
 it.each(slowRows<readonly [string, SequentialObject<any, any, any>, (index: number) => unknown, Array<unknown>]>([
   ["a queue", queue(), (index) => below(5) < 2 ? enqueue(index) : dequeue, [enqueue(-1), dequeue, dequeue]],
-  ["a counter", sharedCounter(), () => below(2) === 0 ? read : addition(1 + below(5)), [read, addition(1), read]],
+  ["a counter", sharedCounter(), () => below(2) === 0 ? read : addition(1 + below(2)), [read, addition(1), read]],
   [
     "a register",
     object,
-    () => [read, write(below(5)), { _tag: "CompareAndSet", expected: below(5), value: below(5) }][below(3)],
+    (value) => [read, write(value), { _tag: "CompareAndSet", expected: value - 1 - below(5), value }][below(3)],
     [write(-1), write(-2), read],
   ],
 ]))(
@@ -275,13 +275,29 @@ it.each(slowRows<readonly [string, SequentialObject<any, any, any>, (index: numb
       const history = operationsOf(
         concurrentEvents(object, COUNT, 8, operationOf, { after: AFTER, operations, isStale }),
       )
-        .map((one, at): RecordedOperation => at % 100 === 50 ? { ...one, outcome: { _tag: "Unknown" } } : one)
-      return judge(object, history, { bytes: 16_000_000 })
+        .map((one, at): RecordedOperation => at % 400 === 50 ? { ...one, outcome: { _tag: "Unknown" } } : one)
+      // These requests never arrived.
+      const lost = history.filter((one) => !isCompleted(one)).map((one, at) => ({
+        ...one,
+        process: `lost${at}`,
+        operation: operationOf(COUNT + at),
+      }))
+      return judge(object, [...history, ...lost], { bytes: 2 ** 27 })
     }
     expect(verdictOf(false).verdict).toBe("consistent")
-    expect(explain(verdictOf(true))).toContain(`${AFTER + 2}`)
+    expect(explain(verdictOf(true))).toMatch(new RegExp(`^No order[^]*index ${AFTER + 2}`))
   },
 )
+
+it("names the stale result of one of several independent counters", () => {
+  const counters = independentObjects(sharedCounter())
+  const operations = [addition(1), read].map((operation) => ({ ...operation, object: "a" }))
+  const interlude = { after: MIN_WINDOWED, operations, isStale: true }
+  const history = operationsOf<any, any>(
+    concurrentEvents(counters, MIN_WINDOWED, 1, (at) => operations[at % 2], interlude),
+  )
+  expect(judge(counters, history)).toMatchObject({ core: expect.arrayContaining([history.at(-1)]) })
+})
 
 slow("a stale result is named under causal consistency", () => {
   const { verdict } = violated(

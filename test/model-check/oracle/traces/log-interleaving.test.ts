@@ -193,11 +193,12 @@ describe("the logs of several machines", () => {
 
   describe("that are long", () => {
     const { action, each, model } = variables({ messages: set(Schema.Int), isOpen: [false, true] })
+    const milestone: object = { [MILESTONES]: ["opened"] }
     const queue = model({
       name: "A queue",
       initial: { messages: [], isOpen: false },
       actions: {
-        open: action(() => ({ isOpen: true, [MILESTONES]: ["opened"] })),
+        open: action(() => ({ isOpen: true, ...milestone })),
         close: action(() => ({ isOpen: false })),
         send: action({ message: sampled(Schema.Int, [0]) }, (_, { message }) => ({ messages: add(message) })),
         take: action({ message: each("messages") }, (_, { message }) => ({ messages: remove(message) })),
