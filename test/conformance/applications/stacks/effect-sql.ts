@@ -11,4 +11,5 @@ const transaction = (isFixed: boolean) =>
     }))
   )
 
-export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed))
+// A fiber has no stack, so its statements get the line that runs it.
+export const deposit = (isFixed: boolean): Promise<void> => runtime.runPromise(transaction(isFixed)) // lost update
