@@ -22,7 +22,7 @@ describe.each([...commits, ...consensus, ...stores, ...rafts, pipelinedRaft])("$
     const { property, replay, report } = await check(bug)
     expect(property).toBe(expected)
     expect(report.match(/^ +\d+ ms /gm)!.length).toBeLessThanOrEqual(40)
-    expect(report).toMatch(/subjects\/\w+\.ts:\d+/)
+    expect(report).toMatch(/subjects\/[\w-]+\.ts:\d+/)
     expect((await check(bug, { replay: replay! })).report).toBe(report)
   })
 })
