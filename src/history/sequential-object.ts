@@ -55,7 +55,7 @@ export interface SequentialObject<S, Operation, Result> {
   readonly isTooLate?: (state: S, operation: Operation, result: Result) => boolean
   /**
    * For a queue that starts empty: what an operation enqueued or dequeued, given its result. If no value was enqueued
-   * twice, the history is checked without a search, at any concurrency.
+   * twice, and every dequeue has a result, the history is checked without a search, at any concurrency.
    */
   readonly queued?: (operation: Operation, answer: Answer<Result>) => Queued | undefined
 }

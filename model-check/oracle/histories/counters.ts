@@ -35,8 +35,8 @@ export const withMonotonicity = (object: JudgedObject, operations: Operations): 
     : object
 
 /**
- * Relaxes a counter that only grows, so that it may also grow between operations. That covers any additions with unknown
- * outcomes, and still excludes a lost update. Returns `undefined` for any other counter.
+ * Relaxes a counter that only grows, so that it may also grow between operations. That covers any additions with
+ * unknown outcomes, and still rejects a result that is too low. Returns `undefined` for any other counter.
  */
 export const withUnseenAdditions = (counter: JudgedObject): JudgedObject | undefined =>
   "isTooLate" in counter

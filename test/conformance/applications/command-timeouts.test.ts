@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks"
 import { setTimeout } from "node:timers/promises"
 import { createClient } from "redis"
 import { expect, it } from "vitest"
@@ -5,7 +6,7 @@ import { useServers } from "../packages/seam/servers.ts"
 
 const { explore, real } = useServers()
 
-const TIMEOUT = 2_000
+const TIMEOUT = 200
 
 it("does not time out a command of node-redis whose execution has ended", async () => {
   const errors: Array<unknown> = []
@@ -22,4 +23,14 @@ it("does not time out a command of node-redis whose execution has ended", async 
   await setTimeout(TIMEOUT + 100)
   expect(errors).toEqual([])
   expect(unanswered).toBeGreaterThan(0)
+})
+
+it("keeps such a timer of a client that the setup uses", async () => {
+  let hasFired = false
+  const arm = AsyncResource.bind(() => globalThis.setTimeout(() => hasFired = true, TIMEOUT).unref())
+  await explore((world) => {
+    arm()
+    world.process("a", () => {})
+  })
+  await expect.poll(() => hasFired).toBe(true)
 })

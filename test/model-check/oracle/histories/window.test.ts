@@ -290,13 +290,13 @@ it.each(slowRows<readonly [string, SequentialObject<any, any, any>, (index: numb
 )
 
 it("names the stale result of one of several independent counters", () => {
-  const counters = independentObjects(sharedCounter())
+  const counters = independentObjects(sharedCounter()) as SequentialObject<any, any, any>
   const operations = [addition(1), read].map((operation) => ({ ...operation, object: "a" }))
   const interlude = { after: MIN_WINDOWED, operations, isStale: true }
   const history = operationsOf<any, any>(
     concurrentEvents(counters, MIN_WINDOWED, 1, (at) => operations[at % 2], interlude),
   )
-  expect(judge(counters, history)).toMatchObject({ core: expect.arrayContaining([history.at(-1)]) })
+  expect(judge(counters, history)).toMatchObject({ core: [expect.anything(), expect.anything(), history.at(-1)] })
 })
 
 slow("a stale result is named under causal consistency", () => {
