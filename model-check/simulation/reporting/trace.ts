@@ -64,6 +64,9 @@ interface Unsettled {
   readonly origin: ReturnType<typeof captureLazily>
 }
 
+/** The user's call of a package's constructor. A client starts to connect there, but no code awaits that promise. */
+const CONSTRUCTION = /^\s*at new .*node_modules.*\n(?!.*node_modules)/m
+
 /** A middleware's `await` is recorded after its handler's, so this prefers a callee's promise to the last one. */
 const innermost = (promises: ReadonlyArray<Unsettled>): Unsettled | undefined => {
   const last = promises.at(-1)
@@ -71,7 +74,7 @@ const innermost = (promises: ReadonlyArray<Unsettled>): Unsettled | undefined =>
   const place = placeIn(last.origin.stack)!
   // The first place of a stack is the promise's own.
   const isCallee = ({ origin, step }: Unsettled): boolean =>
-    step === last.step && placesIn(synchronous(origin.stack)).indexOf(place) > 0
+    step === last.step && placesIn(synchronous(origin.stack)).indexOf(place) > 0 && !CONSTRUCTION.test(origin.stack!)
   return innermost(promises.slice(0, promises.findLastIndex(isCallee) + 1)) ?? last
 }
 
