@@ -9,13 +9,13 @@ import type * as FastCheck from "fast-check"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { Disk, NodeContext, Peer, SimulatedNode, World } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
+import type { NodeKitOptions } from "../kit/options.ts"
 import { type Async, attempt, described, type Outcome } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { afterSteps } from "../kit/step-limit.ts"
 import { checkAtLeast, checkMethods, checkOneOf, checkShape } from "../kit/validation.ts"
 import {
   excludedFaults,
-  type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
   runNodeKit,

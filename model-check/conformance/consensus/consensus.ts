@@ -9,6 +9,7 @@ import type * as FastCheck from "fast-check"
 import { shown } from "../../simulation/base/payload.ts"
 import { faultProfiles, type NodeContext, type SimulatedNode, type World } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
+import type { NodeKitOptions } from "../kit/options.ts"
 import { type Async, attempt, described, type Outcome } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { checkMethods, checkShape } from "../kit/validation.ts"
@@ -16,7 +17,6 @@ import {
   clusterSize,
   connected,
   excludedFaults,
-  type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
   recover,

@@ -43,6 +43,27 @@ export interface KitOptions {
   readonly replay?: string
 }
 
+/**
+ * How a kit for nodes searches.
+ *
+ * @category Options and results
+ */
+export interface NodeKitOptions extends KitOptions {
+  /** Whether a request may arrive twice. The default is `false`. A replay needs the same value. */
+  readonly duplicates?: boolean
+  /**
+   * Whether the requests from one node to another arrive in order, as over TCP, and likewise their replies. Some may
+   * still be lost, and a node that restarts has new connections. The default is `false`. A replay needs the same value.
+   */
+  readonly ordered?: boolean
+  /**
+   * Whether consecutive disk writes of one step are atomic together. With `false`, a node can also crash between them;
+   * choose that unless your storage commits them in one transaction. The default is `true`. A replay needs the same
+   * value.
+   */
+  readonly atomicWrites?: boolean
+}
+
 /** The options with their defaults. */
 export interface KitSettings extends Required<Omit<KitOptions, "replay">> {
   readonly replay: string | undefined

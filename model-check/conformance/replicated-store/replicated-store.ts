@@ -9,6 +9,7 @@
 import { makeReliable } from "../../simulation/cluster/cluster.ts"
 import type { FaultProfile, NodeContext } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
+import type { NodeKitOptions } from "../kit/options.ts"
 import { described } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { checkMethods, checkShape } from "../kit/validation.ts"
@@ -16,7 +17,6 @@ import {
   clusterSize,
   connected,
   excludedFaults,
-  type NodeKitOptions,
   type NodeSettings,
   nodeSettingsOf,
   recover,
