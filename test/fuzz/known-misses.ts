@@ -95,6 +95,7 @@ export const MISSED_AT_FIVE_NODES: ReadonlyArray<string> = [
   "replication/chain-replication/sabotage-same-incarnation",
   "replication/primary-backup/sabotage-reads-alone-slow",
   "replication/primary-backup/sabotage-reads-alone-stopped",
+  "replication/primary-backup/sabotage-state-queried-once",
   "replication/raft-cluster/disk-lost",
   "replication/raft-reads/sabotage-lease-forgotten",
   "replication/raft-reads/sabotage-read-stranded",
