@@ -28,6 +28,7 @@ export const matrices = [faultMatrix({
   networks: ["unordered"],
   delay: { min: 1, max: 1 },
   limits: { safety: { maxStates: 80_000, walks: 10 }, progress: { maxStates: 3_000, walks: 5 } },
+  retries: [{ maxStates: 0, walks: 300 }],
   system: ({ faults, jumps, network }) =>
     leaderElection({
       candidates: 2,
