@@ -155,9 +155,13 @@ export const coreOfWindow = (criterion: Criterion, problem: Subproblem, window: 
   const { object = criterion.object, premise } = window
   const trials = new Trials({ ...criterion, object }, undefined)
   const core = trials.shrink(window)
-  // Under the history's own specification, fewer results may conflict.
   if (object !== criterion.object) {
-    return { operations: [...premise ? [premise] : [], ...core.operations], isMinimal: false }
+    // Under the history's own specification, fewer results may conflict.
+    const whole = { operations: problem.operations, answers: [...premise ? [premise] : [], ...core.operations] }
+    const exact = new Trials(criterion, undefined)
+    const isConfirmed = exact.affords(2 * whole.answers.length, whole.operations) &&
+      exact.isInconsistent(whole.answers, whole.operations)
+    return isConfirmed ? exact.shrink(whole) : { operations: whole.answers, isMinimal: false }
   }
   if (core.operations.length > 1) return core
   // A single result is impossible in the window, but earlier operations may have produced it.
