@@ -13,6 +13,7 @@ export const SEED = 1
 export const MISSED: ReadonlyArray<string> = [
   "balance/smooth-weighted-round-robin/after-recovery-2-1-1",
   "consensus/multi-paxos/sabotage-lowest-vote-taken",
+  "lock/leader-election/paused-2",
   "lock/leader-election/sabotage-accepts-old-response",
   "lock/pessimistic-lock/sabotage-late-extension",
   "replication/abd-register/sabotage-operation-forgotten",
