@@ -64,7 +64,8 @@ export const sagaProof: Proof = proof({ name: "service/saga", module: import.met
       "A saga that is done has all its steps in effect, and one that is undone has none.",
       (s) =>
         everyStep((saga, service) =>
-          !isWatched(saga) || s.state(saga).phase !== (isInEffect(s, service) ? "undone" : "done")
+          !isWatched(saga) ||
+          (isInEffect(s, service) ? s.state(saga).phase !== "undone" : s.state(saga).phase !== "done")
         ),
     ),
     phasesHavePositions: lemma(

@@ -139,9 +139,14 @@ const liveness = (system: Shop, constants: Constants) => ({ answered: ordersAnsw
 
 const finishes = (system: Shop, constants: Constants) => ordersFinish(system, ordersOf(constants))
 
+/** The part of the state that has the connections of a least-connections balancer. */
+interface Load {
+  readonly balancer: { readonly balancing: { readonly connections: { readonly [server: string]: number } } }
+}
+
 const releasesLoad = ({ deadlockFree }: Shop) => ({
   loadIsReleased: deadlockFree(({ state }: any) =>
-    Object.values(state.balancer.balancing.connections).every((count) => count === 0)
+    Object.values((state as Load).balancer.balancing.connections).every((count) => count === 0)
   ),
 })
 
