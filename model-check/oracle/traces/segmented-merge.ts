@@ -26,7 +26,7 @@ export interface SegmentedMerge {
 }
 
 /**
- * Returns undefined if a segment has no explanation, or the search is told to stop. It replaces the compilation.
+ * Returns undefined if a segment has no explanation, or the caller stops the search. It replaces the compilation.
  *
  * @param starts - lists the initial explanations, in the current compilation.
  * @param proceeds - receives the log positions of each explanation, and returns whether to continue.
