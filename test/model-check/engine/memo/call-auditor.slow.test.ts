@@ -1,6 +1,6 @@
 /** A call that an audit leaves out appears in the report, and `auditAll` leaves none out. */
 import { Effect, Schema } from "effect"
-import { afterAll, describe, expect, it } from "vitest"
+import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { Budget } from "../../../../model-check/check/budget.ts"
 import { check } from "../../../../model-check/check/check.ts"
 import { type CheckOptions, engineOptions } from "../../../../model-check/check/options.ts"
@@ -16,6 +16,7 @@ import { explainTrace } from "../../../../model-check/oracle/traces/trace-explan
 import { add, type AnyModel, list, range, record, remove, set, variables } from "../../../../src/index.ts"
 import { isOrderIndependent, orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
+import { lower } from "../../../support/thresholds.ts"
 import { checked } from "../../mistakes/entry-points.ts"
 import { releaseReservedMemory } from "../checkpoint/reserved-memory.ts"
 import { runnersInMemory } from "../cluster/runners-in-memory.ts"
@@ -258,7 +259,9 @@ it("counts a call that reads objects from the cached copy of a numbered record",
 })
 
 describe("trace validation", () => {
-  /** The logs of two processes. A single log would get new compilations as it grows, whose audits start afresh. */
+  // A single log, or a merge in segments, would get new compilations as it grows, whose audits start afresh.
+  beforeAll(() => lower({ SEGMENT_EVENTS: Infinity }))
+  /** The logs of two processes. */
   const ticks = (count: number) => [range(1, count).map(() => ({ action: "tick" })), []]
 
   it("says that its verdict may be wrong if a function compares objects by reference", () => {
