@@ -28,7 +28,7 @@ const SEPARATOR = "/"
 const encodeForUrl = (text: string): string =>
   READABLE.reduce(
     (address, [written, character]) => address.replace(written, character),
-    encodeURIComponent(text).replaceAll("'", "%27"),
+    encodeURIComponent(text.toWellFormed()).replaceAll("'", "%27"),
   )
 
 const nameOf = ({ action, parameters }: Pick<CompiledStep, "action" | "parameters">): string => {

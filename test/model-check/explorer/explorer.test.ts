@@ -71,6 +71,14 @@ describe("the explorer", () => {
     ])
   })
 
+  it("tells apart steps whose arguments differ only in a lone surrogate", () => {
+    const grants = [{ "\ud800": 1 }, { "\udc00": 1 }]
+    const grant = action({ to: grants }, (_, { to }) => ({ lease: "\ud800" in to ? "w1" : "w2" }))
+    const explorer = new Explorer({ ...lease(false), actions: { grant } })
+    const reached = explorer.sceneAt([]).next.map(({ name }) => explorer.sceneAt([name]).state[0])
+    expect(reached).toEqual(["lease = w1", "lease = w2"])
+  })
+
   it("detects a revisited state", () => {
     expect(new Explorer(lease(true)).sceneAt(["acquire(w1)", "expire", "finish(w1)"]).again).toBe(0)
   })
