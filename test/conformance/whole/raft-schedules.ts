@@ -491,4 +491,15 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
     ...store(["s1", "s2"]),
     script: changesLeader(1, (run) => run.restart("s3", { losesDisk: run.isBroken })),
   },
+  // Both servers are removed before the third loses its disk, but the second keeps running.
+  "replication/raft-cluster/disk-replaced-beside-removed": {
+    ...store(["s1", "s2"], { changes: 2 }),
+    script: changesLeader(1, async (run) => {
+      for (const server of ["s2", "s3"]) {
+        await run.call("s1", "choose", "change", { server })
+        await run.until("s1", ({ commitIndex, log }) => log.at(-1).members !== null && commitIndex === log.length)
+      }
+      await run.restart("s3", { losesDisk: run.isBroken })
+    }),
+  },
 }

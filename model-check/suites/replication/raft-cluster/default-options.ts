@@ -13,7 +13,7 @@ import type { PropertySource } from "../../configuration-rows.ts"
 import { withTiming } from "../../consensus/timers.ts"
 import { acceptingDataLoss } from "../../data-loss.ts"
 import { stepsWhen } from "../../restriction.ts"
-import { holds } from "../../rows.ts"
+import { holds, violated } from "../../rows.ts"
 import { raftSabotage } from "./sabotage.ts"
 import {
   diverged,
@@ -168,6 +168,28 @@ const replacing = (server: string, timers = stableLeaders): Scenario => ({
     )
   },
 })
+
+/** A removed server keeps running with its old configuration, in which it and the wiped server are a majority. */
+const removedKeepsRunning: Scenario = {
+  ...defaults,
+  changes: 2,
+  isIdempotent: true,
+  faults: { replacement: { total: 1, of: ["s3"] } },
+  timers: (model) =>
+    stepsWhen(
+      model,
+      "s3 is wiped after its removal",
+      "s3 is wiped once s1 is the only member; s1 starts the first election, and s2 may start one after the wipe",
+      {
+        timeout: ({ left, state }, { timer: { process, timer } }) =>
+          timer === "election" && (left.replacement > 0
+            ? process === "s1" && state.s1.role._tag === "Follower"
+            : process === "s2"),
+        "s1.addServer": () => false,
+        wipe: ({ state }) => membersOf(state.s1).join() === "s1",
+      },
+    ),
+}
 
 /** A learner is dropped, wiped and added again, while its acknowledgements are still in flight. */
 const wipedLearner: Scenario = {
@@ -346,6 +368,10 @@ export const withDefaultOptions = [
   holds("disk-replaced-leader", "The leader is removed, wiped and added", {
     constants: { ...base, terms: [3, 3] },
     model: modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
+  }),
+  violated("disk-replaced-beside-removed", "A server is wiped while another removed server still runs", {
+    constants: { ...idle, terms: [1, 2, 0] }, model: modelWith(removedKeepsRunning, safe),
+    violates: "leaderCompleteness", steps: 18,
   }),
   holds("learner-wiped", "A learner is wiped while its acknowledgements are in flight", {
     constants: { ...idle, terms: [1, 2, 0] }, model: modelWith(wipedLearner, safe, countsLostEntries),
