@@ -1,6 +1,6 @@
 /**
- * A reference trace validator that shares no code with the engine. It uses the naive twin to track all states that
- * explain the events so far.
+ * A reference trace validator that shares no code with the engine. It uses the naive twin to try every
+ * explanation of the events.
  *
  * @module
  */
@@ -33,49 +33,51 @@ const actionsOf = (logs: ReadonlyArray<ReadonlyArray<TraceEvent>>, log: number, 
   return isDelivery(event) && isRepeated ? [event.action, `re${event.action}`] : [event.action]
 }
 
-/** The maximum number of events that can be explained, over all interleavings of the logs. */
+/** Refuting a trace visits all its partial explanations, which would take too long for a rare random model. */
+const MAX_STATES = 20_000
+
+/**
+ * The maximum number of events that can be explained, over all interleavings of the logs. Beyond `MAX_STATES`,
+ * fast-check replaces the input by another.
+ */
 export const naivelyExplained = (
   searched: AnyModel,
   logs: ReadonlyArray<ReadonlyArray<TraceEvent>>,
   unlogged: number,
 ): number => {
   const model = withIgnoredDeliveries(searched)
-  let level = new Map(
-    naiveInitial(model).map((state) => {
-      const done = logs.map(() => 0)
-      return [`${done} ${text(state)}`, { state, done }]
-    }),
-  )
-  for (let explained = 0;; explained++) {
-    for (let more = unlogged; more > 0; more--) {
-      for (const { done, state } of [...level.values()]) {
-        for (const step of naiveSteps(model, state)) {
-          level.set(`${done} ${text(step.state)}`, { state: step.state, done })
-        }
+  const total = logs.flat().length
+  const stack = naiveInitial(model).map((state) => ({ state, done: logs.map(() => 0), left: unlogged }))
+  const visited = new Set<string>()
+  let explained = 0
+  // Depth first, because a correct trace can have millions of explanations, and one suffices.
+  while (stack.length > 0 && explained < total) {
+    const { done, left, state } = stack.pop()!
+    const key = `${done} ${left} ${text(state)}`
+    if (visited.has(key)) continue
+    visited.add(key)
+    fc.pre(visited.size <= MAX_STATES)
+    explained = Math.max(explained, done.reduce((sum, count) => sum + count, 0))
+    for (const step of left > 0 ? naiveSteps(model, state) : []) stack.push({ state: step.state, done, left: left - 1 })
+    logs.forEach((events, log) => {
+      const event = events[done[log]]
+      if (event === undefined) return
+      const isReceived = (event.receives ?? []).every((message) =>
+        logs.every((events, log) => !events.some(({ sends = [] }, at) => sends.includes(message) && at >= done[log]))
+      )
+      if (!isReceived) return
+      const further = done.with(log, done[log] + 1)
+      const names = actionsOf(logs, log, done[log])
+      const actions = Object.fromEntries(Object.entries(model.actions).filter(([name]) => names.includes(name)))
+      const reached = typeof event.action !== "string" ? [state] : naiveSteps({ ...model, actions }, state)
+        .filter(({ parameters }) => matches(parameters, event.parameters ?? {}))
+        .map((step) => step.state)
+      for (const state of reached) {
+        if (matches(state, event.state ?? {})) stack.push({ state, done: further, left: unlogged })
       }
-    }
-    const next: typeof level = new Map()
-    for (const { done, state } of level.values()) {
-      logs.forEach((events, log) => {
-        const event = events[done[log]]
-        if (event === undefined) return
-        const isReceived = (event.receives ?? []).every((message) =>
-          logs.every((events, log) => !events.some(({ sends = [] }, at) => sends.includes(message) && at >= done[log]))
-        )
-        if (!isReceived) return
-        const further = done.with(log, done[log] + 1)
-        const actions = actionsOf(logs, log, done[log])
-        const reached = typeof event.action !== "string" ? [state] : naiveSteps(model, state)
-          .filter(({ action, parameters }) => actions.includes(action) && matches(parameters, event.parameters ?? {}))
-          .map((step) => step.state)
-        for (const state of reached) {
-          if (matches(state, event.state ?? {})) next.set(`${further} ${text(state)}`, { state, done: further })
-        }
-      })
-    }
-    if (next.size === 0) return explained
-    level = next
+    })
   }
+  return explained
 }
 
 /** The random numbers that drive all choices. */
