@@ -225,8 +225,8 @@ export const simulator = (
   /** For each fault: the groups of processes, and how many of each may be affected simultaneously. */
   const bounds = Object.entries(faults).flatMap(([fault, given]) => {
     if (typeof given !== "object") return []
-    const { maxConcurrent = names.length, groups = [], of = names } = given
-    return [{ of, maxConcurrent, total: undefined }, ...groups].map((group) => ({ total: undefined, ...group, fault }))
+    const { domains = [], maxConcurrent = names.length, of = names } = given
+    return [{ of, maxConcurrent, total: undefined }, ...domains].map((group) => ({ total: undefined, ...group, fault }))
   })
   /** The key in `left` of a group's fault budget. */
   const counterOf = ({ fault, of }: (typeof bounds)[number]) => `${fault} of ${of.join(", ")}`

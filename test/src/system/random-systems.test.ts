@@ -122,10 +122,10 @@ const verdictsOf = (description: SystemDescription, { depths, states, steps, tex
   }
 }
 
-slow("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
+const compareWithSimulator = (descriptions: fc.Arbitrary<SystemDescription>, runs: number): void => {
   let large = 0
   fc.assert(
-    fc.property(systemDescription, (description) => {
+    fc.property(descriptions, (description) => {
       const graph = reach(simulator(systemOf(description).definition, restartDefaults(description), true), MAX_STATES)
       fc.pre(graph !== undefined)
       const { depths, states, steps, texts } = graph
@@ -149,8 +149,12 @@ slow("compiled systems have the same states, steps and verdicts as the reference
       })
       if (states.length > 5) large++
     }),
-    reaching(15, { large: 1 }, () => ({ large })),
+    reaching(runs, { large: 1 }, () => ({ large })),
   )
+}
+
+slow("compiled systems have the same states, steps and verdicts as the reference simulator", () => {
+  compareWithSimulator(systemDescription, 15)
 }, 3_600_000)
 
 /** The same system without faults. */
@@ -169,6 +173,16 @@ const faultless = (description: SystemDescription): SystemDescription => ({
   },
   detector: description.detector && { ...description.detector, wrongSuspicions: 0 },
 })
+
+// Too few random systems have a domain that prevents a fault.
+slow("a failure domain limits faults as in the reference simulator", () => {
+  const of = ["p", "q"] as const
+  const budget = { total: 3, each: 2, of, maxConcurrent: undefined, groups: [{ of, maxConcurrent: 1, total: 2 }] }
+  const kinds = fc.constantFrom("crashStop", "crashRecovery", "replacement", "pause")
+  const limited = fc.tuple(systemDescription.map(faultless), kinds)
+    .map(([description, kind]) => ({ ...description, faults: { ...description.faults, [kind]: budget } }))
+  compareWithSimulator(limited, 3)
+}, 3_600_000)
 
 slow("adding faults never hides a deadlock", () => {
   let deadlocks = 0
