@@ -212,7 +212,8 @@ describe.each<[string, BalancerSubject["policy"], Bugs]>([
 ])("balance/%s", (suite, policy, bugs) => {
   it("passes its kit, apart from its documented limitation", async () => {
     // HAProxy is inexact for weights in the ratio 2:3:3 (`short-3-3-2`), which only the full effort draws.
-    const expected = all && suite === "haproxy-round-robin" ? /fairShare is violated.*\[ 4, 6, 6 \]/s : /^\w+ passed/
+    const inexact = /fairShare is violated.*a: weight 4, b: weight 6, c: weight 6/s
+    const expected = all && suite === "haproxy-round-robin" ? inexact : /^\w+ passed/
     expect((await references.balancer(balancerOf(suite), policy, { effort: all ? 1 : 0.3 })).report).toMatch(expected)
   })
 
