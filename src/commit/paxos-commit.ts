@@ -45,7 +45,7 @@
  * that the guarantee needs. A leader starts its ballot in all instances, including those whose value it already knows.
  *
  * **Not implemented**: transaction identifiers in messages, since the processes handle a single transaction; rejection
- * of a ballot that is too low (the leader times out instead, once for each of its ballots below the promised one);
+ * of a ballot that is too low (the leader times out instead, once for each of its ballots below the highest promise);
  * garbage collection of the acceptors' state.
  *
  * A decision request that arrives before the leader knows the decision is answered only if the network keeps it pending

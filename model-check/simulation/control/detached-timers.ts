@@ -13,7 +13,7 @@ import type { Interception } from "./interception.ts"
 const usesSimulatedClients = ({ environment, isReal, kind, service }: Actor): boolean =>
   environment.hasServer && !isReal && (kind === "process" || service !== undefined)
 
-/** Silences such a timer, unless it keeps the event loop alive. A slow execution must not time its commands out either. */
+/** Silences such a timer, unless it keeps the event loop alive. So commands never time out in a slow execution. */
 export const interceptDetachedTimers = (interception: Interception): void => {
   let isDetached = false
   interception.wrap(AsyncResource.prototype, "runInAsyncScope", (original, resource, args) => {
