@@ -30,6 +30,6 @@ it("wipes a server whose removal the other members have committed", () => {
   expect(wipeableAfter(["s3", "s2"])).toEqual(["s2"])
 })
 
-it("wipes none beside a removed server that has missed both its addition and its removal", () => {
+it("does not wipe s3 beside a former member that has missed both the addition and the removal of s3", () => {
   expect(wipeableAfter(["s3", "s2", "s3"], "s2")).toEqual([])
 })

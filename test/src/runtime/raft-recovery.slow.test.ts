@@ -52,20 +52,21 @@ const cluster = async () => {
     nodes.set(name, node)
     await node.begin()
   }
-  const committedMembers = async (name: string): Promise<ReadonlyArray<string>> => {
+  const committedMembers = async (name: string, since = 0): Promise<ReadonlyArray<string> | undefined> => {
     const { commitIndex, log, snapshot } = await nodes.get(name)!.state()
+    if (commitIndex < since) return undefined
     const committed = log.slice(0, commitIndex - snapshot.lastIncludedIndex)
     return committed.findLast((entry: { members: unknown }) => entry.members)?.members ?? snapshot.members
   }
   /** Repeats the request at the leader until every running server has committed it. */
-  const change = (input: "addServer" | "removeServer", server: string) =>
+  const change = (input: "addServer" | "removeServer", server: string, since: number) =>
     eventually(async () => {
       const running = SERVERS.filter((name) => nodes.has(name))
       for (const node of running.map((name) => nodes.get(name)!)) {
         if ((await node.state()).role._tag === "Leader") await node.choose(input, { server }).catch(() => {})
       }
-      const lists = await Promise.all(running.map(committedMembers))
-      return lists.every((members) => members.includes(server) === (input === "addServer"))
+      const lists = await Promise.all(running.map((name) => committedMembers(name, since)))
+      return lists.every((members) => members?.includes(server) === (input === "addServer"))
     })
   const request = (operation: typeof Operation.Type) => nodes.get("c1")!.request("ask", { operation })
   await Promise.all(NAMES.map((name) => start(name)))
@@ -86,18 +87,20 @@ const cluster = async () => {
 }
 
 it.each(["s1", "s3"])("replaces the disk of %s", async (server) => {
-  const { change, committedMembers, empty, get, has, put, start, stop } = await cluster()
+  const { change, committedMembers, empty, get, has, nodes, put, start, stop } = await cluster()
   await put("x", "before")
   await has(server, "before")
+  const states = await Promise.all(SERVERS.map((name) => nodes.get(name)!.state()))
+  const since = Math.max(...states.map(({ commitIndex }) => commitIndex))
 
   await stop(server) // 1
-  await change("removeServer", server) // 2
+  await change("removeServer", server, since) // 2
   await put("y", "meanwhile")
   await has("s2", "meanwhile")
   expect(await committedMembers("s2")).not.toContain(server)
   empty(server)
   await start(server, true) // 3
-  await change("addServer", server) // 4
+  await change("addServer", server, since) // 4
   await stop(server) // 5
   await start(server)
 
