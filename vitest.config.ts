@@ -42,8 +42,10 @@ const PACKAGE = ["test/package/packed-package.test.ts", "test/package/bundle.tes
 /** Real servers, which `npm run test:conformance` fetches first. */
 const CONFORMANCE = "test/conformance/**/*.test.ts"
 
+const isLongRun = process.env["TOUCHSTONE_ALL"] === "true"
+
 /** Slow tests that only `npm run test:long` runs. */
-const LONG = process.env["TOUCHSTONE_ALL"] === "true" ? [] : ["test/**/*.long.test.ts"]
+const LONG = isLongRun ? [] : ["test/**/*.long.test.ts"]
 
 const all = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [CONFORMANCE, ...PACKAGE, ...LONG] })
   .map(withSlashes)
@@ -94,7 +96,8 @@ export default defineConfig({
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
     setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
-    testTimeout: 600_000,
+    // With ten times the random cases, some tests take eight minutes on an idle core.
+    testTimeout: isLongRun ? 1_800_000 : 600_000,
     hookTimeout: 600_000,
     maxConcurrency: 3,
     maxWorkers: 2,

@@ -172,4 +172,4 @@ it.each([
       () => ({ ...seen, ...rare, seldomBeyondDeadlock: beyondDeadlock <= Math.ceil(programs / 100) }),
     ),
   )
-}, 1_800_000)
+}, 3_600_000)
