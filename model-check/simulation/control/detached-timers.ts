@@ -13,7 +13,7 @@ import type { Interception } from "./interception.ts"
 const usesSimulatedClients = ({ environment, isReal, kind, service }: Actor): boolean =>
   environment.hasServer && !isReal && (kind === "process" || service !== undefined)
 
-/** Silences such a timer, unless it keeps the event loop alive. So commands never time out in a slow execution. */
+/** Silences such a timer, which could also expire in a slow execution, unless it keeps the event loop alive. */
 export const interceptDetachedTimers = (interception: Interception): void => {
   let isDetached = false
   interception.wrap(AsyncResource.prototype, "runInAsyncScope", (original, resource, args) => {

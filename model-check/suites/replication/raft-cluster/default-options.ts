@@ -172,6 +172,7 @@ const replacing = (server: string, timers = stableLeaders): Scenario => ({
 /** A removed server keeps running with its old configuration, in which it and the wiped server are a majority. */
 const removedKeepsRunning: Scenario = {
   ...defaults,
+  // With more servers, two changes must still leave a single member.
   members: ["s1", "s2", "s3"],
   changes: 2,
   isIdempotent: true,
