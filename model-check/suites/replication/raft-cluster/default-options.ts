@@ -169,6 +169,8 @@ const replacing = (server: string, timers = stableLeaders): Scenario => ({
   },
 })
 
+const hasOnlyS1 = (server: any): boolean => membersOf(server).join() === "s1"
+
 /** A removed server keeps running with its old configuration, in which it and the wiped server are a majority. */
 const removedKeepsRunning: Scenario = {
   ...defaults,
@@ -188,7 +190,33 @@ const removedKeepsRunning: Scenario = {
             ? process === "s1" && state.s1.role._tag === "Follower"
             : process === "s2"),
         "s1.addServer": () => false,
-        wipe: ({ state }) => membersOf(state.s1).join() === "s1",
+        wipe: ({ state }) => hasOnlyS1(state.s1),
+      },
+    ),
+}
+
+/** Like `removedKeepsRunning`, but s2 stops before the wipe. The wiped server may start elections, and rejoins. */
+const removedIsStopped: Scenario = {
+  ...removedKeepsRunning,
+  changes: 3,
+  faults: { ...removedKeepsRunning.faults, crashStop: { total: 1, of: ["s2"] } },
+  timers: (model) =>
+    stepsWhen(
+      model,
+      "s3 is replaced after s2 has stopped",
+      "s2 receives nothing from s1, and stops once s1 is the only member; then s3 is wiped and added; " +
+        "only followers time out, and s2 and s3 only while s1 is the only member",
+      {
+        deliver: (_, { channel: { from, to } }) => from !== "s1" || to !== "s2",
+        timeout: ({ state }, { timer: { process, timer } }) =>
+          timer === "election" && state[process].role._tag === "Follower" && (process === "s1" || hasOnlyS1(state.s1)),
+        timeoutAndStop: () => false,
+        deliverAndStop: () => false,
+        stop: ({ state }) => hasOnlyS1(state.s1),
+        wipe: ({ left }) => left.crashStop === 0,
+        "s1.removeServer": ({ left }, { server }) => server !== "s1" && left.crashStop > 0,
+        "s1.addServer": ({ left, status }, { server }) =>
+          server === "s3" && left.replacement === 0 && status.s3 === "up",
       },
     ),
 }
@@ -242,8 +270,8 @@ const losingClientDisk = (client: Parameters<typeof acceptingDataLoss>[1]): Scen
   timers: (model) => acceptingDataLoss(stableLeaders(retrying(model)), client),
 })
 
-const hasCommittedTwoChanges = ({ commitIndex, log = [] }: any) =>
-  log.slice(0, commitIndex).filter(({ members }: any) => members !== null).length === 2
+const hasCommittedChanges = (count: number) => ({ commitIndex, log = [] }: any) =>
+  log.slice(0, commitIndex).filter(({ members }: any) => members !== null).length === count
 
 /** The configurations, for the suite `replication/raft-cluster`. */
 // dprint-ignore
@@ -364,16 +392,20 @@ export const withDefaultOptions = [
       changes,
       makesProgress,
       followersCatchUp,
-      reaching({ mayRejoin: hasCommittedTwoChanges }),
+      reaching({ mayRejoin: hasCommittedChanges(2) }),
     ),
   }),
   holds("disk-replaced-leader", "The leader is removed, wiped and added", {
     constants: { ...base, terms: [3, 3] },
-    model: modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedTwoChanges })),
+    model: modelWith(replacing("s1", longTimeouts), safe, changes, reaching({ mayRejoin: hasCommittedChanges(2) })),
   }),
   violated("disk-replaced-beside-removed", "A server is wiped while another removed server still runs", {
     constants: { ...idle, terms: [1, 2, 0] }, model: modelWith(removedKeepsRunning, safe),
     violates: "leaderCompleteness", steps: 18,
+  }),
+  holds("disk-replaced-beside-stopped", "A server is wiped after another removed server has stopped", {
+    constants: { ...idle, terms: [1, 2, 2] },
+    model: modelWith(removedIsStopped, safe, reaching({ mayRejoin: hasCommittedChanges(3) })),
   }),
   holds("learner-wiped", "A learner is wiped while its acknowledgements are in flight", {
     constants: { ...idle, terms: [1, 2, 0] }, model: modelWith(wipedLearner, safe, countsLostEntries),
