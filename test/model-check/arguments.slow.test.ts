@@ -5,10 +5,11 @@ import { mkdtempSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { fileURLToPath } from "node:url"
-import { afterEach, describe, expect, it } from "vitest"
+import { afterEach, describe, expect, it, onTestFinished } from "vitest"
 import { cliServices } from "../../model-check/cli/cli-services.ts"
 import { presenter, touchstoneFor } from "../../model-check/cli/cli.ts"
 import { models } from "../support/replay.ts"
+import { scratchFolder } from "../support/scratch-folder.ts"
 import { run as runInProcess } from "./cli/in-process.ts"
 import { type Run, touchstone as runProcess } from "./touchstone.ts"
 
@@ -36,13 +37,16 @@ const run = async (args: ReadonlyArray<string>) => {
   return { exit, text: printed.join("\n"), status: process.exitCode as number | undefined }
 }
 
+const fromRoot = (path: string): string => join(import.meta.dirname, "../..", path)
+
 const stack = /\n\s+at .*:\d+:\d+/
 const junk = fc.oneof(
-  fc.string({ maxLength: 6 }),
+  // The command runs the files in a folder, so no word may be an absolute path.
+  fc.string({ maxLength: 6 }).filter((text) => !/^(?:[/\\]|\w:)/.test(text)),
   fc.constantFrom(
     "",
     " ",
-    "/",
+    "./",
     ".",
     "..",
     "-",
@@ -68,14 +72,14 @@ const target = fc.oneof(
     "two-phase/sabotage-misread-abort",
   ),
   fc.constantFrom(
-    "test/model-check/fixtures/small.ts",
-    "test/model-check/fixtures/throws.ts",
+    fromRoot("test/model-check/fixtures/small.ts"),
+    fromRoot("test/model-check/fixtures/throws.ts"),
     "C:\\models\\m.ts",
-    "./test/spec",
-    "/",
+    fromRoot("test/spec"),
   ),
   junk.map((text) => `consensus/${text}`),
-  junk,
+  // Without any target, the command would check all suites.
+  junk.filter((text) => text !== "--"),
 )
 const setting = fc.oneof(
   fc.tuple(
@@ -109,6 +113,10 @@ const words = fc.tuple(
 
 describe("arbitrary command-line arguments", () => {
   it("are executed or rejected, without a stack trace", async () => {
+    // In the repository, `.` and `..` would run all suites and benchmarks, and the files of neighbouring projects.
+    const [before, root] = [process.cwd(), scratchFolder({ "a/b/notes.txt": "" })]
+    process.chdir(join(root, "a", "b"))
+    onTestFinished(() => process.chdir(before))
     await fc.assert(
       fc.asyncProperty(words, async (args) => {
         // Limit the search, since only argument handling is under test.
