@@ -38,7 +38,8 @@ export interface RecordedSystem<Operation, Result, Judge = unknown> {
 }
 
 /**
- * Wraps a real system so that every call is recorded in a history, ready for {@link judge}.
+ * Wraps a real system so that every call is recorded in a history, ready for {@link judge}. The functions
+ * receive only the operation, so if each process has a connection of its own, use a {@link HistoryRecorder} instead.
  *
  * @param object - the sequential specification, which defines the operations and the format of their results.
  * @param system - the implementation of the operations that the system supports.
