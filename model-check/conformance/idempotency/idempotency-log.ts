@@ -10,8 +10,8 @@ import type { World } from "../../simulation/index.ts"
 
 /** The effects and responses of one execution. */
 export class EffectLog {
-  /** Whether so much time has passed that the store may have forgotten a key. */
-  mayRepeat = false
+  /** The time from which an effect may happen again, because the store may have forgotten its key. */
+  mayRepeatFrom = Infinity
   readonly #world: World
   readonly #onSuccess: () => void
   readonly #keys: Array<string> = []
@@ -32,7 +32,7 @@ export class EffectLog {
   readonly perform = (key: string): string => {
     this.#keys.push(key)
     this.#onSuccess()
-    if (this.timesDone(key) > 1 && !this.mayRepeat) {
+    if (this.timesDone(key) > 1 && this.#world.now < this.mayRepeatFrom) {
       this.#world.fail("atMostOnce", `the effect for ${shown(key)} happens twice`)
     }
     return this.#receiptOf(key)

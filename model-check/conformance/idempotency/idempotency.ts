@@ -45,7 +45,10 @@ export interface IdempotencySubject<Store extends object | string, Created = Sto
    * each time that the effect for a key has happened. The kit's `effect` is then not used.
    */
   readonly receipts?: (store: Store, key: string) => Async<ReadonlyArray<string>>
-  /** The milliseconds for which a completed key must be remembered. The default is `timeout`. */
+  /**
+   * The milliseconds for which clients may retry a request, and for which its key must therefore be remembered, even if
+   * a fault has blocked it. The default is `timeout`.
+   */
   readonly retention?: number
   /** How the store is called. */
   readonly remote?: StoreOptions
@@ -81,16 +84,26 @@ const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
+/** The part of the retention after which a key is retried for the last time that requires it to be remembered. */
+const LAST_RETRY = 0.95
+
 type Subject = IdempotencySubject<any, unknown>
 
 /** Sends a request to a server, and returns whether that has ever returned a receipt for the key. */
 type Send = (key: string, clientTimeout?: number) => Promise<boolean>
 
-/** The state that the clients of one execution share. */
-interface Context {
-  readonly world: World
+/** The state that all executions share. */
+interface Check {
   readonly subject: Subject
   readonly timeout: number
+  readonly retention: number
+  /** Notes that a retry after the retention has repeated an effect. */
+  readonly onLateRepeat: () => void
+}
+
+/** The state that the clients of one execution share. */
+interface Context extends Check {
+  readonly world: World
   readonly log: EffectLog
   /** Starts a server. */
   readonly start: (id: string) => Send
@@ -103,15 +116,19 @@ const receiptsOf = async (subject: Subject, store: object, key: string): Promise
 }
 
 /** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
-const outwaitClaim = async ({ log, start, timeout, world }: Context, id: string, blocked: string): Promise<void> => {
+const outwaitClaim = async (context: Context, id: string, blocked: string): Promise<void> => {
+  const { log, onLateRepeat, retention, start, timeout, world } = context
   const since = world.now
   const send = start(id)
-  log.mayRepeat = true
+  log.mayRepeatFrom = retention
+  const lastRetry = Math.floor(LAST_RETRY * retention)
   while (log.timesDone(blocked) === 1) {
     if (world.now > HORIZON.milliseconds) return
-    await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
+    const due = Math.min(2 * world.now, world.now < lastRetry ? lastRetry : Infinity, HORIZON.milliseconds + 1)
+    await sleep(due - world.now)
     await send(blocked)
   }
+  onLateRepeat()
   // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
   await sleep(since + world.now)
   // A new server has no cached receipt.
@@ -121,9 +138,9 @@ const outwaitClaim = async ({ log, start, timeout, world }: Context, id: string,
 
 /** Retries every key on a new server, and makes the final checks. */
 const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
-  const { log, start, subject, timeout, world } = context
+  const { log, retention, start, subject, timeout, world } = context
   const keys = new Set([...plan.servers.flat(), NEW_KEY])
-  if (plan.retriesLast) await sleep(Math.max(0, 0.95 * (subject.retention ?? timeout) - world.now))
+  if (plan.retriesLast) await sleep(Math.max(0, LAST_RETRY * retention - world.now))
   const send = start(id)
   let blocked: string | undefined
   for (const key of keys) {
@@ -144,12 +161,12 @@ const probe = async (context: Context, store: object, plan: Plan, id: string): P
 }
 
 const scenarioOf = (
-  subject: Subject,
+  check: Check,
   connector: StoreConnector,
-  timeout: number,
   plan: Plan,
 ): KitScenario<"duplicate" | "success"> =>
 async (world, reach) => {
+  const { subject, timeout } = check
   const log = new EffectLog(world, subject.receipts !== undefined, () => reach("success"))
   const { store } = await connector.open(world, () => subject.store(log.perform) as object)
   // With the receipts of an earlier execution, every request would be a duplicate, and pass.
@@ -198,7 +215,7 @@ async (world, reach) => {
   addProbe(world, (id) => {
     // A request that has outlived its client's timeout may still need its connection.
     if (running.length === 0) connector.leaks.check()
-    return probe({ world, subject, timeout, log, start }, store, plan, id)
+    return probe({ ...check, world, log, start }, store, plan, id)
   })
 }
 
@@ -245,6 +262,9 @@ export const checkIdempotency = async <Store extends object | string>(
     )
   }
   const connector = new StoreConnector(subject.remote, settings.isLegacy)
+  const shownRetention = `${retention.toLocaleString("en-US")} ms`
+  let hasLateRepeat = false
+  const check = { subject, timeout: settings.timeout, retention, onLateRepeat: () => void (hasLateRepeat = true) }
   return runClientKit<"duplicate", Plan>({
     name,
     properties: {
@@ -255,9 +275,7 @@ export const checkIdempotency = async <Store extends object | string>(
     faults: STORE_FAULTS,
     cases: { duplicate: "two requests with the same key overlap" },
     limits: [
-      `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${
-        retention.toLocaleString("en-US")
-      } ms (retention).`,
+      `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${shownRetention} (retention).`,
       ...recovers ? [] : [
         subject.receipts
           ? "A fault may block its key forever, and such a key is retried only after timeout; add recovers: true."
@@ -267,6 +285,13 @@ export const checkIdempotency = async <Store extends object | string>(
       ],
     ],
     fixedLimits: ["There are at most four keys, so none is evicted. Requests have no payload that could differ."],
+    assumptions: () =>
+      hasLateRepeat
+        ? [
+          `No client retries after ${shownRetention}. A blocked key that was retried later took effect twice, since ` +
+          "the store had forgotten it; set retention to the time for which your clients retry.",
+        ]
+        : [],
     connector,
     expiry: recovers ? {} : undefined,
     reference: "service/idempotency-key",
@@ -289,7 +314,7 @@ export const checkIdempotency = async <Store extends object | string>(
     },
     describe: ({ servers }) =>
       servers.map((keys, index) => `server ${clientName(index)} gets ${keys.map(shown).join(", ")}`).join("; "),
-    scenario: (plan) => scenarioOf(subject, connector, settings.timeout, plan),
+    scenario: (plan) => scenarioOf(check, connector, plan),
     maxDelay: MAX_DELAY,
   }, settings)
 }
