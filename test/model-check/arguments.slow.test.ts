@@ -114,6 +114,7 @@ const words = fc.tuple(
 describe("arbitrary command-line arguments", () => {
   it("are executed or rejected, without a stack trace", async () => {
     // In the repository, `.` and `..` would run all suites and benchmarks, and the files of neighbouring projects.
+    // A word of six characters can go up two folders.
     const [before, root] = [process.cwd(), scratchFolder({ "a/b/notes.txt": "" })]
     process.chdir(join(root, "a", "b"))
     onTestFinished(() => process.chdir(before))

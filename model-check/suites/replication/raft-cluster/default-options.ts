@@ -204,7 +204,8 @@ const removedIsStopped: Scenario = {
     stepsWhen(
       model,
       "s3 is replaced after s2 has stopped",
-      "s2 receives nothing from s1, and stops once s1 is the only member; then s3 is wiped and added; " +
+      "s1 removes only s2 and s3, before s2 stops; s2 receives nothing from s1, and stops between steps once s1 is " +
+        "the only member; then s3 is wiped, and only s3 is added; " +
         "only followers time out, and s2 and s3 only while s1 is the only member",
       {
         deliver: (_, { channel: { from, to } }) => from !== "s1" || to !== "s2",
