@@ -46,8 +46,8 @@ export interface IdempotencySubject<Store extends object | string, Created = Sto
    */
   readonly receipts?: (store: Store, key: string) => Async<ReadonlyArray<string>>
   /**
-   * The milliseconds for which clients may retry a request, and for which its key must therefore be remembered, even if
-   * a fault has blocked it. The default is `timeout`.
+   * The milliseconds for which a key must be remembered, because clients may retry it. The default is `timeout`. A key
+   * that a fault has blocked must be remembered too, and must not expire long before completed keys do.
    */
   readonly retention?: number
   /** How the store is called. */
@@ -84,9 +84,6 @@ const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
-/** The part of the retention after which a key is retried for the last time that requires it to be remembered. */
-const LAST_RETRY = 0.95
-
 type Subject = IdempotencySubject<any, unknown>
 
 /** Sends a request to a server, and returns whether that has ever returned a receipt for the key. */
@@ -97,7 +94,7 @@ interface Check {
   readonly subject: Subject
   readonly timeout: number
   readonly retention: number
-  /** Notes that a retry after the retention has repeated an effect. */
+  /** Notes that an effect has been repeated after the retention. */
   readonly onLateRepeat: () => void
 }
 
@@ -121,11 +118,9 @@ const outwaitClaim = async (context: Context, id: string, blocked: string): Prom
   const since = world.now
   const send = start(id)
   log.mayRepeatFrom = retention
-  const lastRetry = Math.floor(LAST_RETRY * retention)
   while (log.timesDone(blocked) === 1) {
     if (world.now > HORIZON.milliseconds) return
-    const due = Math.min(2 * world.now, world.now < lastRetry ? lastRetry : Infinity, HORIZON.milliseconds + 1)
-    await sleep(due - world.now)
+    await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
     await send(blocked)
   }
   onLateRepeat()
@@ -140,7 +135,11 @@ const outwaitClaim = async (context: Context, id: string, blocked: string): Prom
 const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
   const { log, retention, start, subject, timeout, world } = context
   const keys = new Set([...plan.servers.flat(), NEW_KEY])
-  if (plan.retriesLast) await sleep(Math.max(0, LAST_RETRY * retention - world.now))
+  if (plan.retriesLast) {
+    const waited = sleep(Math.max(0, 0.95 * retention - world.now))
+    // A request may poll its blocked key all that time. After a crash, no such request is left.
+    await (world.faults.length === 0 ? waited : Promise.race([waited, afterSteps(world, HORIZON.steps)]))
+  }
   const send = start(id)
   let blocked: string | undefined
   for (const key of keys) {
@@ -263,6 +262,8 @@ export const checkIdempotency = async <Store extends object | string>(
   }
   const connector = new StoreConnector(subject.remote, settings.isLegacy)
   const shownRetention = `${retention.toLocaleString("en-US")} ms`
+  // Otherwise a blocked key is retried after `timeout` anyway, which is all of its retention.
+  const hasLongBlocks = !recovers && retention > settings.timeout
   let hasLateRepeat = false
   const check = { subject, timeout: settings.timeout, retention, onLateRepeat: () => void (hasLateRepeat = true) }
   return runClientKit<"duplicate", Plan>({
@@ -278,7 +279,7 @@ export const checkIdempotency = async <Store extends object | string>(
       `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${shownRetention} (retention).`,
       ...recovers ? [] : [
         subject.receipts
-          ? "A fault may block its key forever, and such a key is retried only after timeout; add recovers: true."
+          ? "A fault may block its key forever, and such a key is retried only within retention; add recovers: true."
           : `A fault may block its key, which is then retried for ${
             HORIZON.milliseconds / 3_600_000
           } hours or ${HORIZON.steps} steps.`,
@@ -288,8 +289,8 @@ export const checkIdempotency = async <Store extends object | string>(
     assumptions: () =>
       hasLateRepeat
         ? [
-          `No client retries after ${shownRetention}. A blocked key that was retried later took effect twice, since ` +
-          "the store had forgotten it; set retention to the time for which your clients retry.",
+          `No request is sent or still running after ${shownRetention}. After that time, a blocked key took effect ` +
+          "twice; retention must cover the time for which your clients retry.",
         ]
         : [],
     connector,
@@ -307,6 +308,7 @@ export const checkIdempotency = async <Store extends object | string>(
       { plan: { servers: [["k", "k"]] }, fault: "lost" },
       { plan: { servers: [["k"]] }, fault: ZOMBIE_REQUEST, weight: 2 },
       ...recovers ? [{ plan: { servers: [["k"]], isSticky: true }, fault: "lost" } as const] : [],
+      ...hasLongBlocks ? STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLast: true }, fault })) : [],
     ],
     generated: (fc) => {
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })

@@ -1,39 +1,76 @@
-/** The idempotency kit on a handler whose claims and receipts expire. */
+/** The idempotency kit on a handler whose claims and receipts expire. All times are in minutes. */
+import { setTimeout as sleep } from "node:timers/promises"
 import { expect, it } from "vitest"
-import { checkIdempotency } from "../../../model-check/conformance/index.ts"
+import { checkIdempotency, type KitOptions } from "../../../model-check/conformance/index.ts"
 import { Documents } from "./subjects/documents.ts"
 
 const MINUTE = 60_000
+const DAY = 1_440
 
-const check = (claimTtl: number, receiptTtl: number, subject: { retention?: number } = {}, replay?: string) =>
+interface Design {
+  readonly claim: number
+  readonly receipt: number
+  readonly retention?: number
+  /** Whether a duplicate polls until there is a receipt. */
+  readonly polls?: boolean
+  /** Whether the effect is a write to the store. */
+  readonly isInStore?: boolean
+}
+
+class Orders extends Documents<string> {
+  readonly #keys: Array<string> = []
+  ship(key: string) {
+    return `order-${this.#keys.push(key)}`
+  }
+  shipped(key: string) {
+    return this.#keys.flatMap((one, at) => one === key ? [`order-${at + 1}`] : [])
+  }
+}
+
+const check = ({ claim, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
   checkIdempotency({
-    ...subject,
-    store: () => new Documents<string>(),
+    ...retention && { retention: retention * MINUTE },
+    ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
+    store: () => new Orders(),
     handler: (db, charge) => async (key) => {
-      if (!await db.put(key, "", { at: 0, ttl: claimTtl })) return (await db.get(key)).value || undefined
-      const receipt = await charge(key)
-      await db.put(key, receipt, { ttl: receiptTtl })
-      return receipt
+      if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
+        const value = await (isInStore ? db.ship(key) : charge(key))
+        await db.put(key, value, { ttl: receipt * MINUTE })
+        return value
+      }
+      for (;; await sleep(100)) {
+        const { value } = await db.get(key)
+        if (value || !polls) return value || undefined
+      }
     },
-  }, { effort: 0.1, ...replay && { replay } })
+  }, { effort: 0.1, ...options })
 
-// Doubling intervals alone would retry after 8 and 16 minutes, and so miss the second claim.
-it.each([5, 9])("blames a claim that expires after %i minutes of a retention of 10", async (minutes) => {
-  const subject = [minutes * MINUTE, 10 * MINUTE, { retention: 10 * MINUTE }] as const
-  const { property, replay } = await check(...subject)
+it.each<[Design, KitOptions?]>([
+  [{ claim: 5, receipt: 10, retention: 10 }],
+  [{ claim: 9, receipt: 10, retention: 10 }],
+  [{ claim: 9, receipt: 10, retention: 10 }, { without: ["crash"] }],
+  [{ claim: DAY, receipt: 7 * DAY, retention: 7 * DAY }],
+  [{ claim: 30, receipt: 60, retention: 60, polls: true }],
+  [{ claim: 30, receipt: 60, retention: 60, isInStore: true }],
+])("blames a claim that expires within the retention: %j", async (design, options) => {
+  const { property, replay } = await check(design, options)
   expect(property).toBe("atMostOnce")
-  expect((await check(...subject, replay)).property).toBe("atMostOnce")
+  expect((await check(design, { ...options, replay: replay! })).property).toBe("atMostOnce")
 })
 
-it.each([{}, { retention: 10 * MINUTE }])("says that a later retry repeated the effect, with %j", async (subject) => {
-  const { assumptions, report, verdict } = await check(10 * MINUTE, 10 * MINUTE, subject)
+it.each<Design>([
+  { claim: 10, receipt: 10 },
+  { claim: 10, receipt: 10, retention: 10 },
+  { claim: 90, receipt: 240, retention: 60 },
+])("says that the effect was repeated after the retention: %j", async (design) => {
+  const { assumptions, report, verdict } = await check(design)
   expect(verdict).toBe("passed")
-  expect(assumptions![0]).toMatch(/^No client retries after .* ms\. .* took effect twice.*; set retention/)
+  expect(assumptions![0]).toMatch(/^No request is sent or still running after .* ms\. .* took effect twice; retention/)
   expect(report).toContain(assumptions![0])
 })
 
-it("assumes nothing about retries if no key expires", async () => {
-  const { report, verdict } = await check(Infinity, Infinity, { retention: 10 * MINUTE })
+it.each([false, true])("passes a handler whose keys never expire, with polls = %s", async (polls) => {
+  const { report, verdict } = await check({ claim: Infinity, receipt: Infinity, retention: DAY, polls })
   expect(verdict).toBe("passed")
-  expect(report).not.toContain("No client retries")
+  expect(report).not.toContain("took effect twice")
 })
