@@ -18,6 +18,8 @@ interface Packet extends Call {
   late?: Delay | undefined
   /** Whether its call has failed, so that it has left its connection and gets no reply. */
   isStray?: boolean
+  /** Whether it is the error of a broken connection, and nothing held it back when the connection broke. */
+  isImmediate?: boolean
 }
 
 interface Process {
@@ -128,8 +130,9 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       states.add(JSON.stringify(next))
     }
     const isOver = ({ pause, status }: Process): boolean => (status === "returned" || status === "crashed") && !pause
-    if (packets.length === 0 && processes.every(isOver)) {
-      outcomes.add(JSON.stringify([state.registers, processes.map(({ log }) => log)]))
+    if (packets.every(({ isImmediate }) => isImmediate) && processes.every(isOver)) {
+      // Such an error is no message in flight, so it cannot outlast the execution.
+      if (packets.length === 0) outcomes.add(JSON.stringify([state.registers, processes.map(({ log }) => log)]))
       continue
     }
 
@@ -148,6 +151,9 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
       step((next) => {
         const request = find(next)
         reply(next, request, "lost")
+        const error = next.packets.at(-1)!
+        const isBehindReply = packets.some((earlier) => !earlier.isImmediate && isSameLane(earlier, error))
+        error.isImmediate = !isBehindReply && !processes[error.process].pause
         request.isStray = true
         if (request.late !== undefined) request.late = [-1, request.late[1]]
       }, "lost")

@@ -4,10 +4,18 @@ import { simulate } from "../../../../model-check/simulation/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { all } from "../../../support/replay.ts"
 import { bruteForce } from "../brute-force.ts"
-import { programs, scenarioOf } from "../random-program.ts"
+import { type Program, programs, scenarioOf } from "../random-program.ts"
 
 /** A program with more schedules is replaced by another. */
 const maxExecutions = all ? 1_000 : 400
+
+/** A connection can break in the instant in which the last process gives up its call. */
+const ABANDONED_CALL: Program = {
+  processes: [[{ op: "call", calls: [{ remote: 0, method: "take" }], timeout: 1 }]],
+  ordered: false,
+  restart: false,
+  faults: { late: 0, lost: 1, pause: 0, crash: 0, maxDelay: 1 },
+}
 
 // The long tier multiplies the count by ten, which gives 2,000 programs without shared memory.
 it.each([
@@ -42,6 +50,9 @@ it.each([
       if (expected.outcomes.size > 1) seen.racy++
       if (shares || runs[1].executions < runs[0].executions) seen.reduced++
     }),
-    reaching(count, { late: 1, lost: 1, pause: 1, crash: 1, racy: 1, reduced: 1 }, () => seen),
+    {
+      ...reaching(count, { late: 1, lost: 1, pause: 1, crash: 1, racy: 1, reduced: 1 }, () => seen),
+      examples: [[ABANDONED_CALL]],
+    },
   )
 })
