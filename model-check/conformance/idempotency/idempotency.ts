@@ -6,12 +6,13 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
+import { TIMEOUT_MAX } from "../../simulation/control/timers.ts"
 import type { World } from "../../simulation/index.ts"
-import type { KitScenario } from "../kit/kit.ts"
+import { type KitScenario, SEARCH_LIMITS } from "../kit/kit.ts"
 import { type KitOptions, MAX_DELAY, settingsOf, STORE_FAULTS } from "../kit/options.ts"
 import { type Async, attempt, described } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
-import { afterSteps } from "../kit/step-limit.ts"
+import { afterSteps, sleepUntil } from "../kit/step-limit.ts"
 import { addProbe, clientName, runClientKit, ZOMBIE_REQUEST } from "../kit/store-clients.ts"
 import { type CreatedStore, StoreConnector, type StoreOptions } from "../kit/store-connector.ts"
 import { checkFunction, checkShape } from "../kit/validation.ts"
@@ -47,7 +48,7 @@ export interface IdempotencySubject<Store extends object | string, Created = Sto
   readonly receipts?: (store: Store, key: string) => Async<ReadonlyArray<string>>
   /**
    * The milliseconds for which a key must be remembered, because clients may retry it. The default is `timeout`. A key
-   * that a fault has blocked must be remembered too, and must not expire long before completed keys do.
+   * that a fault has blocked must outlive this time, and must not expire long before completed keys do.
    */
   readonly retention?: number
   /** How the store is called. */
@@ -64,6 +65,8 @@ interface Plan {
   readonly retriesLate?: boolean
   /** Whether each key is retried once more, shortly before its retention ends. */
   readonly retriesLast?: boolean
+  /** Like `retriesLast`, but only after a fault, which may have blocked the key. */
+  readonly retriesLastAfterFault?: boolean
   /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
   readonly isSticky?: boolean
 }
@@ -84,6 +87,9 @@ const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e
 /** A blocked key is retried at doubling intervals, until either limit is reached. */
 const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
+/** The last retry within the retention is sent at this fraction of it. */
+const LAST_RETRY = 0.95
+
 type Subject = IdempotencySubject<any, unknown>
 
 /** Sends a request to a server, and returns whether that has ever returned a receipt for the key. */
@@ -94,8 +100,8 @@ interface Check {
   readonly subject: Subject
   readonly timeout: number
   readonly retention: number
-  /** Notes that an effect has been repeated after the retention. */
-  readonly onLateRepeat: () => void
+  /** The assumptions on which some execution has relied. */
+  readonly assumptions: Set<string>
 }
 
 /** The state that the clients of one execution share. */
@@ -106,6 +112,8 @@ interface Context extends Check {
   readonly start: (id: string) => Send
 }
 
+const shownTime = (milliseconds: number): string => `${milliseconds.toLocaleString("en-US")} ms`
+
 const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
   const outcome = await attempt(() => subject.receipts!(store, key))
   if (Array.isArray(outcome.value)) return outcome.value
@@ -114,7 +122,7 @@ const receiptsOf = async (subject: Subject, store: object, key: string): Promise
 
 /** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
 const outwaitClaim = async (context: Context, id: string, blocked: string): Promise<void> => {
-  const { log, onLateRepeat, retention, start, timeout, world } = context
+  const { assumptions, log, retention, start, timeout, world } = context
   const since = world.now
   const send = start(id)
   log.mayRepeatFrom = retention
@@ -123,7 +131,10 @@ const outwaitClaim = async (context: Context, id: string, blocked: string): Prom
     await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
     await send(blocked)
   }
-  onLateRepeat()
+  assumptions.add(
+    `No request is sent or still running more than ${shownTime(retention)} after the first with its key. After that ` +
+      "time, a blocked key took effect twice; retention must cover the time for which your clients retry.",
+  )
   // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
   await sleep(since + world.now)
   // A new server has no cached receipt.
@@ -131,14 +142,23 @@ const outwaitClaim = async (context: Context, id: string, blocked: string): Prom
   world.fail("atMostOnce", `the effect for ${shown(blocked)} happens twice: its claim expires before completed keys do`)
 }
 
+/** Waits until shortly before the retention ends. */
+const awaitLastRetry = async ({ assumptions, retention, world }: Context): Promise<void> => {
+  const due = LAST_RETRY * retention
+  if (due <= TIMEOUT_MAX) return sleep(Math.max(0, due - world.now))
+  // One timer cannot wait that long, and over weeks a frequent interval would exceed the steps of an execution.
+  if (await sleepUntil(world, due, SEARCH_LIMITS.maxSteps / 2)) return
+  assumptions.add("A completed key outlives its retention. Timers took too many steps to wait for its end.")
+}
+
 /** Retries every key on a new server, and makes the final checks. */
 const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
   const { log, retention, start, subject, timeout, world } = context
   const keys = new Set([...plan.servers.flat(), NEW_KEY])
-  if (plan.retriesLast) {
-    const waited = sleep(Math.max(0, 0.95 * retention - world.now))
-    // A request may poll its blocked key all that time. After a crash, no such request is left.
-    await (world.faults.length === 0 ? waited : Promise.race([waited, afterSteps(world, HORIZON.steps)]))
+  if (plan.retriesLast) await awaitLastRetry(context)
+  if (plan.retriesLastAfterFault && world.faults.length > 0) {
+    // The retry may run until its client's timeout. An earlier request may poll its blocked key for the whole wait.
+    await sleepUntil(world, LAST_RETRY * retention - CLIENT_TIMEOUT, HORIZON.steps)
   }
   const send = start(id)
   let blocked: string | undefined
@@ -261,11 +281,9 @@ export const checkIdempotency = async <Store extends object | string>(
     )
   }
   const connector = new StoreConnector(subject.remote, settings.isLegacy)
-  const shownRetention = `${retention.toLocaleString("en-US")} ms`
   // Otherwise a blocked key is retried after `timeout` anyway, which is all of its retention.
   const hasLongBlocks = !recovers && retention > settings.timeout
-  let hasLateRepeat = false
-  const check = { subject, timeout: settings.timeout, retention, onLateRepeat: () => void (hasLateRepeat = true) }
+  const check = { subject, timeout: settings.timeout, retention, assumptions: new Set<string>() }
   return runClientKit<"duplicate", Plan>({
     name,
     properties: {
@@ -276,23 +294,19 @@ export const checkIdempotency = async <Store extends object | string>(
     faults: STORE_FAULTS,
     cases: { duplicate: "two requests with the same key overlap" },
     limits: [
-      `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${shownRetention} (retention).`,
+      `A delay lasts at most ${MAX_DELAY / 1_000} s. A completed key is retried within ${
+        shownTime(retention)
+      } (retention).`,
       ...recovers ? [] : [
         subject.receipts
-          ? "A fault may block its key forever, and such a key is retried only within retention; add recovers: true."
+          ? "A fault may block its key forever, and such a key is retried only after timeout or retention; add recovers: true."
           : `A fault may block its key, which is then retried for ${
             HORIZON.milliseconds / 3_600_000
           } hours or ${HORIZON.steps} steps.`,
       ],
     ],
     fixedLimits: ["There are at most four keys, so none is evicted. Requests have no payload that could differ."],
-    assumptions: () =>
-      hasLateRepeat
-        ? [
-          `No request is sent or still running after ${shownRetention}. After that time, a blocked key took effect ` +
-          "twice; retention must cover the time for which your clients retry.",
-        ]
-        : [],
+    assumptions: () => [...check.assumptions],
     connector,
     expiry: recovers ? {} : undefined,
     reference: "service/idempotency-key",
@@ -308,7 +322,9 @@ export const checkIdempotency = async <Store extends object | string>(
       { plan: { servers: [["k", "k"]] }, fault: "lost" },
       { plan: { servers: [["k"]] }, fault: ZOMBIE_REQUEST, weight: 2 },
       ...recovers ? [{ plan: { servers: [["k"]], isSticky: true }, fault: "lost" } as const] : [],
-      ...hasLongBlocks ? STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLast: true }, fault })) : [],
+      ...hasLongBlocks
+        ? STORE_FAULTS.map((fault) => ({ plan: { servers: [["k"]], retriesLastAfterFault: true }, fault }))
+        : [],
     ],
     generated: (fc) => {
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })

@@ -13,6 +13,8 @@ interface Design {
   readonly retention?: number
   /** Whether a duplicate polls until there is a receipt. */
   readonly polls?: boolean
+  /** The period of an interval that each server sets. */
+  readonly interval?: number
   /** Whether the effect is a write to the store. */
   readonly isInStore?: boolean
 }
@@ -27,20 +29,23 @@ class Orders extends Documents<string> {
   }
 }
 
-const check = ({ claim, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
+const check = ({ claim, interval, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
   checkIdempotency({
     ...retention && { retention: retention * MINUTE },
     ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
     store: () => new Orders(),
-    handler: (db, charge) => async (key) => {
-      if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
-        const value = await (isInStore ? db.ship(key) : charge(key))
-        await db.put(key, value, { ttl: receipt * MINUTE })
-        return value
-      }
-      for (;; await sleep(100)) {
-        const { value } = await db.get(key)
-        if (value || !polls) return value || undefined
+    handler: (db, charge) => {
+      if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
+      return async (key) => {
+        if (await db.put(key, "", { at: 0, ttl: claim * MINUTE })) {
+          const value = await (isInStore ? db.ship(key) : charge(key))
+          await db.put(key, value, { ttl: receipt * MINUTE })
+          return value
+        }
+        for (;; await sleep(100)) {
+          const { value } = await db.get(key)
+          if (value || !polls) return value || undefined
+        }
       }
     },
   }, { effort: 0.1, ...options })
@@ -50,9 +55,12 @@ it.each<[Design, KitOptions?]>([
   [{ claim: 9, receipt: 10, retention: 10 }],
   [{ claim: 9, receipt: 10, retention: 10 }, { without: ["crash"] }],
   [{ claim: DAY, receipt: 7 * DAY, retention: 7 * DAY }],
+  [{ claim: DAY, receipt: 31 * DAY, retention: 30 * DAY }],
+  [{ claim: Infinity, receipt: 7 * DAY, retention: 30 * DAY }],
+  [{ claim: 30, receipt: 60, retention: 60, interval: 0.1 }],
   [{ claim: 30, receipt: 60, retention: 60, polls: true }],
   [{ claim: 30, receipt: 60, retention: 60, isInStore: true }],
-])("blames a claim that expires within the retention: %j", async (design, options) => {
+])("blames a key that expires within the retention: %j", async (design, options) => {
   const { property, replay } = await check(design, options)
   expect(property).toBe("atMostOnce")
   expect((await check(design, { ...options, replay: replay! })).property).toBe("atMostOnce")
@@ -65,7 +73,9 @@ it.each<Design>([
 ])("says that the effect was repeated after the retention: %j", async (design) => {
   const { assumptions, report, verdict } = await check(design)
   expect(verdict).toBe("passed")
-  expect(assumptions![0]).toMatch(/^No request is sent or still running after .* ms\. .* took effect twice; retention/)
+  expect(assumptions![0]).toMatch(
+    /^No request is sent or still running more than .* ms .* took effect twice; retention/,
+  )
   expect(report).toContain(assumptions![0])
 })
 
@@ -73,4 +83,12 @@ it.each([false, true])("passes a handler whose keys never expire, with polls = %
   const { report, verdict } = await check({ claim: Infinity, receipt: Infinity, retention: DAY, polls })
   expect(verdict).toBe("passed")
   expect(report).not.toContain("took effect twice")
+})
+
+it("passes a retention of a month, and says if an interval has cut the wait short", async () => {
+  const design = { claim: 31 * DAY, receipt: 31 * DAY, retention: 30 * DAY }
+  const [idle, busy] = [await check(design), await check({ ...design, interval: 0.5 })]
+  expect([idle.verdict, busy.verdict]).toEqual(["passed", "passed"])
+  expect(idle.report).not.toContain("too many steps")
+  expect(busy.report).toContain("Timers took too many steps to wait for its end.")
 })

@@ -131,7 +131,7 @@ export const bruteForce = (program: Program): { readonly outcomes: Set<string>; 
     }
     const isOver = ({ pause, status }: Process): boolean => (status === "returned" || status === "crashed") && !pause
     if (packets.every(({ isImmediate }) => isImmediate) && processes.every(isOver)) {
-      // Such an error is no message in flight, so it cannot outlast the execution.
+      // The simulation delivers an immediate error in the step that breaks the connection, so none outlasts it.
       if (packets.length === 0) outcomes.add(JSON.stringify([state.registers, processes.map(({ log }) => log)]))
       continue
     }
