@@ -32,13 +32,16 @@ const threads = fc.array(step, { minLength: 5, maxLength: 12, size: "max" }).map
   return threads
 })
 
+/** The search is exponential, and refuting nine writes can take it minutes. Such an input is replaced by another. */
+const MAX_STEPS = 500_000
+
 it("agrees with the causal search, and orders every completed operation exactly once", () => {
   let [yes, no, inapplicable] = [0, 0, 0]
   fc.assert(
     fc.property(threads, (threads) => {
       const object = keyValueStore()
       const search = new CausalSearch(new Transitions(object), threads)
-      search.run()
+      fc.pre(search.run(MAX_STEPS))
       const found = checkCausalRegisters(object, threads)
       if (found === undefined) {
         inapplicable++
