@@ -199,27 +199,25 @@ const removedKeepsRunning: Scenario = {
 const removedIsStopped: Scenario = {
   ...removedKeepsRunning,
   changes: 3,
-  faults: { ...removedKeepsRunning.faults, crashStop: { total: 1, of: ["s2"] } },
-  timers: (model) =>
-    stepsWhen(
+  timers: (model) => {
+    const isWiped = ({ left }: any) => left.replacement === 0
+    const isRunning = (s: any, server: string) => server !== "s2" || !isWiped(s)
+    return stepsWhen(
       model,
       "s3 is replaced after s2 has stopped",
-      "s1 removes only s2 and s3, before s2 stops; s2 receives nothing from s1, and stops between steps once s1 is " +
-        "the only member; then s3 is wiped, and only s3 is added; " +
+      "s1 removes s2 and s3, and sends nothing that reaches s2; then s2 stops, s3 is wiped, and s1 only adds s3; " +
         "only followers time out, and s2 and s3 only while s1 is the only member",
       {
-        deliver: (_, { channel: { from, to } }) => from !== "s1" || to !== "s2",
-        timeout: ({ state }, { timer: { process, timer } }) =>
-          timer === "election" && state[process].role._tag === "Follower" && (process === "s1" || hasOnlyS1(state.s1)),
-        timeoutAndStop: () => false,
-        deliverAndStop: () => false,
-        stop: ({ state }) => hasOnlyS1(state.s1),
-        wipe: ({ left }) => left.crashStop === 0,
-        "s1.removeServer": ({ left }, { server }) => server !== "s1" && left.crashStop > 0,
-        "s1.addServer": ({ left, status }, { server }) =>
-          server === "s3" && left.replacement === 0 && status.s3 === "up",
+        deliver: (s, { channel: { from, to } }) => isRunning(s, to) && (from !== "s1" || to !== "s2"),
+        timeout: (s, { timer: { process, timer } }) =>
+          timer === "election" && isRunning(s, process) && s.state[process].role._tag === "Follower" &&
+          (process === "s1" || hasOnlyS1(s.state.s1)),
+        wipe: ({ state }) => hasOnlyS1(state.s1),
+        "s1.removeServer": (s, { server }) => server !== "s1" && !isWiped(s),
+        "s1.addServer": (s, { server }) => server === "s3" && isWiped(s) && s.status.s3 === "up",
       },
-    ),
+    )
+  },
 }
 
 /** A learner is dropped, wiped and added again, while its acknowledgements are still in flight. */
