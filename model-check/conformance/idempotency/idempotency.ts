@@ -114,6 +114,9 @@ interface Context extends Check {
 
 const shownTime = (milliseconds: number): string => `${milliseconds.toLocaleString("en-US")} ms`
 
+const cutWait = (kind: "blocked" | "completed"): string =>
+  `A ${kind} key outlives its retention. In some executions, timers took too many steps to wait for its end.`
+
 const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
   const outcome = await attempt(() => subject.receipts!(store, key))
   if (Array.isArray(outcome.value)) return outcome.value
@@ -148,17 +151,18 @@ const awaitLastRetry = async ({ assumptions, retention, world }: Context): Promi
   if (due <= TIMEOUT_MAX) return sleep(Math.max(0, due - world.now))
   // One timer cannot wait that long, and over weeks a frequent interval would exceed the steps of an execution.
   if (await sleepUntil(world, due, SEARCH_LIMITS.maxSteps / 2)) return
-  assumptions.add("A completed key outlives its retention. Timers took too many steps to wait for its end.")
+  assumptions.add(cutWait("completed"))
 }
 
 /** Retries every key on a new server, and makes the final checks. */
 const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
-  const { log, retention, start, subject, timeout, world } = context
+  const { assumptions, log, retention, start, subject, timeout, world } = context
   const keys = new Set([...plan.servers.flat(), NEW_KEY])
   if (plan.retriesLast) await awaitLastRetry(context)
   if (plan.retriesLastAfterFault && world.faults.length > 0) {
     // The retry may run until its client's timeout. An earlier request may poll its blocked key for the whole wait.
-    await sleepUntil(world, LAST_RETRY * retention - CLIENT_TIMEOUT, HORIZON.steps)
+    const hasWaited = await sleepUntil(world, LAST_RETRY * retention - CLIENT_TIMEOUT, HORIZON.steps)
+    if (!hasWaited) assumptions.add(cutWait("blocked"))
   }
   const send = start(id)
   let blocked: string | undefined
@@ -299,7 +303,7 @@ export const checkIdempotency = async <Store extends object | string>(
       } (retention).`,
       ...recovers ? [] : [
         subject.receipts
-          ? "A fault may block its key forever, and such a key is retried only after timeout or retention; add recovers: true."
+          ? "A fault may block its key forever, and such a key is retried only after timeout, and before retention ends; add recovers: true."
           : `A fault may block its key, which is then retried for ${
             HORIZON.milliseconds / 3_600_000
           } hours or ${HORIZON.steps} steps.`,

@@ -83,6 +83,7 @@ it.each([false, true])("passes a handler whose keys never expire, with polls = %
   const { report, verdict } = await check({ claim: Infinity, receipt: Infinity, retention: DAY, polls })
   expect(verdict).toBe("passed")
   expect(report).not.toContain("took effect twice")
+  expect(report.includes("A blocked key outlives its retention.")).toBe(polls)
 })
 
 it("passes a retention of a month, and says if an interval has cut the wait short", async () => {
@@ -90,5 +91,7 @@ it("passes a retention of a month, and says if an interval has cut the wait shor
   const [idle, busy] = [await check(design), await check({ ...design, interval: 0.5 })]
   expect([idle.verdict, busy.verdict]).toEqual(["passed", "passed"])
   expect(idle.report).not.toContain("too many steps")
-  expect(busy.report).toContain("Timers took too many steps to wait for its end.")
+  expect(busy.report).toContain(
+    "A completed key outlives its retention. In some executions, timers took too many steps",
+  )
 })
