@@ -1,0 +1,205 @@
+/**
+ * One execution of the idempotency kit: servers handle duplicate requests, and then a probe retries each key.
+ *
+ * @module
+ */
+import { setTimeout as sleep } from "node:timers/promises"
+import { shown } from "../../simulation/base/payload.ts"
+import { invalid } from "../../simulation/base/simulation-error.ts"
+import { TIMEOUT_MAX } from "../../simulation/control/timers.ts"
+import type { World } from "../../simulation/index.ts"
+import { type KitScenario, SEARCH_LIMITS } from "../kit/kit.ts"
+import { attempt, described } from "../kit/outcome.ts"
+import { afterSteps, sleepUntil } from "../kit/step-limit.ts"
+import { addProbe, clientName } from "../kit/store-clients.ts"
+import type { StoreConnector } from "../kit/store-connector.ts"
+import { checkFunction } from "../kit/validation.ts"
+import { EffectLog } from "./idempotency-log.ts"
+import type { IdempotencySubject } from "./idempotency-subject.ts"
+
+/** The requests of a workload, and their retries. */
+export interface Plan {
+  /** The keys of the requests that each server gets concurrently. */
+  readonly servers: ReadonlyArray<ReadonlyArray<string>>
+  /**
+   * Whether a key that may stay blocked is retried after `timeout` and for hours, when its claim may have expired. A
+   * handler that polls meanwhile takes many steps, so not all workloads do that.
+   */
+  readonly retriesLate?: boolean
+  /** Whether each key is retried once more, shortly before its retention ends. */
+  readonly retriesLast?: boolean
+  /** Like `retriesLast`, but only after a fault, which may have blocked the key. */
+  readonly retriesLastAfterFault?: boolean
+  /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
+  readonly isSticky?: boolean
+}
+
+/** The caller's timeout, in milliseconds. Like an HTTP client, it then retries while its first request still runs. */
+const CLIENT_TIMEOUT = 2_000
+const RETRY_DELAY = 100
+
+/** A sticky request is retried this often, `timeout` apart. A fault can fail one of these retries. */
+const STICKY_RETRIES = 3
+
+/** The key that only the probe uses, after the faults. */
+const NEW_KEY = "new"
+
+/** A blocked key is retried at doubling intervals, until either limit is reached. */
+export const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
+
+/** The last retry within the retention is sent at this fraction of it. */
+const LAST_RETRY = 0.95
+
+type Subject = IdempotencySubject<any, unknown>
+
+/** Sends a request to a server, and returns whether that has ever returned a receipt for the key. */
+type Send = (key: string, clientTimeout?: number) => Promise<boolean>
+
+/** The state that all executions share. */
+interface Check {
+  readonly subject: Subject
+  readonly timeout: number
+  readonly retention: number
+  /** The assumptions on which some execution has relied. */
+  readonly assumptions: Set<string>
+}
+
+/** The state that the clients of one execution share. */
+interface Context extends Check {
+  readonly world: World
+  readonly log: EffectLog
+  /** Starts a server. */
+  readonly start: (id: string) => Send
+}
+
+/** Formats a duration for a report. */
+export const shownTime = (milliseconds: number): string => `${milliseconds.toLocaleString("en-US")} ms`
+
+const cutWait = (kind: "blocked" | "completed"): string =>
+  `A ${kind} key outlives its retention. In some executions, timers took too many steps to wait for its end.`
+
+const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
+  const outcome = await attempt(() => subject.receipts!(store, key))
+  if (Array.isArray(outcome.value)) return outcome.value
+  throw invalid(`receipts of checkIdempotency ${described(outcome)}; return a list`)
+}
+
+/** A store may forget all keys after a retention period, but not a pending claim long before a completed key. */
+const outwaitClaim = async (context: Context, id: string, blocked: string): Promise<void> => {
+  const { assumptions, log, retention, start, timeout, world } = context
+  const since = world.now
+  const send = start(id)
+  log.mayRepeatFrom = retention
+  while (log.timesDone(blocked) === 1) {
+    if (world.now > HORIZON.milliseconds) return
+    await sleep(Math.min(world.now, HORIZON.milliseconds + 1 - world.now))
+    await send(blocked)
+  }
+  assumptions.add(
+    `No request is sent or still running more than ${shownTime(retention)} after the first with its key. After that ` +
+      "time, a blocked key took effect twice; retention must cover the time for which your clients retry.",
+  )
+  // Let the completed key become twice as old, since a periodic cleanup may reach it one round later.
+  await sleep(since + world.now)
+  // A new server has no cached receipt.
+  if (!await start(id)(NEW_KEY, timeout) || log.timesDone(NEW_KEY) > 1) return
+  world.fail("atMostOnce", `the effect for ${shown(blocked)} happens twice: its claim expires before completed keys do`)
+}
+
+/** Waits until shortly before the retention ends. */
+const awaitLastRetry = async ({ assumptions, retention, world }: Context): Promise<void> => {
+  const due = LAST_RETRY * retention
+  if (due <= TIMEOUT_MAX) return sleep(Math.max(0, due - world.now))
+  // One timer cannot wait that long, and over weeks a frequent interval would exceed the steps of an execution.
+  if (await sleepUntil(world, due, SEARCH_LIMITS.maxSteps / 2)) return
+  assumptions.add(cutWait("completed"))
+}
+
+/** Retries every key on a new server, and makes the final checks. */
+const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
+  const { assumptions, log, retention, start, subject, timeout, world } = context
+  const keys = new Set([...plan.servers.flat(), NEW_KEY])
+  if (plan.retriesLast) await awaitLastRetry(context)
+  if (plan.retriesLastAfterFault && world.faults.length > 0) {
+    // The retry may run until its client's timeout. An earlier request may poll its blocked key for the whole wait.
+    const hasWaited = await sleepUntil(world, LAST_RETRY * retention - CLIENT_TIMEOUT, HORIZON.steps)
+    if (!hasWaited) assumptions.add(cutWait("blocked"))
+  }
+  const send = start(id)
+  let blocked: string | undefined
+  for (const key of keys) {
+    // Unless the handler recovers, a fault may leave a key claimed forever.
+    const isRequired = key === NEW_KEY || subject.recovers || world.faults.length === 0
+    if (await send(key) || !(isRequired || plan.retriesLate)) continue
+    await sleep(timeout)
+    if (await send(key, isRequired ? timeout : CLIENT_TIMEOUT)) continue
+    if (isRequired) {
+      return world.fail("progress", `the request ${shown(key)} gets no receipt, even when retried after ${timeout} ms`)
+    }
+    if (log.timesDone(key) > 0) blocked = key
+  }
+  for (const key of subject.receipts ? keys : []) {
+    await receiptsOf(subject, store, key).then((receipts) => log.checkReceipts(key, receipts))
+  }
+  if (blocked !== undefined) await Promise.race([outwaitClaim(context, id, blocked), afterSteps(world, HORIZON.steps)])
+}
+
+/** The scenario that runs a plan. */
+export const scenarioOf = (
+  check: Check,
+  connector: StoreConnector,
+  plan: Plan,
+): KitScenario<"duplicate" | "success"> =>
+async (world, reach) => {
+  const { subject, timeout } = check
+  const log = new EffectLog(world, subject.receipts !== undefined, () => reach("success"))
+  const { store } = await connector.open(world, () => subject.store(log.perform) as object)
+  // With the receipts of an earlier execution, every request would be a duplicate, and pass.
+  if (subject.receipts && (await receiptsOf(subject, store, NEW_KEY)).length > 0) {
+    throw invalid("receipts of checkIdempotency finds one in a new store; reset it in store, before each execution")
+  }
+  const effect = world.remote("effect", async (key: string) => log.perform(key), { ordered: false })
+  const running: Array<string> = []
+
+  const start = (id: string): Send => {
+    const handle = checkFunction("handler of checkIdempotency", subject.handler(store, effect), "(key) => receipt")
+    const answered = new Set<string>()
+    const request = async (key: string): Promise<void> => {
+      if (running.includes(key)) reach("duplicate")
+      running.push(key)
+      const outcome = await attempt(() => handle(key))
+      running.splice(running.indexOf(key), 1)
+      world.note(() => `${id}: the request ${shown(key)} ${described(outcome)}`)
+      if (outcome.value === undefined || outcome.value === null) return
+      answered.add(key)
+      log.responded(key, outcome.value)
+    }
+    return (key, clientTimeout = CLIENT_TIMEOUT) =>
+      new Promise((resolve) => {
+        const end = (): void => {
+          clearTimeout(timer)
+          resolve(answered.has(key))
+        }
+        const timer = setTimeout(end, clientTimeout)
+        void request(key).then(end)
+      })
+  }
+
+  for (const [index, keys] of plan.servers.entries()) {
+    world.process(clientName(index), () => {
+      const send = start(clientName(index))
+      return Promise.all(keys.map(async (key) => {
+        if (await send(key) || await sleep(RETRY_DELAY, key).then(send) || !plan.isSticky) return
+        for (let tried = 0; tried < STICKY_RETRIES; tried++) {
+          if (await sleep(timeout).then(() => send(key, timeout))) return
+        }
+        world.fail("progress", `the request ${shown(key)} gets no receipt from the server on which it first failed`)
+      }))
+    })
+  }
+  addProbe(world, (id) => {
+    // A request that has outlived its client's timeout may still need its connection.
+    if (running.length === 0) connector.leaks.check()
+    return probe({ ...check, world, log, start }, store, plan, id)
+  })
+}

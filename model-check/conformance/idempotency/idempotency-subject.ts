@@ -1,0 +1,44 @@
+/**
+ * The implementation that the idempotency kit checks.
+ *
+ * @module
+ */
+import type { Async } from "../kit/outcome.ts"
+import type { StoreOptions } from "../kit/store-connector.ts"
+
+/**
+ * A request handler for {@link checkIdempotency}. The kit supplies the `effect`, such as a payment: it is not
+ * idempotent, takes the key of the request, and returns a unique receipt.
+ *
+ * @typeParam Created - the result of `store`, such as `Promise<Store>`.
+ * @category Idempotency
+ */
+export interface IdempotencySubject<Store extends object | string, Created = Store> {
+  /**
+   * Returns a store without data, before each execution: a new fake, or a Redis client, a `pg` Pool or the URL of a
+   * server, whose data it has reset. A fake's `effect` is synchronous, as if it were part of a transaction.
+   */
+  readonly store: (effect: (key: string) => string) => Created
+  /**
+   * Creates the handler of one server, which returns the receipt, or for "try later" throws or returns `null` or
+   * nothing. Its `effect` is a remote call, whose reply can be lost.
+   */
+  readonly handler: (
+    store: Store,
+    effect: (key: string) => Promise<string>,
+  ) => (key: string) => Async<string | null | undefined>
+  /** Whether a retry gets a receipt even after a fault. By default such a key may stay blocked. */
+  readonly recovers?: boolean
+  /**
+   * For a handler whose effect is a write to the store itself, such as a row in its transaction: reads the receipt of
+   * each time that the effect for a key has happened. The kit's `effect` is then not used.
+   */
+  readonly receipts?: (store: Store, key: string) => Async<ReadonlyArray<string>>
+  /**
+   * The milliseconds for which a key must be remembered, because clients may retry it. The default is `timeout`. A key
+   * that a fault has blocked must outlive this time, and must not expire long before completed keys do.
+   */
+  readonly retention?: number
+  /** How the store is called. */
+  readonly remote?: StoreOptions
+}
