@@ -30,6 +30,8 @@ export interface Plan {
   readonly retriesLast?: boolean
   /** Like `retriesLast`, but only after a fault, which may have blocked the key. */
   readonly retriesLastAfterFault?: boolean
+  /** Replaces the step limit of the wait for that retry, in a plan with one key. */
+  readonly longWaitSteps?: number
   /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
   readonly isSticky?: boolean
 }
@@ -44,7 +46,7 @@ const STICKY_RETRIES = 3
 /** The key that only the probe uses, after the faults. */
 const NEW_KEY = "new"
 
-/** A blocked key is retried at doubling intervals, until either limit is reached. */
+/** The limits on retrying a blocked key at doubling intervals. `steps` also limits the wait for its last retry. */
 export const HORIZON = { milliseconds: 12 * 3_600_000, steps: 500 }
 
 /** The last retry within the retention is sent at this fraction of it. */
@@ -75,7 +77,8 @@ interface Context extends Check {
 /** Formats a duration for a report. */
 export const shownTime = (milliseconds: number): string => `${milliseconds.toLocaleString("en-US")} ms`
 
-const cutWait = (kind: "blocked" | "completed"): string =>
+/** The assumption of a check in which a key was retried too early. */
+export const cutWait = (kind: "blocked" | "completed"): string =>
   `A ${kind} key outlives its retention. In some executions, timers took too many steps to wait for its end.`
 
 const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
@@ -115,16 +118,26 @@ const awaitLastRetry = async ({ assumptions, retention, world }: Context): Promi
   assumptions.add(cutWait("completed"))
 }
 
+const hasTakenEffect = async ({ log, subject }: Context, store: object, key: string): Promise<boolean> =>
+  (subject.receipts ? (await receiptsOf(subject, store, key)).length : log.timesDone(key)) > 0
+
+/** Like `awaitLastRetry`, but always limited, since an earlier request may poll its blocked key for the whole wait. */
+const awaitLastRetryAfterFault = async (context: Context, store: object, plan: Plan): Promise<void> => {
+  const { assumptions, retention, world } = context
+  const { longWaitSteps, servers: [[key]] } = plan
+  // The budget allows few long waits, so they are kept for an effect that could be repeated.
+  if (longWaitSteps !== undefined && !await hasTakenEffect(context, store, key)) return
+  // The retry may run until its client's timeout.
+  const due = LAST_RETRY * retention - CLIENT_TIMEOUT
+  if (!await sleepUntil(world, due, longWaitSteps ?? HORIZON.steps)) assumptions.add(cutWait("blocked"))
+}
+
 /** Retries every key on a new server, and makes the final checks. */
 const probe = async (context: Context, store: object, plan: Plan, id: string): Promise<void> => {
-  const { assumptions, log, retention, start, subject, timeout, world } = context
+  const { log, start, subject, timeout, world } = context
   const keys = new Set([...plan.servers.flat(), NEW_KEY])
   if (plan.retriesLast) await awaitLastRetry(context)
-  if (plan.retriesLastAfterFault && world.faults.length > 0) {
-    // The retry may run until its client's timeout. An earlier request may poll its blocked key for the whole wait.
-    const hasWaited = await sleepUntil(world, LAST_RETRY * retention - CLIENT_TIMEOUT, HORIZON.steps)
-    if (!hasWaited) assumptions.add(cutWait("blocked"))
-  }
+  if (plan.retriesLastAfterFault && world.faults.length > 0) await awaitLastRetryAfterFault(context, store, plan)
   const send = start(id)
   let blocked: string | undefined
   for (const key of keys) {

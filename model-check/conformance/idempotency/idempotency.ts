@@ -5,16 +5,24 @@
  */
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
+import { SEARCH_LIMITS } from "../kit/kit.ts"
 import { type KitOptions, MAX_DELAY, settingsOf, STORE_FAULTS } from "../kit/options.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
-import { clientName, runClientKit, ZOMBIE_REQUEST } from "../kit/store-clients.ts"
+import { clientName, runClientKit, type Workload, ZOMBIE_REQUEST } from "../kit/store-clients.ts"
 import { type CreatedStore, StoreConnector } from "../kit/store-connector.ts"
 import { checkShape } from "../kit/validation.ts"
-import { HORIZON, type Plan, scenarioOf, shownTime } from "./idempotency-scenario.ts"
+import { cutWait, HORIZON, type Plan, scenarioOf, shownTime } from "./idempotency-scenario.ts"
 import type { IdempotencySubject } from "./idempotency-subject.ts"
 
 /** A store that truncates keys, or matches their prefixes, confuses these. */
 const SIMILAR_KEYS = ["0", "00", "1"].map((end) => `5f0c1d52-7b3e-4c8a-9d16-2a4e6b8c0d${end}`)
+
+/** The workloads that outwait a store's periodic cleanup or a handler's polling, for up to this many steps. */
+const longWaits = (steps: number): ReadonlyArray<Workload<Plan>> => {
+  const longWaitSteps = Math.min(steps, SEARCH_LIMITS.maxSteps / 2)
+  const plan = { servers: [["k"]], retriesLastAfterFault: true, longWaitSteps }
+  return [{ plan, fault: "crash" }, { plan, fault: "lost" }]
+}
 
 /**
  * Checks a handler with idempotency keys for `atMostOnce`, `sameResponse` and `progress`, while duplicates of a request
@@ -108,6 +116,7 @@ export const checkIdempotency = async <Store extends object | string>(
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })
       return fc.record({ servers: fc.array(keys, { minLength: 1, maxLength: 3 }), retriesLate: fc.boolean() })
     },
+    followUps: (steps) => check.assumptions.has(cutWait("blocked")) ? longWaits(steps) : [],
     describe: ({ servers }) =>
       servers.map((keys, index) => `server ${clientName(index)} gets ${keys.map(shown).join(", ")}`).join("; "),
     scenario: (plan) => scenarioOf(check, connector, plan),

@@ -37,6 +37,8 @@ interface ClientKit<Case extends string, Plan> extends Kit<Case> {
   /** The simplest first. Replay tokens refer to them by position, so add new ones at the end. */
   readonly fixed: ReadonlyArray<Workload<Plan>>
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Plan>
+  /** Costly workloads for which the other searches have shown a need. They run last, each with this many steps. */
+  readonly followUps?: (steps: number) => ReadonlyArray<Workload<Plan>>
   readonly describe: (plan: Plan) => string
   readonly scenario: (plan: Plan) => KitScenario<Case | "success">
   /** The longest delay or pause, in virtual milliseconds. */
@@ -54,6 +56,8 @@ const MAX_SHARES = 16
 
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
+
+const FOLLOW_UP_STEPS = 100_000
 
 /** The share of the budget on a real server, where a step costs several times as much as in memory. */
 const REAL_SERVER_EFFORT = { redis: 0.2, postgres: 0.125 }
@@ -125,7 +129,8 @@ const searchWorkloads = async <Plan>(
     }, labelOf(kit, workload).id)
   }
   const isTolerated = (fault: KitFault): boolean => kit.faults.includes(fault) && !without.includes(fault)
-  const fixed = kit.fixed.filter((workload) => faultsOf(workload).every(isTolerated))
+  const applies = (workload: Workload<Plan>): boolean => faultsOf(workload).every(isTolerated)
+  const fixed = kit.fixed.filter(applies)
 
   const open = new Set(fixed)
   for (const [pass, [kind, budget]] of PASSES.entries()) {
@@ -161,6 +166,12 @@ const searchWorkloads = async <Plan>(
     return "failed"
   })
   if (failure !== undefined) return { ...run.violated(failure.result, failure.label), executions }
+
+  const steps = Math.ceil(effort * FOLLOW_UP_STEPS)
+  for (const workload of kit.followUps?.(steps).filter(applies) ?? []) {
+    const result = await search(workload, steps, { search: "exhaustive" })
+    if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
+  }
   return run.finish(
     open.size === 0 ? "holds" : "passed",
     `${fixed.length} fixed (${fixed.length - open.size} in all schedules), and a sample of ${generated} generated`,

@@ -15,6 +15,8 @@ interface Design {
   readonly polls?: boolean
   /** The period of an interval that each server sets. */
   readonly interval?: number
+  /** The period of an interval that the store sets, and which no crash ends. */
+  readonly cleanup?: number
   /** Whether the effect is a write to the store. */
   readonly isInStore?: boolean
 }
@@ -29,11 +31,15 @@ class Orders extends Documents<string> {
   }
 }
 
-const check = ({ claim, interval, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
+const check = ({ claim, cleanup, interval, isInStore, polls, receipt, retention }: Design, options?: KitOptions) =>
   checkIdempotency({
     ...retention && { retention: retention * MINUTE },
     ...isInStore && { receipts: (db: Orders, key: string) => db.shipped(key) },
-    store: () => new Orders(),
+    store: () => {
+      const db = new Orders()
+      if (cleanup) setInterval(() => db.delete("other"), cleanup * MINUTE).unref()
+      return db
+    },
     handler: (db, charge) => {
       if (interval) setInterval(() => db.get("other").catch(() => {}), interval * MINUTE)
       return async (key) => {
@@ -60,6 +66,11 @@ it.each<[Design, KitOptions?]>([
   [{ claim: 30, receipt: 60, retention: 60, interval: 0.1 }],
   [{ claim: 30, receipt: 60, retention: 60, polls: true }],
   [{ claim: 30, receipt: 60, retention: 60, isInStore: true }],
+  [{ claim: 30, receipt: 60, retention: 60, cleanup: 0.02 }],
+  [{ claim: DAY / 2, receipt: DAY, retention: DAY, cleanup: 1 }],
+  [{ claim: 30, receipt: 60, retention: 60, cleanup: 0.02, isInStore: true }],
+  [{ claim: 10, receipt: 20, retention: 20, polls: true }, { without: ["crash"], effort: 0.3 }],
+  [{ claim: 30, receipt: 60, retention: 60, interval: 0.1 }, { without: ["crash"] }],
 ])("blames a key that expires within the retention: %j", async (design, options) => {
   const { property, replay } = await check(design, options)
   expect(property).toBe("atMostOnce")
@@ -94,4 +105,8 @@ it("passes a retention of a month, and says if an interval has cut the wait shor
   expect(busy.report).toContain(
     "A completed key outlives its retention. In some executions, timers took too many steps",
   )
+})
+
+it("passes a correct handler whose store has a cleanup", async () => {
+  expect((await check({ claim: DAY, receipt: DAY, retention: DAY, cleanup: 1 })).verdict).toBe("passed")
 })
