@@ -116,6 +116,8 @@ interface Message {
     readonly shape: string
     /** Describes it, even in an execution that is not traced. */
     readonly summary: string
+    /** Whether the end of its connection has reached the server first, so that it will never run. */
+    readonly isUnsent?: boolean
   }
 }
 

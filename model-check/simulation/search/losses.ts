@@ -28,9 +28,13 @@ export class Losses {
     })
   }
 
-  /** What a crash loses depends on whether its last request arrives before those of the successor, which may take its job. */
+  /**
+   * The damage of a crash depends on whether its last request arrives at all, and whether it arrives before those of
+   * the successor, which may take its job.
+   */
   #noteStraggler(request: PendingMessage): void {
-    const { actor } = request
+    const { actor, message } = request
+    if (message.call?.isUnsent) return void this.#losses.push(() => `${nameOf(request)} unsent`)
     const before = [...this.#requests].filter((one) => one.actor !== actor && one.actor.name === actor.name)
     if (before.length > 0) this.#losses.push(() => `${nameOf(request)} after ${before.length}`)
   }
