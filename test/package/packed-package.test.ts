@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { publint } from "publint"
 import ts from "typescript"
 import { beforeAll, describe, expect, it } from "vitest"
+import { examples as documented, moduleOf } from "../docs/examples.ts"
 import { all } from "../support/replay.ts"
 import { long } from "../support/slow.ts"
 import { entryPointSources } from "./entry-points.ts"
@@ -380,6 +381,19 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
       writeFileSync(join(project, "main.ts"), `import assert from "node:assert/strict"\n${code}`)
       expect(await execute(process.execPath, ["main.ts"], project)).toEqual({ status: 0, output: "" })
     }
+  })
+
+  it("runs the examples of every kit and arbitrary with fast-check 5", async () => {
+    const project = await install((await pack()).tarball, "effect@4.1.0", "fast-check@5.0.1", "vitest@5.1.2")
+    const examples = documented.filter(({ code }) => /from "(touchstone\/conformance|fast-check)"/.test(code))
+    expect(examples.map(({ name }) => name).join()).toMatch(/assertOutbox.*assertSaga.*stepsOf/)
+    const tests = examples.map((example, index) => {
+      writeFileSync(join(project, `example-${index}.mjs`), moduleOf(example))
+      return `test(${JSON.stringify(example.name)}, () => import("./example-${index}.mjs"), 0)`
+    })
+    writeFileSync(join(project, "examples.test.mjs"), [`import { test } from "vitest"`, ...tests].join("\n"))
+    expect(await execute(join(project, "node_modules/.bin/vitest"), ["run"], project))
+      .toMatchObject({ status: 0, output: expect.stringContaining(`${examples.length} passed`) })
   })
 
   it("creates a project in which the printed steps work", async () => {

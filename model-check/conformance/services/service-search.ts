@@ -111,7 +111,9 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   // Unused budget passes to the generated workloads.
   const total = effort * (budget.fixed + budget.racing + budget.generated)
   let generated = 0
-  for (const plan of fc.sample(fc.noBias(kit.generated(fc)), { seed, numRuns: Math.ceil(total / SHARE.generated) })) {
+  // In fast-check 5, `sample` returns a promise.
+  const plans = await fc.sample(fc.noBias(kit.generated(fc)), { seed, numRuns: Math.ceil(total / SHARE.generated) })
+  for (const plan of plans) {
     const combinations = combinationsFor(plan)
     const violation = await search(plan, combinations[generated++ % combinations.length], {
       search: "random",

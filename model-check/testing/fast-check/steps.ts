@@ -180,7 +180,7 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
  * import { optimisticLock } from "touchstone/lock"
  *
  * const reference = optimisticLock({ updates: [1], maxAttempts: 1, network: unordered() })
- * const [steps] = fc.sample(stepsOf(reference, "c1"), 1)
+ * const [steps] = await fc.sample(stepsOf(reference, "c1"), 1)
  * steps[0].sends // => [{ to: "store", message: { _tag: "Read" } }]
  * ```
  *
