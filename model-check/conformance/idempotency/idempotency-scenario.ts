@@ -30,7 +30,7 @@ export interface Plan {
   readonly retriesLast?: boolean
   /** Like `retriesLast`, but only after a fault, which may have blocked the key. */
   readonly retriesLastAfterFault?: boolean
-  /** Replaces the step limit of the wait for that retry, in a plan with one key. */
+  /** A higher step limit for that wait. With it, the probe waits only if the plan's one key has taken effect. */
   readonly longWaitSteps?: number
   /** Whether a request is retried on its own server until it succeeds, as `recovers` requires. */
   readonly isSticky?: boolean
@@ -64,6 +64,8 @@ interface Check {
   readonly retention: number
   /** The assumptions on which some execution has relied. */
   readonly assumptions: Set<string>
+  /** Is called if the step limit has ended the wait for a blocked key's last retry. */
+  readonly onCutWait: () => void
 }
 
 /** The state that the clients of one execution share. */
@@ -77,8 +79,7 @@ interface Context extends Check {
 /** Formats a duration for a report. */
 export const shownTime = (milliseconds: number): string => `${milliseconds.toLocaleString("en-US")} ms`
 
-/** The assumption of a check in which a key was retried too early. */
-export const cutWait = (kind: "blocked" | "completed"): string =>
+const cutWait = (kind: "blocked" | "completed"): string =>
   `A ${kind} key outlives its retention. In some executions, timers took too many steps to wait for its end.`
 
 const receiptsOf = async (subject: Subject, store: object, key: string): Promise<ReadonlyArray<unknown>> => {
@@ -123,13 +124,15 @@ const hasTakenEffect = async ({ log, subject }: Context, store: object, key: str
 
 /** Like `awaitLastRetry`, but always limited, since an earlier request may poll its blocked key for the whole wait. */
 const awaitLastRetryAfterFault = async (context: Context, store: object, plan: Plan): Promise<void> => {
-  const { assumptions, retention, world } = context
+  const { assumptions, onCutWait, retention, world } = context
   const { longWaitSteps, servers: [[key]] } = plan
   // The budget allows few long waits, so they are kept for an effect that could be repeated.
   if (longWaitSteps !== undefined && !await hasTakenEffect(context, store, key)) return
   // The retry may run until its client's timeout.
   const due = LAST_RETRY * retention - CLIENT_TIMEOUT
-  if (!await sleepUntil(world, due, longWaitSteps ?? HORIZON.steps)) assumptions.add(cutWait("blocked"))
+  if (await sleepUntil(world, due, longWaitSteps ?? HORIZON.steps)) return
+  assumptions.add(cutWait("blocked"))
+  onCutWait()
 }
 
 /** Retries every key on a new server, and makes the final checks. */

@@ -11,7 +11,7 @@ import { asserted, type KitResult } from "../kit/result.ts"
 import { clientName, runClientKit, type Workload, ZOMBIE_REQUEST } from "../kit/store-clients.ts"
 import { type CreatedStore, StoreConnector } from "../kit/store-connector.ts"
 import { checkShape } from "../kit/validation.ts"
-import { cutWait, HORIZON, type Plan, scenarioOf, shownTime } from "./idempotency-scenario.ts"
+import { HORIZON, type Plan, scenarioOf, shownTime } from "./idempotency-scenario.ts"
 import type { IdempotencySubject } from "./idempotency-subject.ts"
 
 /** A store that truncates keys, or matches their prefixes, confuses these. */
@@ -69,7 +69,9 @@ export const checkIdempotency = async <Store extends object | string>(
   const connector = new StoreConnector(subject.remote, settings.isLegacy)
   // Otherwise a blocked key is retried after `timeout` anyway, which is all of its retention.
   const hasLongBlocks = !recovers && retention > settings.timeout
-  const check = { subject, timeout: settings.timeout, retention, assumptions: new Set<string>() }
+  let needsLongWaits = false
+  const onCutWait = (): void => void (needsLongWaits = true)
+  const check = { subject, timeout: settings.timeout, retention, assumptions: new Set<string>(), onCutWait }
   return runClientKit<"duplicate", Plan>({
     name,
     properties: {
@@ -116,7 +118,7 @@ export const checkIdempotency = async <Store extends object | string>(
       const keys = fc.array(fc.constantFrom("k", "k", "l", "m"), { minLength: 1, maxLength: 3 })
       return fc.record({ servers: fc.array(keys, { minLength: 1, maxLength: 3 }), retriesLate: fc.boolean() })
     },
-    followUps: (steps) => check.assumptions.has(cutWait("blocked")) ? longWaits(steps) : [],
+    followUps: (steps) => needsLongWaits ? longWaits(steps) : [],
     describe: ({ servers }) =>
       servers.map((keys, index) => `server ${clientName(index)} gets ${keys.map(shown).join(", ")}`).join("; "),
     scenario: (plan) => scenarioOf(check, connector, plan),

@@ -57,6 +57,7 @@ const MAX_SHARES = 16
 /** The steps for all generated workloads, for each of them, and for shrinking one. */
 const GENERATED = { total: 35_000, each: 1_000, shrinking: 40_000 }
 
+/** The steps for each follow-up workload. One long execution may use them all. */
 const FOLLOW_UP_STEPS = 100_000
 
 /** The share of the budget on a real server, where a step costs several times as much as in memory. */
