@@ -377,7 +377,12 @@ test("matches", () => expect(scenario).toHoldInSimulation())`,
         return async () => await db.get() === 1
       }
       assert.equal((await simulate(scenario, { search: "random" })).verdict, "violated")`
-    for (const code of [...examples, commands, searches]) {
+    const saga = documented.find(({ name }) => name.endsWith(" assertSaga"))!.code
+    const plugins = `
+      import * as fc from "fast-check"
+      fc.installGlobalPlugin(fc.beforeEach(() => assert.fail("a kit has run the user's plugin")))
+      ${saga}`
+    for (const code of [...examples, commands, searches, plugins]) {
       writeFileSync(join(project, "main.ts"), `import assert from "node:assert/strict"\n${code}`)
       expect(await execute(process.execPath, ["main.ts"], project)).toEqual({ status: 0, output: "" })
     }

@@ -6,7 +6,7 @@
  */
 import type * as FastCheck from "fast-check"
 import type { FaultBudgets, SimulationOptions } from "../../simulation/index.ts"
-import { loadFastCheck } from "../../simulation/search/fast-check.ts"
+import { loadFastCheck, withoutGlobals } from "../../simulation/search/fast-check.ts"
 import { type Kit, KitRun, type KitScenario, type WorkloadLabel } from "../kit/kit.ts"
 import { type KitFault, type KitSettings, MAX_DELAY, STORE_FAULTS } from "../kit/options.ts"
 import type { KitResult } from "../kit/result.ts"
@@ -111,8 +111,9 @@ const searchWorkloads = async <Plan extends ServicePlan>(
   // Unused budget passes to the generated workloads.
   const total = effort * (budget.fixed + budget.racing + budget.generated)
   let generated = 0
+  const numRuns = Math.ceil(total / SHARE.generated)
   // In fast-check 5, `sample` returns a promise.
-  const plans = await fc.sample(fc.noBias(kit.generated(fc)), { seed, numRuns: Math.ceil(total / SHARE.generated) })
+  const plans = await fc.sample(fc.noBias(kit.generated(fc)), { ...withoutGlobals(fc), seed, numRuns })
   for (const plan of plans) {
     const combinations = combinationsFor(plan)
     const violation = await search(plan, combinations[generated++ % combinations.length], {

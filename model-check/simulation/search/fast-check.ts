@@ -18,6 +18,15 @@ export const loadFastCheck = (feature: string): Promise<typeof FastCheck> =>
     throw invalid(`${feature} needs fast-check; run npm install --save-dev fast-check`)
   })
 
+/**
+ * Parameters that turn off the global configuration and plugins, which are meant for the user's own properties. Their
+ * timeouts would abandon a running execution, or shorten a sample.
+ */
+export const withoutGlobals = (fc: typeof FastCheck): object => ({
+  ...Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined])),
+  noGlobalPlugins: true,
+})
+
 interface RandomSource {
   next(): number
   unsafeNext(): number

@@ -4,6 +4,7 @@
  * @module
  */
 import type * as FastCheck from "fast-check"
+import { withoutGlobals } from "./fast-check.ts"
 
 /**
  * Generates values until `test` returns `"failed"`, and then shrinks that value. `"stop"` ends the search or the
@@ -27,10 +28,8 @@ export const runProperty = async <A>(
     if (outcome === "stop") throw new fc.PreconditionFailure(true)
     return outcome === "passed"
   })
-  // The global configuration is meant for the user's own properties. Its timeouts would abandon a running execution.
-  const unset = Object.fromEntries(Object.keys(fc.readConfigureGlobal()).map((key) => [key, undefined]))
   // The default reporter throws on a failure. It is an option in version 4, and a plugin in version 5.
-  const silent = { reporter: (): void => {}, noDefaultPlugins: true, noGlobalPlugins: true }
-  await fc.assert(property, { ...unset, ...silent, seed, numRuns: Number.MAX_SAFE_INTEGER })
+  const silent = { reporter: (): void => {}, noDefaultPlugins: true }
+  await fc.assert(property, { ...withoutGlobals(fc), ...silent, seed, numRuns: Number.MAX_SAFE_INTEGER })
   if (thrown !== undefined) throw thrown.error
 }
