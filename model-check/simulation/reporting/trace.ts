@@ -43,11 +43,10 @@ const textOf = ({ action, actor, event }: Taken, sender: string): string => {
     return `FAULT ${actor.name} stays ${event.kind === "resume" ? "paused" : "down"}`
   }
   if (action !== "run") return `FAULT ${action === "drop" ? "never sent" : action}: ${text}`
+  if (event.kind === "request" && event.message.call?.isUnsent) return `${text} (never sent)`
   // Its successor has the same name, and may be running already.
   const isPosthumous = actor.status === "crashed" && event.kind === "request" && event.message.lose !== undefined
-  if (isPosthumous && actor.environment.hasServer && text !== "") {
-    return `${text} (${event.message.call?.isUnsent ? "lost in" : "sent before"} its crash)`
-  }
+  if (isPosthumous && actor.environment.hasServer && text !== "") return `${text} (sent before its crash)`
   if (event.fate === undefined || text === "") return text
   // The fault is the partition, which has a line of its own.
   return `${event.fate === "partitioned" ? "" : "FAULT "}${event.fate}: ${text}`

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { PendingMessage } from "../base/actor.ts"
+import type { Actor, PendingMessage } from "../base/actor.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 
 const nameOf = ({ actor, message }: PendingMessage): string => `${actor.name} ${message.remote.name} ${message.label()}`
@@ -19,13 +19,16 @@ export class Losses {
     if (action === "run" && event.kind === "request" && actor.status === "crashed") this.#noteStraggler(event)
     if (action !== "lost" && action !== "crash" && action !== "drop") return
     const serial = event?.serial ?? actor.progress
-    this.#losses.push(() => {
-      const earlier = [...this.#requests].filter((request) => request.actor === actor && request.serial <= serial)
-      const call = event && earlier.find((request) => request.serial === serial)
-      // A race may add a request before the lost one, so a call is counted only among those of its name.
-      const position = call && `${nameOf(call)} ${earlier.filter((one) => nameOf(one) === nameOf(call)).length}`
-      return `${action} ${actor.name} ${event?.kind} ${position ?? serial}`
-    })
+    this.#losses.push(() =>
+      `${action} ${actor.name} ${event?.kind} ${(event && this.#positionOf(actor, serial)) ?? serial}`
+    )
+  }
+
+  /** Identifies a call. A race may add an earlier request, so only those of the same name count. */
+  #positionOf(actor: Actor, serial: number): string | undefined {
+    const earlier = [...this.#requests].filter((request) => request.actor === actor && request.serial <= serial)
+    const call = earlier.find((request) => request.serial === serial)
+    return call && `${nameOf(call)} ${earlier.filter((one) => nameOf(one) === nameOf(call)).length}`
   }
 
   /**
@@ -34,7 +37,7 @@ export class Losses {
    */
   #noteStraggler(request: PendingMessage): void {
     const { actor, message } = request
-    if (message.call?.isUnsent) return void this.#losses.push(() => `${nameOf(request)} unsent`)
+    if (message.call?.isUnsent) return void this.#losses.push(() => `unsent ${this.#positionOf(actor, request.serial)}`)
     const before = [...this.#requests].filter((one) => one.actor !== actor && one.actor.name === actor.name)
     if (before.length > 0) this.#losses.push(() => `${nameOf(request)} after ${before.length}`)
   }
