@@ -38,8 +38,8 @@ export interface IdempotencySubject<Store extends object | string, Created = Sto
    * The milliseconds for which a key must be remembered, because clients may retry it. The default is `timeout`. A key
    * that a fault has blocked must outlive this time, and must not expire long before completed keys do.
    *
-   * While the kit waits for a blocked key, intervals and polling may take up to 100,000 steps; then it retries early.
-   * On a real server, or with an `effort` below 1, that limit shrinks with the budget.
+   * If a crash or a lost message blocks a key that has taken effect, the kit waits through up to 100,000 steps of
+   * intervals and polling, and then retries early. A real server, or an `effort` below 1, lowers that limit.
    */
   readonly retention?: number
   /** How the store is called. */
