@@ -51,12 +51,13 @@ export const diagramOf = (steps: ReadonlyArray<TracedStep>): SpaceTime => {
   const laneOf = (actor: Actor | undefined): number => lanes.findIndex(([key]) => actor && key === keyOf(actor))
   const looks = lanes.map((): LaneStatus => "free")
   const messages: Array<Message> = []
-  const rows = steps.map(({ choice: { action, actor, event }, place, role, text, time }, row) => {
+  const rows = steps.map(({ choice: { action, actor, event }, isUnsent, place, role, text, time }, row) => {
     let lane = laneOf(actor)
     if (event?.message !== undefined && action !== "late" && action !== "prolong") {
       const remote = laneOf(event.message.remote)
       const [from, to] = event.kind === "request" ? [lane, remote] : [remote, lane]
-      const how = action === "run" && [undefined, "late", "duplicate"].includes(event.fate) ? "arrives" : "lost"
+      const isDelivered = action === "run" && !isUnsent && [undefined, "late", "duplicate"].includes(event.fate)
+      const how = isDelivered ? "arrives" : "lost"
       messages.push({
         from,
         to,

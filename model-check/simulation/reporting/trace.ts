@@ -20,6 +20,8 @@ export interface TracedStep {
   readonly choice: Taken | Remark
   /** The name of its actor. For a handler's call of a real server, that of the request which makes the call. */
   readonly sender?: string
+  /** Whether its request has had no effect, because the connection had closed. */
+  readonly isUnsent?: boolean
   /** Whether a node wrote to its disk in this step. */
   hasWritten?: boolean
 }
@@ -35,6 +37,8 @@ interface Remark {
 
 const ROLES = { note: "note", restart: "note", partition: "fault", call: "step", result: "note" } as const
 
+const isUnsent = (event: Taken["event"]): boolean => event?.kind === "request" && event.message.call?.isUnsent === true
+
 const textOf = ({ action, actor, event }: Taken, sender: string): string => {
   if (event === undefined) return `FAULT ${sender} ${action === "crash" ? "crashes" : "pauses"}`
   const text = event.describe(sender)
@@ -43,7 +47,7 @@ const textOf = ({ action, actor, event }: Taken, sender: string): string => {
     return `FAULT ${actor.name} stays ${event.kind === "resume" ? "paused" : "down"}`
   }
   if (action !== "run") return `FAULT ${action === "drop" ? "never sent" : action}: ${text}`
-  if (event.kind === "request" && event.message.call?.isUnsent) return `${text} (never sent)`
+  if (isUnsent(event)) return `${text} (never sent)`
   // Its successor has the same name, and may be running already.
   const isPosthumous = actor.status === "crashed" && event.kind === "request" && event.message.lose !== undefined
   if (isPosthumous && actor.environment.hasServer && text !== "") return `${text} (sent before its crash)`
@@ -141,7 +145,7 @@ export class Trace {
     // The driver of a kit is not the user's code, so its steps explain nothing.
     if (text === "" || (actor.isReliable && event?.message === undefined && place === undefined)) return
     const isFault = action !== "run" || (event.fate !== undefined && event.fate !== "partitioned")
-    this.steps.push({ time, text, place, role: isFault ? "fault" : "step", choice, sender })
+    this.steps.push({ time, text, place, role: isFault ? "fault" : "step", choice, sender, isUnsent: isUnsent(event) })
     const isReply = client !== undefined && event?.kind === "reply" && event.message.remote.isReal
     if (isReply) this.#reply = { position: this.steps.length - 1, client, resumed: new Map() }
   }
