@@ -145,3 +145,15 @@ it("forgets the idempotency keys that an application keeps in memory", async () 
     }, options)
   expect([(await run({})).verdict, (await run(CRASH)).verdict]).toEqual(["holds", "violated"])
 })
+
+it("sends requests to the server on its own PORT after a restart", async () => {
+  const url = application(`createServer((_, response) => response.end("metrics")).listen(9100)`, "")
+  const { report } = await explore(async (world) => {
+    vi.stubEnv("PORT", "3000")
+    world.fetch(await world.start(url))
+    vi.stubEnv("PORT", undefined)
+    const get = () => fetch("http://shop.test").then((response) => response.text()).catch(ignore)
+    world.process("ann", async () => expect([await get(), await get()]).not.toContain("metrics"), { reliable: true })
+  }, CRASH)
+  expect(report).toMatch(/^holds.*crash: 1/)
+})
