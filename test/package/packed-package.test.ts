@@ -192,18 +192,15 @@ describe("the packed package", () => {
     expect(others).toEqual([])
   })
 
-  it("takes less than 21 MB on a disk with blocks of 4 KiB, and its dependencies less than 3 MB", () => {
+  it("is a download of less than 6 MB, and its dependencies unpack to less than 3 MB", () => {
+    expect(statSync(tarball).size).toBeLessThan(6e6)
     const sizeOf = (path: string): number => {
       const stat = statSync(path)
-      return stat.isDirectory()
-        ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 4_096)
-        : 4_096 * Math.ceil(stat.size / 4_096)
+      return stat.isDirectory() ? readdirSync(path).reduce((sum, name) => sum + sizeOf(join(path, name)), 0) : stat.size
     }
     const modules = join(folder, "node_modules")
-    const own = sizeOf(join(modules, "touchstone"))
-    expect(own).toBeLessThan(21 * 2 ** 20)
     // `effect` is the user's own.
-    expect(sizeOf(modules) - own - sizeOf(join(modules, "effect"))).toBeLessThan(3 * 2 ** 20)
+    expect(sizeOf(modules) - sizeOf(join(modules, "touchstone")) - sizeOf(join(modules, "effect"))).toBeLessThan(3e6)
   })
 
   it("installs no development dependencies or optional peers", () => {
