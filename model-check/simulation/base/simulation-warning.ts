@@ -22,6 +22,8 @@ export interface SimulationWarning {
    * - `uncopiedValue`: a recorded operation or result holds a function or a class instance, which may change unnoticed;
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock;
    * - `concurrentReset`: another simulation was resetting the database, which may have undone what the test seeded;
+   * - `sharedDatabase`: another program was connected to a database with `reset`, which has kept the data that it removed;
+   * - `refreshedView`: a materialised view has other rows than before the test, since `reset` can only refresh it;
    * - `leakedConnection`: in a conformance kit, a connection never returned to its pool;
    * - `deadlock`, `duplicateEvent`: in a kit, PostgreSQL had a deadlock or an event was repeated, without any fault.
    */
@@ -37,6 +39,8 @@ export interface SimulationWarning {
     | "uncopiedValue"
     | "leakedSession"
     | "concurrentReset"
+    | "sharedDatabase"
+    | "refreshedView"
     | "leakedConnection"
     | "deadlock"
     | "duplicateEvent"

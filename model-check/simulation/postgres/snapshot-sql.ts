@@ -3,13 +3,16 @@
  * a block that needs nothing but that schema, so the server can run it after the program has died, and so can a later
  * program. A restoration is one transaction: it happens completely, or not at all.
  *
+ * The copy is a stored format, since a killed run leaves it behind. Format 2 has added the table `definitions`.
+ *
  * @module
  */
+import { restoredInSql } from "./stored-sql.ts"
 
 /** The schema of the copy. */
 export const COPY = "touchstone_reset"
 
-/** The start of the name of a schema that keeps the rows which a recovery has replaced. */
+/** The start of the name of a schema that keeps removed rows which another program may have written. */
 export const REPLACED = "touchstone_replaced_"
 
 const NOT_THE_USERS = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
@@ -45,9 +48,45 @@ const OBJECTS = `
   ) as objects(class, id, part, column_name), pg_identify_object(class, id, part)
   where identity !~ ${NOT_THE_USERS}`
 
-/** Changes whenever an object other than a column is created or dropped. */
+/**
+ * The parts of tables and types that a migration can change under the same name. A default counts as it was before
+ * `redirections.ts` edited it.
+ */
+const DEFINITIONS = `
+  select * from (
+    select 'column ' || format('%s.%I', attrelid::regclass, attname), format_type(atttypid, atttypmod)
+      from pg_attribute join pg_class on pg_class.oid = attrelid
+      where attrelid >= 16384 and relkind in ('r', 'p', 'c') and attnum > 0 and not attisdropped and relpersistence <> 't'
+    union all select 'column ' || format('%s.%I', attrelid::regclass, attname),
+        concat_ws(' ', attnotnull, attidentity, attgenerated, attcollation::regcollation,
+          ${restoredInSql("pg_get_expr(adbin, adrelid)")})
+      from pg_attribute join pg_class on pg_class.oid = attrelid left join pg_attrdef on (adrelid, adnum) = (attrelid, attnum)
+      where attrelid >= 16384 and relkind in ('r', 'p') and attnum > 0 and not attisdropped and relpersistence <> 't'
+    union all select 'table ' || oid::regclass, concat_ws(' ', relkind, relpersistence, relrowsecurity, relforcerowsecurity)
+      from pg_class where oid >= 16384 and relkind in ('r', 'p') and relpersistence <> 't'
+    union all select 'constraint ' || identity, replace(pg_get_constraintdef(oid), ' NOT VALID', '')
+      from pg_constraint, pg_identify_object(tableoid, oid, 0) where oid >= 16384 and identity !~ ${NOT_THE_USERS}
+    union all select 'type ' || oid::regtype, concat_ws(' ', format_type(typbasetype, typtypmod), typnotnull,
+        array(select enumlabel from pg_enum where enumtypid = pg_type.oid order by enumsortorder))
+      from pg_type where oid >= 16384 and typtype in ('d', 'e')
+  ) as definitions(name, definition) where name !~ ${NOT_THE_USERS}`
+
+/** Migrates a copy of format 1. Its tables show the types of their columns, unless they are kept as text. */
+const ADD_DEFINITIONS = `
+  create table ${COPY}.definitions as
+    select format('column %s.%I', name, attname) as name, format_type(atttypid, atttypmod) as definition
+    from ${COPY}.relations join pg_class on relnamespace = '${COPY}'::regnamespace and starts_with(relname, id || '_')
+      join pg_attribute on attrelid = pg_class.oid
+    where relkind = 'r' and attnum > 0 and atttypid <> 'text'::regtype;`
+
+/** Changes whenever an object is created or dropped, or a column or a type is altered. */
 const CATALOG_VERSION = `(select concat(count(*), ' ', sum(xmin::text::bigint)) from (
-  select xmin from pg_depend where objid >= 16384 union all select xmin from pg_namespace) as rows)`
+  select xmin from pg_depend where objid >= 16384 union all select xmin from pg_namespace
+  union all select xmin from pg_attribute where attrelid >= 16384 and attnum > 0
+  union all select xmin from pg_type where oid >= 16384 union all select xmin from pg_enum) as rows)`
+
+/** The SQLSTATE of a restoration that has found the work of a migration. */
+export const MIGRATED = "TS001"
 
 /**
  * The query for the version of `item`. Every write adds a row with a newer `xmin`, or removes one. The version of a
@@ -58,24 +97,78 @@ const VERSION = `format(case when item.kind = 'S' then 'select concat(last_value
 
 const NEW_OBJECTS = `select * from (${OBJECTS}) as now where (type, identity) not in (table ${COPY}.objects)`
 
-const MISSING_OBJECTS = `table ${COPY}.objects except select type, identity from (${OBJECTS}) as now`
+/** Rows cannot undo a migration. With its record removed, it would run again, on values that it has converted. */
+const REJECT_MIGRATION = `
+  declare change text;
+  begin
+    select name || what into change from (
+      select concat(type, ' ', identity), ' is gone', 1
+        from (table ${COPY}.objects except select type, identity from (${OBJECTS}) as now) as missing
+      union all select name, ' has changed', 2 from (table ${COPY}.definitions except (${DEFINITIONS})) as changed
+    ) as changes(name, what, rank) order by rank, length(name), name;
+    if found then raise 'the %, so a migration has run', change using errcode = '${MIGRATED}'; end if;
+  end;`
+
+/** The value of a column in a copy. The user's types are kept as text, so that dropping one cannot take them along. */
+const SAVED_VALUE = "concat(quote_ident(attname), case when atttypid >= 16384 then '::text' end)"
+
+/**
+ * Adds the rows of some tables that the copy lacks to the tables of a schema, and keeps others from writing more. Rows
+ * are compared as text, since some types have no equality.
+ *
+ * @param tables - an expression for an array of their ids.
+ */
+const keepRows = (schema: string | undefined, tables: string): string =>
+  schema === undefined ? "" : `
+  declare source record; saved text; shape text; removed text; has_rows bool; kept text;
+  begin
+    for source in
+      select pg_class.oid as id, relname, format('%I.%I', nspname, relname) as name
+      from pg_class join pg_namespace on pg_namespace.oid = relnamespace where pg_class.oid = any(${tables}) and relkind = 'r'
+    loop
+      execute format('lock table only %s', source.name);
+      select string_agg(${SAVED_VALUE}, ', ' order by attnum), concat(source.name, ' (', string_agg(
+          concat(attname, ' ', case when atttypid < 16384 then format_type(atttypid, atttypmod) else 'text' end),
+          ', ' order by attnum), ')')
+        into saved, shape
+        from pg_attribute where attrelid = source.id and attnum > 0 and not attisdropped and attgenerated = '';
+      removed := concat(format('select row(%s)::text from only %s', saved, source.name), (
+        select format(' except all select row(copy.*)::text from ${COPY}.%I as copy', concat(id, '_', source.relname))
+        from ${COPY}.relations where name = source.name and refill is not null));
+      execute format('select exists (%s)', removed) into has_rows;
+      continue when not has_rows;
+      create schema if not exists ${schema};
+      -- A table may have other columns than in an earlier execution, and long names are cut off.
+      select oid::regclass into kept from pg_class
+        where relnamespace = '${schema}'::text::regnamespace and obj_description(oid, 'pg_class') = shape;
+      if not found then
+        kept := format('${schema}.%I', source.name);
+        if to_regclass(kept) is not null then kept := format('${schema}.%I', left(md5(shape), 9) || source.name); end if;
+        execute format('create table %s as select %s from only %s with no data', kept, saved, source.name);
+        execute format('comment on table %s is %L', kept, shape);
+      end if;
+      execute format('insert into %s select kept.* from (%s) as removed(text), cast(text as %1$s) as kept', kept, removed);
+    end loop;
+  end;`
 
 /**
  * Drops what has been created since the copy, such as the tables that an application installs when it starts. Without
  * `cascade`, nothing older can go with them. A dropped column counts towards its table's limit for good, so columns
  * stay until the end.
  */
-const dropNewObjects = (isLast: boolean): string => `
-  declare item record; dropped bool := true; missing text;
+const dropNewObjects = (isLast: boolean, keepIn: string | undefined): string => {
+  const withData =
+    `array(select id from (${NEW_OBJECTS}) as new where type = 'table' or type = 'table column' and ${isLast})`
+  return `
+  declare item record; dropped bool := true;
   begin
+    if to_regclass('${COPY}.definitions') is null then ${ADD_DEFINITIONS} end if;
     if ${isLast} or ${CATALOG_VERSION} <> (select version from ${COPY}.catalog) then
-      select concat(type, ' ', identity) into missing from (${MISSING_OBJECTS}) as objects order by length(identity);
+      ${REJECT_MIGRATION}
+      ${keepRows(keepIn, withData)}
       while dropped loop
         dropped := false;
         for item in ${NEW_OBJECTS} order by type like '%column' or type like '%constraint' or type = 'index', id desc loop
-          if missing is not null then
-            raise 'the % is gone, and the % % is new, so a migration has run', missing, item.type, item.identity;
-          end if;
           continue when item.type like '%column' and not ${isLast};
           -- It may have gone with another object, or have to wait for one.
           begin execute item.removal; dropped := true; exception when others then null; end;
@@ -84,6 +177,7 @@ const dropNewObjects = (isLast: boolean): string => `
       update ${COPY}.catalog set version = ${CATALOG_VERSION};
     end if;
   end;`
+}
 
 /** The tables that `truncate` must empty together with those in `changed`. */
 const WITH_REFERENCING = `
@@ -105,18 +199,46 @@ const HOOKS = `
   where id = any(changed)
     and mode in ('A', case current_setting('session_replication_role') when 'replica' then 'R' else 'O' end::"char")`
 
+/** The statements that remove the `not valid` constraints with the name `violated`, and that add them again. */
+const NOT_VALID = `
+  select format('alter %s %s drop constraint %I', kind, owner, conname) as removal,
+    format('alter %s %s add constraint %I %s; comment on constraint %3$I on %5$s %2$s is %6$L', kind, owner, conname,
+      pg_get_constraintdef(oid), nullif(kind, 'table'), obj_description(oid, 'pg_constraint')) as addition
+  from pg_constraint, lateral (select 'table', conrelid::regclass::text where conrelid > 0
+    union all select 'domain', contypid::regtype::text where contypid > 0) as owners(kind, owner)
+  where conname = violated and not convalidated and coninhcount = 0`
+
+/** Old rows may violate a `not valid` constraint, which then has to make way for them. */
+const REFILL = `
+  declare violated text;
+  begin
+    loop
+      begin
+        execute (select concat('with ' || string_agg(format('%I as (%s)', id, refill), ', '), ' select')
+          from ${COPY}.relations where refill is not null and to_regclass(name) = any(changed));
+        set constraints all immediate;
+        exit;
+      exception when integrity_constraint_violation then
+        get stacked diagnostics violated = constraint_name;
+        for item in ${NOT_VALID} loop
+          execute item.removal;
+          afterwards := afterwards || item.addition;
+        end loop;
+        if not found then raise; end if;
+      end;
+    end loop;
+  end;`
+
 /**
  * Rewrites the relations that have changed. After `delete`, the order of rows would depend on when the server vacuums,
  * so it truncates. All rows return in one statement, at whose end the foreign keys hold, even those in a cycle.
  */
-const RESTORE_ROWS = `
+const restoreRows = (keepIn?: string): string => `
   declare item record; current text; changed oid[] := '{}'; views text[] := '{}'; afterwards text[] := '{}'; command text;
   begin
-    for item in table ${COPY}.relations loop
-      if to_regclass(item.name) is null then
-        continue when item.refill is null;
-        raise 'the table % is gone', item.name;
-      end if;
+    for item in table ${COPY}.relations order by id loop
+      -- The sequence of an identity column may have another name in a table that was created again.
+      continue when item.kind = 'S' and to_regclass(item.name) is null;
       execute ${VERSION} into current;
       continue when current = item.version and not is_rehearsal;
       if item.kind = 'r' then changed := changed || item.name::regclass::oid;
@@ -130,6 +252,7 @@ const RESTORE_ROWS = `
         where relkind <> 'p' and id not in (select to_regclass(name) from ${COPY}.relations where to_regclass(name) is not null)
           and pg_relation_size(id) > 0;
       if found then raise 'the table % refers to a changed one, but is not the role''s to restore', command; end if;
+      ${keepRows(keepIn, "changed")}
       -- This turns triggers off without editing them, but needs a privilege.
       begin set local session_replication_role = replica; exception when insufficient_privilege then null; end;
       for item in ${HOOKS} loop
@@ -138,9 +261,7 @@ const RESTORE_ROWS = `
       end loop;
       execute (select 'truncate ' || string_agg(concat(case when relkind = 'r' then 'only ' end, oid::regclass), ', ')
         from pg_class where oid = any(changed));
-      execute (select concat('with ' || string_agg(format('%I as (%s)', id, refill), ', '), ' select')
-        from ${COPY}.relations where refill is not null and to_regclass(name) = any(changed));
-      set constraints all immediate;
+      ${REFILL}
     end if;
     foreach command in array views loop execute 'refresh materialized view ' || command; end loop;
     for item in select * from ${COPY}.relations where to_regclass(name) = any(changed) or name = any(views) loop
@@ -155,14 +276,11 @@ const withFullNames = (block: string): string => `
   declare path text := current_setting('search_path');
   begin set local search_path = pg_catalog; ${block} perform set_config('search_path', path, true); end;`
 
-const restore = (isLast: boolean): string => `
+const restore = (isLast: boolean, keepIn: string | undefined): string => `
   declare is_rehearsal bool := false;
-  begin ${SETTINGS} ${withFullNames(dropNewObjects(isLast))} ${RESTORE_ROWS} end;`
+  begin ${SETTINGS} ${withFullNames(dropNewObjects(isLast, keepIn))} ${restoreRows(keepIn)} end;`
 
-/**
- * Makes the copy. Values of the user's types are kept as text, so that dropping a type cannot take them along. A
- * trigger protects them from a setup that empties the tables of every schema.
- */
+/** Makes the copy. A trigger protects it from a setup that empties the tables of every schema. */
 export const SAVE = `
   declare item record; current text; copy text; names text; saved text; typed text;
   begin ${SETTINGS} ${
@@ -171,13 +289,14 @@ export const SAVE = `
     create function ${COPY}.protect() returns trigger language plpgsql as
       'begin raise ''${COPY} holds the data that { reset: true } restores; leave that schema alone''; end';
     create table ${COPY}.objects as select type, identity from (${OBJECTS}) as now;
+    create table ${COPY}.definitions as ${DEFINITIONS};
     create table ${COPY}.relations (id oid primary key, name text, kind "char", version text, refill text);
     for item in ${RELATIONS} loop
       execute ${VERSION} into current;
       copy := null;
       if item.kind = 'r' and current not like '0 %' then
         copy := format('${COPY}.%I', concat(item.id, '_', item.relname));
-        select string_agg(name, ', '), string_agg(concat(name, case when atttypid >= 16384 then '::text' end), ', '),
+        select string_agg(name, ', '), string_agg(${SAVED_VALUE}, ', '),
             string_agg(concat(name, case when atttypid >= 16384 then '::' || format_type(atttypid, atttypmod) end), ', ')
           into names, saved, typed
           from pg_attribute, quote_ident(attname) as name
@@ -195,30 +314,55 @@ export const SAVE = `
 } end;`
 
 /** Restores every table, to show that this is possible before anything has changed. The caller rolls it back. */
-export const REHEARSE = `declare is_rehearsal bool := true; begin ${SETTINGS} ${RESTORE_ROWS} end;`
+export const REHEARSE = `declare is_rehearsal bool := true; begin ${SETTINGS} ${restoreRows()} end;`
 
-/** Puts the copy back. */
-export const RESTORE = restore(false)
+/**
+ * Puts the copy back.
+ *
+ * @param keepIn - the schema for the rows that this removes. Without one, they are lost.
+ */
+export const restoration = (keepIn?: string): string => restore(false, keepIn)
 
 /** Puts the copy back and drops it, if there is one. */
-export const FINISH = `
-  if to_regnamespace('${COPY}') is not null then ${restore(true)} drop schema ${COPY} cascade; end if;`
+export const lastRestoration = (keepIn?: string): string => `
+  if to_regnamespace('${COPY}') is not null then ${restore(true, keepIn)} drop schema ${COPY} cascade; end if;`
+
+/** {@link lastRestoration} that keeps nothing. */
+export const FINISH = lastRestoration()
+
+/** Waits for the writes in progress, and holds up later ones. */
+const LOCK_TABLES = `
+  for item in select name from ${COPY}.relations where kind = 'r' and to_regclass(name) is not null loop
+    execute format('lock table only %s in share mode', item.name);
+  end loop;`
+
+/** The sessions of clients. A role sees little of those of another. */
+const SESSIONS =
+  "pg_stat_activity where usename is not null and datname is not null and coalesce(backend_type = 'client backend', true)"
+
+/** The query for `ListedSession`. */
+export const LIST_SESSIONS =
+  `select pid, client_port as port, application_name as name, datname = current_database() as here,
+  concat_ws(', ', 'pid ' || pid, 'user ' || usename, nullif(application_name, ''), 'from ' || host(client_addr)) as description
+  from ${SESSIONS}`
 
 /**
  * {@link FINISH} for a program that has died. Its other backends still finish their statements, and a write that
  * committed after the restoration would stay for good. So this gives them time to start, and waits for their locks.
  * Nobody would see its error, so it tries again after a conflict with another session.
+ *
+ * @param keepIn - the schema for the removed rows, if another program is connected or has been.
  */
-export const FINISH_AFTER_DEATH = `
+export const finishAfterDeath = (keepIn: string): string => `
   for attempt in 1..5 loop
     perform pg_sleep(0.1); commit;
     exit when to_regnamespace('${COPY}') is null;
     declare item record;
     begin ${SETTINGS}
-      for item in select name from ${COPY}.relations where kind = 'r' and to_regclass(name) is not null loop
-        execute format('lock table only %s in share mode', item.name);
-      end loop;
-      ${FINISH}
+      ${LOCK_TABLES}
+      if to_regnamespace('${keepIn}') is not null
+        or exists (select from ${SESSIONS} and datname = current_database() and application_name !~ '^touchstone( |$)')
+      then ${lastRestoration(keepIn)} else ${FINISH} end if;
       exit;
     exception when deadlock_detected or lock_not_available then null; end;
   end loop;`
@@ -231,6 +375,7 @@ export const keepReplaced = (schema: string): string => `
   declare item record; current text;
   begin ${SETTINGS} ${
   withFullNames(`
+    ${LOCK_TABLES}
     for item in ${NEW_OBJECTS} order by length(identity) loop
       raise 'the % % has been created since', item.type, item.identity;
     end loop;
@@ -241,3 +386,15 @@ export const keepReplaced = (schema: string): string => `
       execute format('create table ${schema}.%I as table only %s', item.name, item.name);
     end loop;`)
 } end;`
+
+/** Has a row unless the role can neither change a table nor create one. */
+export const MAY_WRITE = `select where exists (${RELATIONS}) or has_database_privilege(current_database(), 'create')
+  or exists (select from pg_namespace where nspname !~ ${NOT_THE_USERS} and has_schema_privilege(oid, 'create'))`
+
+/** Lists the materialised views that the role can refresh, each with the query for a digest of its rows. */
+export const VIEW_DIGESTS = `
+  select format('%I.%I', nspname, relname) as name, case when relispopulated
+    then format('select concat(count(*), '' '', sum(hashtext(row(view.*)::text))) as digest from %I.%I as view', nspname, relname)
+    else 'select ''empty'' as digest' end as query
+  from pg_class join pg_namespace on pg_namespace.oid = relnamespace
+  where relkind = 'm' and pg_has_role(relowner, 'usage') and has_schema_privilege(relnamespace, 'usage')`

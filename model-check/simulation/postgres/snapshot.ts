@@ -5,21 +5,40 @@
  * @module
  */
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
+import type { OtherPrograms } from "../control/other-programs.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
-import { type RealPool, rowsOf } from "./driver.ts"
+import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { discard, guard } from "./guardian.ts"
 import { Presence, sessionName } from "./presence.ts"
-import { COPY, FINISH, FINISH_AFTER_DEATH, keepReplaced, REHEARSE, REPLACED, RESTORE, SAVE } from "./snapshot-sql.ts"
+import {
+  COPY,
+  FINISH,
+  finishAfterDeath,
+  keepReplaced,
+  lastRestoration,
+  LIST_SESSIONS,
+  MAY_WRITE,
+  MIGRATED,
+  REHEARSE,
+  REPLACED,
+  restoration,
+  SAVE,
+  VIEW_DIGESTS,
+} from "./snapshot-sql.ts"
 
 /** The state of a server, which can be put back. */
 export interface Snapshot {
   restore(): Promise<void>
-  /** Restores it for the last time, and removes the copy. */
+  /** Restores it for the last time, and removes the copy. It adds its warnings to the timeline. */
   finish(): Promise<void>
 }
 
 const INSUFFICIENT_PRIVILEGE = "42501"
 const LOCK_NOT_AVAILABLE = "55P03"
+const DEADLOCK = "40P01"
+
+/** How often a restoration is tried that deadlocks with another program. */
+const ATTEMPTS = 5
 
 const KEPT =
   `The original rows are in the schema ${COPY}, and the next simulation tries to restore them again. To keep ` +
@@ -29,12 +48,18 @@ const ignore = (): void => {}
 
 const block = (body: string): string => `do $block$ begin ${body} end $block$;`
 
-const run = async (pool: RealPool, script: string, isolation = "read committed"): Promise<void> => {
+/** @param mayCommit - runs last in the transaction, which is rolled back if it returns false. */
+const run = async (
+  pool: RealPool,
+  script: string,
+  isolation = "read committed",
+  mayCommit?: (client: PoolClient) => Promise<boolean>,
+): Promise<void> => {
   const client = await pool.connect()
   try {
     await client.query(`begin isolation level ${isolation}; set local statement_timeout = 0; ${script}`)
     // Sent on its own, so that nothing commits after the program has died and its guardian has looked.
-    await client.query("commit")
+    await client.query(await mayCommit?.(client) === false ? "rollback" : "commit")
     client.release()
   } catch (error) {
     await client.query("rollback").catch(ignore)
@@ -51,11 +76,25 @@ const failure = (what: string, { code, message }: NodeJS.ErrnoException, remedy:
   return invalid(`{ reset: true } cannot ${what}: ${message}${hint}. ${remedy}`)
 }
 
+const remedyForRestoring = ({ code }: NodeJS.ErrnoException): string => {
+  if (code === LOCK_NOT_AVAILABLE) return `End it. ${KEPT}`
+  if (code === DEADLOCK) return `Stop the other programs that use the database. ${KEPT}`
+  return `${code === MIGRATED ? "Nothing more was restored. " : ""}Run migrations before the simulation. ${KEPT}`
+}
+
+const remedyForCopying = async (pool: RealPool, { code }: NodeJS.ErrnoException): Promise<string> => {
+  if (code !== INSUFFICIENT_PRIVILEGE) return "Correct that"
+  const forced = await rowsOf(pool, "select from pg_class where relforcerowsecurity and row_security_active(oid)")
+  if (forced.length === 0) return "Put the owner of the database and its tables in the URL of world.server"
+  return "Row-level security is forced on the owner too, so put a superuser, or an owner with BYPASSRLS, in the URL. " +
+    "Leave the application its own role, and give that URL to a second world.server"
+}
+
 /** Restores the copy of a simulation whose guardian has died with it, as in a restart of the server. */
 const recover = async (pool: RealPool): Promise<void> => {
   const replaced = `${REPLACED}${Date.now()}`
   await run(pool, block(keepReplaced(replaced) + FINISH)).catch((error) => {
-    throw failure("restore the database after an interrupted simulation", error, KEPT)
+    throw failure("restore the database after an interrupted simulation", error, remedyForRestoring(error))
   })
   if (!await hasSchema(pool, replaced)) return
   process.emitWarning(
@@ -64,21 +103,68 @@ const recover = async (pool: RealPool): Promise<void> => {
   )
 }
 
+/** Returns whether another program has been seen, now or earlier. */
+const lookFor = async (others: OtherPrograms, client: Pick<RealPool, "query">): Promise<boolean> => {
+  if (others.wereSeen) return true
+  const rows = await rowsOf<Record<string, string>>(client, LIST_SESSIONS)
+  others.inspect(rows.map(({ description, here, name, pid, port }) => ({
+    id: String(pid),
+    port: Number(port) || undefined,
+    name,
+    usesDatabase: String(here).startsWith("t"),
+    description,
+  })))
+  return others.wereSeen
+}
+
+/** The digest of each materialised view, by its name. */
+const viewDigests = async (pool: RealPool): Promise<ReadonlyMap<string, string>> => {
+  const digests = new Map<string, string>()
+  for (const { name, query } of await rowsOf<{ name: string; query: string }>(pool, VIEW_DIGESTS)) {
+    digests.set(name, (await rowsOf<{ digest: string }>(pool, `set local statement_timeout = 0; ${query}`))[0].digest)
+  }
+  return digests
+}
+
+/** Only a refresh can write to a materialised view, so one that was stale does not get its rows back. */
+const warnOfRefreshes = async (
+  pool: RealPool,
+  timeline: Timeline,
+  before: ReadonlyMap<string, string>,
+): Promise<void> => {
+  for (const [target, digest] of before.size === 0 ? [] : await viewDigests(pool)) {
+    if (digest === (before.get(target) ?? digest)) continue
+    const message = `{ reset: true } cannot restore the materialised view ${target}, which now has the rows of a ` +
+      "refresh. Refresh it before the test, so that every execution starts with the same rows."
+    timeline.warnings.push({ kind: "refreshedView", target, message })
+  }
+}
+
+/** Whether the role can change anything in the database, unlike one that only logs in to `postgres`. */
+export const mayWrite = async (pool: RealPool): Promise<boolean> => (await rowsOf(pool, MAY_WRITE)).length > 0
+
 /** Waits until no other simulation uses the database, and copies it. */
-export const snapshotOfPostgres = async (pool: RealPool, timeline: Timeline): Promise<Snapshot> => {
+export const snapshotOfPostgres = async (
+  pool: RealPool,
+  timeline: Timeline,
+  others: OtherPrograms,
+): Promise<Snapshot> => {
   const presence = new Presence(pool, timeline)
   const name = sessionName(timeline, "resets")
   let dismiss: (() => Promise<void>) | undefined
+  let replaced: string
+  let digests: ReadonlyMap<string, string>
   try {
     await presence.waitUntil("claims")
     if (await hasSchema(pool, COPY)) await recover(pool)
-    dismiss = await guard(pool, { watched: name, guardian: name }, FINISH_AFTER_DEATH)
+    replaced = `${REPLACED}${Date.now()}`
+    dismiss = await guard(pool, { watched: name, guardian: name }, finishAfterDeath(replaced))
+    digests = await viewDigests(pool)
+    await lookFor(others, pool)
     const script = `${block(SAVE)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
-    await run(pool, script, "repeatable read").catch((error) => {
-      const remedy = error.code === INSUFFICIENT_PRIVILEGE
-        ? "Put the owner of the database and its tables in the URL of world.server"
-        : "Correct that"
-      throw failure("copy and restore this database", error, `${remedy}, or reset the data in the setup instead`)
+    await run(pool, script, "repeatable read").catch(async (error) => {
+      const remedy = await remedyForCopying(pool, error)
+      throw failure("copy and restore this database", error, `${remedy}; or reset the data in the setup instead`)
     })
   } catch (error) {
     await dismiss?.()
@@ -86,13 +172,26 @@ export const snapshotOfPostgres = async (pool: RealPool, timeline: Timeline): Pr
   } finally {
     await presence.leave()
   }
-  const restore = (body: string): Promise<void> =>
-    run(pool, block(body)).catch((error) => {
-      throw failure(
-        "restore the database",
-        error,
-        `${error.code === LOCK_NOT_AVAILABLE ? "End it" : "Run migrations before the simulation"}. ${KEPT}`,
-      )
+  const restoreOnce = async (script: typeof restoration): Promise<void> => {
+    // It looks while it holds the locks, so a program that connects later cannot have written what it removes.
+    if (!others.wereSeen) await run(pool, block(script()), undefined, async (client) => !await lookFor(others, client))
+    if (others.wereSeen) await run(pool, block(script(replaced)))
+  }
+  const restore = (script: typeof restoration, attempts = ATTEMPTS): Promise<void> =>
+    restoreOnce(script).catch((error) => {
+      if (error.code === DEADLOCK && attempts > 1) return restore(script, attempts - 1)
+      throw failure("restore the database", error, remedyForRestoring(error))
     })
-  return { restore: () => restore(RESTORE), finish: () => restore(FINISH).finally(dismiss) }
+  const finish = async (): Promise<void> => {
+    try {
+      await restore(lastRestoration)
+      await warnOfRefreshes(pool, timeline, digests)
+    } finally {
+      await dismiss()
+      const hasKept = others.wereSeen && await hasSchema(pool, replaced).catch(() => true)
+      const kept = `The removed rows, the test's too, are in the schema ${replaced}; drop it unless you need them.`
+      timeline.warnings.push(...others.warnings(hasKept ? kept : undefined))
+    }
+  }
+  return { restore: () => restore(restoration), finish }
 }

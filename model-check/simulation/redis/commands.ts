@@ -55,6 +55,13 @@ export const expirableKeysOf = (command: Command): Command["args"] => {
   return overwrites || name.startsWith("EVAL") ? [] : keysOf(command)
 }
 
+/** Sorts the keys in a reply to `KEYS` or `SCAN`, whose order depends on how large the database has once been. */
+export const withSortedKeys = (command: Command, reply: unknown): unknown => {
+  if (!Array.isArray(reply)) return reply
+  const name = nameOf(command)
+  return name === "KEYS" ? reply.toSorted() : name === "SCAN" ? [reply[0], reply[1].toSorted()] : reply
+}
+
 const SUBSCRIPTIONS = setOf("SUBSCRIBE PSUBSCRIBE SSUBSCRIBE MONITOR")
 const TOPOLOGY = setOf("MIGRATE SWAPDB REPLICAOF SLAVEOF FAILOVER SHUTDOWN RESET HIMPORT")
 

@@ -7,6 +7,7 @@
  * @module
  */
 import { outside } from "../base/actor.ts"
+import type { SimulationWarning } from "../base/simulation-warning.ts"
 
 /** Fixed, so that executions repeat; in the future, so that a real server does not treat a deadline as expired. */
 export const EPOCH = Date.UTC(2035, 0, 1)
@@ -105,6 +106,8 @@ export class Timeline {
   readonly resets: Array<() => Promise<void>> = []
   /** They run in `close`, and must not reject. */
   readonly cleanups: Array<() => Promise<void>> = []
+  /** What the cleanups have to say about the user's data. */
+  readonly warnings: Array<SimulationWarning> = []
   /** Absent while the clock follows the real one. */
   #start: number | undefined
   #lead = LEAD

@@ -6,12 +6,13 @@
  * @module
  */
 import { randomInt } from "node:crypto"
-import { mkdtempSync, writeFileSync } from "node:fs"
+import { appendFileSync, mkdtempSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { setTimeout as sleep } from "node:timers/promises"
 import { isError } from "../base/reflection.ts"
 import { invalid } from "../base/simulation-error.ts"
+import type { ListedSession, OtherPrograms } from "../control/other-programs.ts"
 import { metReset, PATIENCE } from "../postgres/presence.ts"
 import type { Snapshot } from "../postgres/snapshot.ts"
 import type { Command } from "../redis/driver.ts"
@@ -24,22 +25,34 @@ type Entry = readonly [key: string, value: string, remaining: number, deadline: 
 
 type Send = (commands: ReadonlyArray<Command["args"]>) => Promise<Array<any>>
 
+/** The keys of one transaction. Its reply is parsed anew whenever a part arrives. */
+const BATCH = 200
+
 const binary = (base64: string): Buffer => Buffer.from(base64, "base64")
 
-const entriesOf = async (send: Send): Promise<ReadonlyArray<Entry>> => {
-  const entries = new Map<string, Entry>()
+/** The keys in Base64. */
+const keysOf = async (send: Send): Promise<ReadonlyArray<string>> => {
+  const keys = new Set<string>()
   let cursor = "0"
   do {
-    const [[next, keys]]: Array<[Buffer, Array<Buffer>]> = await send([["SCAN", cursor, "COUNT", "1000"]])
-    const replies = await send(keys.flatMap((key) => [["PTTL", key], ["PEXPIRETIME", key], ["DUMP", key]]))
-    for (const [index, key] of keys.map((key) => key.toString("base64")).entries()) {
-      const [remaining, deadline, value] = replies.slice(3 * index, 3 * index + 3)
-      if (value !== null) entries.set(key, [key, value.toString("base64"), remaining, Number(deadline)])
-    }
+    const [[next, found]]: Array<[Buffer, Array<Buffer>]> = await send([["SCAN", cursor, "COUNT", "1000"]])
+    for (const key of found) keys.add(key.toString("base64"))
     cursor = String(next)
   } while (cursor !== "0")
-  return [...entries.values()]
+  return [...keys]
 }
+
+const READS = ["PTTL", "PEXPIRETIME", "DUMP"]
+
+const readsOf = (keys: ReadonlyArray<string>): ReadonlyArray<Command["args"]> =>
+  keys.flatMap((key) => READS.map((name) => [name, binary(key)]))
+
+/** @param replies - start with those to {@link readsOf}. */
+const entriesIn = (keys: ReadonlyArray<string>, replies: ReadonlyArray<any>): ReadonlyArray<Entry> =>
+  keys.flatMap((key, index): Array<Entry> => {
+    const [remaining, deadline, value] = replies.slice(READS.length * index, READS.length * (index + 1))
+    return value === null ? [] : [[key, value.toString("base64"), remaining, Number(deadline)]]
+  })
 
 /** Every execution starts with the same TTLs. */
 const withRemainingTime = ([key, value, remaining]: Entry): Command["args"] => [
@@ -47,6 +60,7 @@ const withRemainingTime = ([key, value, remaining]: Entry): Command["args"] => [
   binary(key),
   String(remaining < 0 ? 0 : Math.max(remaining, 1)),
   binary(value),
+  "REPLACE",
 ]
 
 /** Afterwards, a key expires when it would have without the search. */
@@ -65,7 +79,7 @@ const waitUntilAlone = async (send: Send, name: string, timeline: Timeline): Pro
     const [, clients] = await send([["CLIENT", "SETNAME", name], ["CLIENT", "LIST"]])
     if (String(clients).split(` name=${name} `).length === 2) return
     metReset.add(timeline)
-    await send([["CLIENT", "SETNAME", ""]])
+    await send([["CLIENT", "SETNAME", "touchstone"]])
   }
   throw invalid(
     `another simulation, ${name} in CLIENT LIST, has used the database for ten minutes; give each test ` +
@@ -73,24 +87,50 @@ const waitUntilAlone = async (send: Send, name: string, timeline: Timeline): Pro
   )
 }
 
-/** Somebody may have worked with the database since a simulation was killed, so a recovery keeps what it replaces. */
-const keepReplaced = (current: ReadonlyArray<Entry>, original: ReadonlyArray<Entry>, database: string): void => {
-  const values = new Map(original.map(([key, value]) => [key, value]))
-  const replaced = current.filter(([key, value]) => values.get(key) !== value)
-  if (replaced.length === 0) return
-  const file = join(mkdtempSync(join(tmpdir(), "touchstone-replaced-")), "keys.resp")
-  writeFileSync(
-    file,
-    Buffer.concat([["SELECT", database], ...replaced.map(withDeadline)].map((args) => encode(args, "2"))),
-  )
-  process.emitWarning(
-    "Touchstone has restored Redis after an interrupted simulation. If you need the keys that this replaced, give " +
-      `${file} to redis-cli --pipe.`,
-  )
+const sessionsIn = (list: unknown, database: string): ReadonlyArray<ListedSession> =>
+  String(list).trim().split("\n").flatMap((line) => {
+    const { addr, db, flags, id, name } = Object.fromEntries(line.split(" ").map((field) => field.split("=")))
+    const isReplication = /[SM]/.test(flags)
+    const description = [`client ${id}`, name || [], `from ${addr}`].flat().join(", ")
+    const port = Number(addr.split(":").at(-1))
+    return isReplication ? [] : { id, port, name, usesDatabase: db === database, description }
+  })
+
+/** A file of commands that bring removed keys back. It has each value that a key had, and the latest last. */
+class KeptKeys {
+  file: string | undefined
+  readonly #database: string
+  readonly #original: ReadonlyMap<string, string>
+  readonly #latest = new Map<string, string>()
+
+  constructor(database: string, original: ReadonlyArray<Entry>) {
+    this.#database = database
+    this.#original = new Map(original.map(([key, value]) => [key, value]))
+  }
+
+  add(removed: ReadonlyArray<Entry>): void {
+    const added = removed.filter(([key, value]) => value !== this.#original.get(key) && value !== this.#latest.get(key))
+    if (added.length === 0) return
+    for (const [key, value] of added) this.#latest.set(key, value)
+    this.file ??= join(mkdtempSync(join(tmpdir(), "touchstone-replaced-")), "keys.resp")
+    const commands = [["SELECT", this.#database], ...added.map(withDeadline)]
+    appendFileSync(this.file, Buffer.concat(commands.map((args) => encode(args, "2"))))
+  }
+}
+
+/** The search indexes, which only database 0 can have, and only with the module. */
+const indexesOf = async (wire: RedisWire, database: string): Promise<ReadonlyArray<string>> => {
+  const [names] = database === "0" ? await wire.send([{ args: ["FT._LIST"] }]) : []
+  return Array.isArray(names) ? names.map(String) : []
 }
 
 /** Waits until no other simulation resets the database, and copies it. */
-export const snapshotOfRedis = async (url: URL, database: string, timeline: Timeline): Promise<Snapshot> => {
+export const snapshotOfRedis = async (
+  url: URL,
+  database: string,
+  timeline: Timeline,
+  others: OtherPrograms,
+): Promise<Snapshot> => {
   const [wire, name] = [new RedisWire(url, database, "2"), `touchstone_reset_${database}`]
   const send: Send = async (commands) => {
     const replies = await wire.send(commands.map((args) => ({ args })))
@@ -98,35 +138,69 @@ export const snapshotOfRedis = async (url: URL, database: string, timeline: Time
     if (error === undefined) return replies
     throw invalid(
       `{ reset: true } cannot copy and restore the keys of Redis: ${error.message}. It needs Redis 7 or ` +
-        "later, and a user who may run CLIENT, DUMP, FLUSHDB, FUNCTION and RESTORE",
+        "later, and a user who may run CLIENT, DEL, DUMP, FUNCTION and RESTORE",
     )
   }
-  const replaceAll = async (commands: ReadonlyArray<Command["args"]>): Promise<void> =>
-    void await send([["CLIENT", "SETNAME", name], ["MULTI"], ["FLUSHDB"], ...commands, ["EXEC"]])
+  /**
+   * Reads each key in the transaction that removes it, so one that another program creates meanwhile stays. `FLUSHDB`
+   * would remove that unread, and drop the search indexes.
+   */
+  const replaceAll = async (
+    original: ReadonlyArray<Entry>,
+    command: typeof withDeadline,
+    onRemoved: (entries: ReadonlyArray<Entry>) => void,
+  ): Promise<void> => {
+    const originals = new Map(original.map((entry) => [entry[0], entry]))
+    const all = [...new Set([...originals.keys(), ...await keysOf(send)])]
+    for (let start = 0; start === 0 || start < all.length; start += BATCH) {
+      const keys = all.slice(start, start + BATCH)
+      const writes = keys.map((key) => originals.has(key) ? command(originals.get(key)!) : ["DEL", binary(key)])
+      const transaction = [["MULTI"], ...readsOf(keys), ...writes, ["EXEC"]]
+      const replies = await send([["CLIENT", "SETNAME", name], ...transaction, ["CLIENT", "LIST"]])
+      others.inspect(sessionsIn(replies.at(-1), database))
+      onRemoved(entriesIn(keys, replies.at(-2)))
+    }
+  }
+  /** Somebody may have worked with the database since a simulation was killed, so this keeps what it replaces. */
+  const recover = async (original: ReadonlyArray<Entry>): Promise<void> => {
+    const kept = new KeptKeys(database, original)
+    await replaceAll(original, withDeadline, (removed) => kept.add(removed))
+    if (kept.file === undefined) return
+    process.emitWarning(
+      "Touchstone has restored Redis after an interrupted simulation. If you need the keys that this replaced, give " +
+        `${kept.file} to redis-cli --pipe.`,
+    )
+  }
   const library = (entries: ReadonlyArray<Entry>): string =>
     `#!lua name=${name}\nredis.register_function("${name}", function() end)\n-- ${JSON.stringify(entries)}`
   try {
     await waitUntilAlone(send, name, timeline)
     const [[stored]] = await send([["FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"]])
-    if (stored !== undefined) {
-      const original: ReadonlyArray<Entry> = JSON.parse(String(stored.at(-1)).split("\n-- ")[1])
-      keepReplaced(await entriesOf(send), original, database)
-      await replaceAll(original.map(withDeadline))
-    }
-    const entries = await entriesOf(send)
+    if (stored !== undefined) await recover(JSON.parse(String(stored.at(-1)).split("\n-- ")[1]))
+    const keys = await keysOf(send)
+    const entries = entriesIn(keys, await send(readsOf(keys)))
+    const [indexes, kept] = [await indexesOf(wire, database), new KeptKeys(database, entries)]
     // The server checks the permission for a command when it queues it.
-    await send([["MULTI"], ["FLUSHDB"], ["RESTORE", name, "0", ""], ["DISCARD"]])
+    await send([["MULTI"], ["DEL", name], ["RESTORE", name, "0", ""], ["DISCARD"]])
     await send([["FUNCTION", "LOAD", "REPLACE", library(entries)]])
-    const commands = entries.map(withRemainingTime)
+    const restore = async (command: typeof withDeadline): Promise<void> => {
+      await replaceAll(entries, command, (removed) => others.wereSeen && kept.add(removed))
+      // An application that creates its index when it starts would find it there.
+      const created = (await indexesOf(wire, database)).filter((index) => !indexes.includes(index))
+      if (created.length > 0) await send(created.map((index) => ["FT.DROPINDEX", index]))
+    }
     return {
-      restore: () => replaceAll(commands),
+      restore: () => restore(withRemainingTime),
       finish: async () => {
         try {
-          await replaceAll(entries.map(withDeadline))
+          await restore(withDeadline)
           // The scenario may have removed all functions.
           await wire.send([{ args: ["FUNCTION", "DELETE", name] }])
         } finally {
           wire.close()
+          const whereKept = kept.file &&
+            `If you need the removed keys, the test's too, give ${kept.file} to redis-cli --pipe.`
+          timeline.warnings.push(...others.warnings(whereKept))
         }
       },
     }

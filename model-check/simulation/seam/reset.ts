@@ -1,13 +1,15 @@
 /**
  * The option `reset` of `world.server`. The copy must precede the first write of the setup, through any client, but
- * `world.server` cannot wait. So its first call ends the execution, and the search starts again after the copy.
+ * `world.server` cannot wait. So its first call ends the execution, and the search starts again after the copy. The same
+ * happens when a client first uses another database of that server.
  *
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { invalid } from "../base/simulation-error.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { addressOf } from "../control/addresses.ts"
-import { type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
+import { OtherPrograms } from "../control/other-programs.ts"
+import { mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
 import { message } from "./postgres-messages.ts"
 import { WirePool } from "./postgres-wire.ts"
@@ -44,18 +46,17 @@ const copyInOrder = async (databases: ReadonlyMap<string, Database>): Promise<vo
 }
 
 /**
- * Restores a database before each execution, and when the simulation ends.
+ * Restores a database before each execution, and when the simulation ends. Unless it has been copied, this returns the
+ * error that must end the execution.
  *
  * @param key - identifies it, with its server.
  */
-const resetEachTime = (timeline: Timeline, key: string, copy: Database["copy"]): void => {
+const resetEachTime = (timeline: Timeline, key: string, copy: Database["copy"]): SimulationError | undefined => {
   const databases = getOrInsert(known, timeline, () => new Map<string, Database>())
-  if (databases.get(key)?.snapshot !== undefined) return
+  if (databases.get(key)?.snapshot !== undefined) return undefined
   if (!databases.has(key)) {
     if (databases.size >= MAX_DATABASES) {
-      throw invalid(
-        `{ reset: true } was given for over ${MAX_DATABASES} databases; use the same URL in every execution`,
-      )
+      return invalid(`{ reset: true } applies to over ${MAX_DATABASES} databases; use the same ones in every execution`)
     }
     const database: Database = { copy }
     databases.set(key, database)
@@ -63,31 +64,91 @@ const resetEachTime = (timeline: Timeline, key: string, copy: Database["copy"]):
     timeline.cleanups.push(() => release(database).catch((error: Error) => process.emitWarning(error.message)))
   }
   timeline.restartAfter(() => copyInOrder(databases))
-  throw invalid("the search starts again once the database is copied; do not catch this error")
+  return invalid("the search starts again once the database is copied; do not catch this error")
 }
 
 // oxlint-disable-next-line no-restricted-properties -- It names a database, not a file.
 const databaseOf = (url: URL): string => decodeURI(url.pathname.slice(1))
 
-/** Resets the database of a `postgres://` URL. */
-export const resetPostgres = (timeline: Timeline, url: URL): void => {
-  const database = databaseOf(url)
-  // A client may take its database from elsewhere, and a guess would undo the changes to another one.
-  if (database === "") throw invalid("with { reset: true }, name the database in the URL of world.server")
+const poolOf = (url: URL, database = databaseOf(url), role = credentialsOf(url).user): WirePool => {
   const { PGUSER, USER, USERNAME } = process.env
-  const user = credentialsOf(url).user || PGUSER || USER || USERNAME || ""
-  resetEachTime(timeline, `postgres://${addressOf(url.hostname, url.port)}/${database}`, () => {
-    const startup = message("", PROTOCOL_VERSION, "user", user, "database", database, "client_encoding", "UTF8", "")
-    return snapshotOfPostgres(new WirePool(url, startup), timeline)
-  })
+  const login = ["user", role || PGUSER || USER || USERNAME || "", "database", database]
+  // The name shows other simulations that these sessions write nothing of their own.
+  const settings = ["client_encoding", "UTF8", "application_name", "touchstone"]
+  return new WirePool(url, message("", PROTOCOL_VERSION, ...login, ...settings, ""))
 }
 
-/** Resets the database of a `redis://` URL. */
-export const resetRedis = (timeline: Timeline, url: URL): void => {
-  const database = databaseOf(url) || url.searchParams.get("db") || "0"
-  resetEachTime(
-    timeline,
-    `redis://${addressOf(url.hostname, url.port)}/${database}`,
-    () => snapshotOfRedis(url, database, timeline),
-  )
+/** A database that a client uses. */
+export interface Login {
+  readonly database: string
+  /** The URL that has the client's password. */
+  readonly url: URL
+  readonly user?: string
+}
+
+/** How to reset the databases of one kind of server. */
+interface Protocol {
+  readonly name: string
+  databaseOf(url: URL): string
+  /** @param isDeclared - whether the test has named the database. */
+  copy(login: Login, timeline: Timeline, isDeclared: boolean): Promise<Snapshot>
+}
+
+const UNCHANGED: Snapshot = { restore: async () => {}, finish: async () => {} }
+
+const POSTGRES: Protocol = {
+  name: "postgres",
+  databaseOf,
+  copy: async ({ database, url, user }, timeline, isDeclared) => {
+    const pool = poolOf(url, database, user)
+    if (!isDeclared && !await mayWrite(pool)) return UNCHANGED
+    return snapshotOfPostgres(pool, timeline, new OtherPrograms(url, database))
+  },
+}
+
+const REDIS: Protocol = {
+  name: "redis",
+  databaseOf: (url) => databaseOf(url) || url.searchParams.get("db") || "0",
+  copy: ({ database, url }, timeline) => snapshotOfRedis(url, database, timeline, new OtherPrograms(url, database)),
+}
+
+const protocolOf = (url: URL): Protocol => url.protocol.startsWith("redis") ? REDIS : POSTGRES
+
+const keyOf = ({ database, url }: Login): string =>
+  `${protocolOf(url).name}://${addressOf(url.hostname, url.port)}/${database}`
+
+/** Resets the database of a URL. */
+export const resetDeclared = (timeline: Timeline, url: URL): void => {
+  const protocol = protocolOf(url)
+  const login = { database: protocol.databaseOf(url), url }
+  // A client may take its database from elsewhere, and a guess would undo the changes to another one.
+  if (login.database === "") throw invalid("with { reset: true }, name the database in the URL of world.server")
+  const error = resetEachTime(timeline, keyOf(login), () => protocol.copy(login, timeline, true))
+  if (error !== undefined) throw error
+}
+
+/**
+ * Resets a database that a client is about to use, if another one of its server is reset. A database that the test has
+ * declared follows its own option. If this returns an error, the client must send nothing.
+ *
+ * @param declared - the URLs of the server.
+ */
+export const resetUsed = (
+  timeline: Timeline,
+  declared: ReadonlyArray<URL>,
+  login: Login,
+): SimulationError | undefined => {
+  const protocol = protocolOf(login.url)
+  const databases = known.get(timeline)
+  if (databases === undefined) return undefined
+  const named = declared.map((url) => ({ database: protocol.databaseOf(url), url }))
+  const isNamed = named.some(({ database }) => database === login.database)
+  if (isNamed || !named.some((one) => databases.has(keyOf(one)))) return undefined
+  return resetEachTime(timeline, keyOf(login), () =>
+    protocol.copy(login, timeline, false).catch((error: Error) => {
+      throw invalid(
+        `a client also uses the database ${login.database}; give its URL to another world.server, with or without ` +
+          `reset. ${error.message}`,
+      )
+    }))
 }

@@ -4,13 +4,16 @@
  * @module
  */
 import assert from "node:assert"
+import { readFileSync } from "node:fs"
 import { setTimeout as sleep } from "node:timers/promises"
 import { Client } from "pg"
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest"
-import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { outside } from "../../../model-check/simulation/base/actor.ts"
+import { type Scenario, simulate, type SimulationResult } from "../../../model-check/simulation/index.ts"
 import { postgresServer } from "../servers/postgres.ts"
 import type { Server } from "../servers/server.ts"
 import { dumpOf, LIMITS } from "./database.ts"
+import { forwarder, otherClient } from "./other-program.ts"
 import { searchInProgram } from "./searching-program.ts"
 
 const SCHEMA = `
@@ -99,6 +102,26 @@ const withdrawals = (url: string, lock: string): Scenario => (world) => {
 }
 
 const OPTIONS = { ...LIMITS, isolated: true }
+
+const WALLET = "create table wallet (balance int); insert into wallet values (100)"
+
+const WITHOUT_KEPT = "--exclude-schema=touchstone_replaced_*"
+
+const keptSchemaIn = (text: unknown): string => /touchstone_replaced_\d+/.exec(String(text))![0]
+
+const silencedWarnings = () => {
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  return warn
+}
+
+/** A client of the test, which stays connected. */
+const connected = async (url: string): Promise<Client> => {
+  const client = new Client(url)
+  await client.connect()
+  onTestFinished(() => client.end())
+  return client
+}
 
 describe.each(["owner", "postgres"])("as the role %s", (user) => {
   it("starts every execution with the same rows and sequences, and leaves them", async () => {
@@ -215,14 +238,15 @@ it.each([
   [
     "rows that could not be inserted again",
     "owner",
-    "alter table wallet add check (balance < 0) not valid",
+    `create function allows() returns bool return true; alter table wallet add check (allows());
+      create or replace function allows() returns bool return false`,
     /violates check constraint/,
   ],
   [
     "a policy that hides rows",
     "owner",
     "alter table wallet enable row level security, force row level security",
-    /row-level security/,
+    /row-level security.* a superuser, or an owner with BYPASSRLS/,
   ],
 ])("rejects %s before anything has changed", async (_, user, change, error) => {
   const url = await newDatabase()
@@ -236,8 +260,7 @@ it.each([
 it("keeps the copy, and drops nothing, if the scenario has renamed a table", async () => {
   const url = await newDatabase()
   const before = await dumpOf(url)
-  const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
-  onTestFinished(() => warn.mockRestore())
+  const warn = silencedWarnings()
   const scenario = changing(url, "delete from wallet; alter table wallet rename to purse")
   await expect(simulate(scenario, OPTIONS)).rejects.toThrow(
     /is gone.* original rows are in the schema touchstone_reset/,
@@ -249,14 +272,228 @@ it("keeps the copy, and drops nothing, if the scenario has renamed a table", asy
   expect(await dumpOf(url)).toBe(before)
 })
 
+it("works with the roles that it advises under forced row-level security, which still binds the application", async () => {
+  const url = await newDatabase(
+    "owner",
+    `${WALLET}; alter table wallet enable row level security, force row level security;
+    create policy small on wallet using (balance < 10)`,
+  )
+  const all = url.replace("owner", "postgres")
+  const { verdict } = await simulate((world) => {
+    world.server(all, { reset: true })
+    world.server(url)
+    for (const name of ["a", "b"]) {
+      world.process(name, () => run(url, "delete from wallet; insert into wallet values (1)"))
+    }
+    return async () => (await run(all, "select from wallet where balance = 100")).length === 1
+  }, OPTIONS)
+  expect([verdict, await run(all, "table wallet")]).toEqual(["holds", [{ balance: 100 }]])
+})
+
+it("restores old rows that violate constraints which are not valid, and enforces those in every execution", async () => {
+  const url = await newDatabase(
+    "owner",
+    `${WALLET}; create table heir () inherits (wallet); insert into heir values (200);
+    create domain age as int; create table people (id int primary key, boss int, age age); insert into people values (1, 2, -1);
+    alter table wallet add constraint small check (balance < 10) not valid; comment on constraint small on wallet is 'it''s new';
+    alter table people add foreign key (boss) references people not valid; alter domain age add check (value > 0) not valid`,
+  )
+  const before = await dumpOf(url)
+  const isEnforced = () => expect(run(url, "insert into wallet values (10)")).rejects.toThrow("small")
+  expect((await simulate(changing(url, "delete from wallet; delete from people", isEnforced), OPTIONS)).verdict).toBe(
+    "holds",
+  )
+  expect(await dumpOf(url)).toBe(before)
+})
+
+it("says which materialised views have other rows afterwards", async () => {
+  const url = await newDatabase(
+    "owner",
+    `${WALLET}; create materialized view stale as table wallet; insert into wallet values (1);
+    create materialized view fresh as table wallet; create materialized view unfilled as table wallet with no data`,
+  )
+  const refreshes = ["stale", "fresh", "unfilled"].map((name) => `refresh materialized view ${name}`).join(";")
+  const { report, warnings } = await simulate(changing(url, `delete from wallet; ${refreshes}`), OPTIONS)
+  expect(warnings!.map(({ kind, target }) => `${kind} ${target}`).toSorted())
+    .toEqual(["refreshedView public.stale", "refreshedView public.unfilled"])
+  expect(report).toContain("Warning: { reset: true } cannot restore the materialised view public.stale")
+})
+
+describe("if the application runs a migration", () => {
+  const SHOP =
+    `create table migration (name text); create type size as enum ('small', 'large'); create table unused (n int);
+    create table item (price numeric constraint positive check (price > 0), size size, note text);
+    insert into item values (19.99, 'small', 'a'), (0.45, 'large', 'b')`
+
+  it.each([
+    ["alter table item alter price type int using price * 100", "column public.item.price has changed"],
+    ["alter table item drop note", "table column public.item.note is gone"],
+    ["alter table item alter note set default 'c'", "column public.item.note has changed"],
+    [
+      "alter table item drop constraint positive, add constraint positive check (price > 0.1)",
+      "constraint positive on public.item has changed",
+    ],
+    ["alter type size rename value 'small' to 'tiny'", "type public.size has changed"],
+    ["drop table unused", "table public.unused is gone"],
+  ])("restores nothing, and keeps the copy, after %s", async (migration, change) => {
+    const url = await newDatabase("owner", SHOP)
+    silencedWarnings()
+    const scenario = changing(url, "select 1", () => run(url, `${migration}; insert into migration values ('done')`))
+    await expect(simulate(scenario, OPTIONS)).rejects.toThrow(
+      `the ${change}, so a migration has run. Nothing more was restored. Run migrations before the simulation.`,
+    )
+    await expect(simulate(scenario, OPTIONS)).rejects.toThrow("so a migration has run")
+    const [{ copy }] = await run(url, "select format('touchstone_reset.%I', 'item'::regclass::oid || '_item') as copy")
+    expect(await run(url, `select price from ${copy}`)).toEqual([{ price: "19.99" }, { price: "0.45" }])
+    expect(await run(url, "table migration")).toHaveLength(1)
+  })
+
+  it("accepts one that defines everything as it was, on virtual time", async () => {
+    const schema = `drop table if exists jobs; drop type if exists state; create type state as enum ('new');
+      create table jobs (id serial primary key, state state, at timestamptz not null default now() check (at > '2000-01-01'))`
+    const url = await newDatabase("owner", schema)
+    const before = await dumpOf(url)
+    const { edited, verdict } = await simulate(async (world) => {
+      world.server(url, { reset: true })
+      await run(url, schema)
+      const insert = () => run(url, "insert into jobs default values returning at")
+      for (const name of ["a", "b"]) world.process(name, () => sleep(1_000).then(insert))
+    }, { ...OPTIONS, maxExecutions: 4 })
+    expect([verdict === "violated", edited?.length]).toEqual([false, 1])
+    expect(await dumpOf(url)).toBe(before)
+  })
+})
+
+describe("if a client uses another database of the server", () => {
+  const both = (declared: string, used: string): Scenario => (world) => {
+    world.server(declared, { reset: true })
+    for (const name of ["a", "b"]) world.process(name, () => run(used, "update wallet set balance = balance - 1"))
+    return async () => (await run(used, "table wallet"))[0].balance === 98
+  }
+
+  it("restores that too, unless the test has declared it without reset", async () => {
+    const [declared, used] = [await newDatabase("owner", WALLET), await newDatabase("owner", WALLET)]
+    expect((await simulate(both(declared, used), OPTIONS)).verdict).toBe("holds")
+    expect(await run(used, "table wallet")).toEqual([{ balance: 100 }])
+    await simulate((world) => {
+      world.server(declared, { reset: true })
+      world.server(used)
+      world.process("a", () => run(used, "delete from wallet"))
+    }, OPTIONS)
+    expect(await run(used, "table wallet")).toEqual([])
+  })
+
+  it("accepts a role that only reads it, and rejects one that could write but not restore", async () => {
+    const declared = await newDatabase("owner", WALLET)
+    const used = await newDatabase("postgres", `${WALLET}; grant select on wallet to owner`)
+    const limited = used.replace("//postgres", "//owner")
+    expect((await simulate(changing(declared, "select 1", () => run(limited, "table wallet")), OPTIONS)).verdict).toBe(
+      "holds",
+    )
+    await run(used, "grant update on wallet to owner")
+    await expect(simulate(both(declared, limited), OPTIONS)).rejects.toThrow(
+      /a client also uses the database d\d+; give its URL to another world.server.* permission denied/,
+    )
+    expect(await run(used, "table wallet")).toEqual([{ balance: 100 }])
+  })
+})
+
+describe("beside another program", () => {
+  const NOTES = `${WALLET}; create type mood as enum ('calm'); create table note (body text, mood mood, doc json);
+    insert into note values ('mine', 'calm', '{}')`
+  const NOTE = "insert into note values ('mine', 'calm', '{}')"
+
+  it("keeps every row that it removes, and names the connection", async () => {
+    const url = await newDatabase("owner", NOTES)
+    const before = await dumpOf(url)
+    await using other = await otherClient(url)
+    let notes = 0
+    const write = () => other.send(`${NOTE}; create table draft as select ${++notes} as n${notes % 2}`)
+    const { report, verdict, warnings } = await simulate(changing(url, "delete from wallet", write), OPTIONS)
+    expect([verdict, warnings!.map(({ kind }) => kind)]).toEqual(["holds", ["sharedDatabase"]])
+    expect(report).toMatch(/Warning: Another program .*\(pid \d+, user owner, dev-server, from 127.0.0.1\)/)
+    const schema = keptSchemaIn(report)
+    expect(notes).toBeGreaterThan(1)
+    expect(await run(url, `table ${schema}."public.note"`)).toEqual(
+      Array(notes).fill({ body: "mine", mood: "calm", doc: {} }),
+    )
+    const drafts = await run(
+      url,
+      `select tablename from pg_tables where schemaname = '${schema}' and tablename ~ 'draft'`,
+    )
+    const rows = await run(url, drafts.map(({ tablename }) => `table ${schema}."${tablename}"`).join(" union "))
+    expect([drafts.length, rows.length]).toEqual([2, notes])
+    expect(await dumpOf(url, WITHOUT_KEPT)).toBe(before)
+  })
+
+  it("keeps the rows of a program that connects during the search, even if that fails", async () => {
+    const url = await newDatabase("owner", NOTES)
+    const warn = silencedWarnings()
+    await using programs = new AsyncDisposableStack()
+    const write = () => outside(async () => programs.use(await otherClient(url)).send(NOTE))
+    const fail = () => run(url, "select 1").then(write).then(() => Promise.reject(new Error("oops")))
+    await expect(simulate(changing(url, "select 1", fail), OPTIONS)).rejects.toThrow("oops")
+    expect(await run(url, `table ${keptSchemaIn(warn.mock.calls[0][0])}."public.note"`)).toHaveLength(1)
+  })
+
+  it("ignores the test's own clients of any role, and the programs on other databases", async () => {
+    const url = await newDatabase("owner", WALLET)
+    await using _ = await otherClient(urlOf("owner", "postgres"))
+    await Promise.all([url, url.replace("owner", "postgres")].map(connected))
+    expect((await simulate(changing(url, "delete from wallet"), OPTIONS)).warnings).toBeUndefined()
+  })
+
+  it("counts the test's own clients behind a forwarded port, and keeps the rows if that is not enough", async () => {
+    const direct = await newDatabase("owner", WALLET)
+    await using forwarded = await forwarder(direct)
+    const { url } = forwarded
+    const search = (): Promise<SimulationResult> => simulate(changing(url, "update wallet set balance = 0"), OPTIONS)
+    // The sessions that earlier tests have left would count as those of other programs.
+    await run(
+      urlOf("postgres", "postgres"),
+      `select pg_terminate_backend(pid, 60000) from pg_stat_activity
+      where usename is not null and datname is not null and pid <> pg_backend_pid()`,
+    )
+    const admin = new Client(url)
+    await admin.connect()
+    await using _ = { [Symbol.asyncDispose]: () => admin.end() }
+    expect((await search()).warnings).toBeUndefined()
+    await connected(urlOf("owner", "postgres"))
+    expect((await search()).report).toMatch(
+      /touchstone_replaced_.* If that client is the test's own, .* the name "touchstone"/,
+    )
+    await admin.query("set application_name = touchstone")
+    expect((await search()).warnings).toBeUndefined()
+  })
+})
+
+describe("with the copy that a killed run of 0.12.0 has left", () => {
+  const DUMP = readFileSync(new URL("reset-copy-0.12.0.sql", import.meta.url), "utf8")
+
+  it("restores the database, and keeps the rows that this replaces", async () => {
+    const url = await newDatabase("owner", DUMP)
+    const warn = silencedWarnings()
+    expect((await simulate(changing(url, "delete from item"), OPTIONS)).verdict).toBe("holds")
+    expect(await run(url, "select *, nextval('item_id_seq') from item"))
+      .toEqual([{ id: 1, price: "19.99", size: "small", nextval: "2" }])
+    expect(await run(url, `select id from ${keptSchemaIn(warn.mock.calls[0][0])}."public.item"`)).toEqual([{ id: 2 }])
+  })
+
+  it("restores nothing if the type of a column has changed since", async () => {
+    const url = await newDatabase("owner", `${DUMP}; alter table public.item alter price type int using price * 100`)
+    await expect(simulate(changing(url, "select 1"), OPTIONS)).rejects.toThrow("public.item.price has changed")
+    expect(await run(url, "select price from item")).toEqual([{ price: 45 }])
+  })
+})
+
 describe("after its program is killed", () => {
   const COPY_IS_GONE = "to_regnamespace('touchstone_reset') is null"
   const until = (url: string, condition: string): Promise<void> =>
     expect.poll(() => run(url, `select where ${condition}`), { timeout: 100_000 }).toHaveLength(1)
 
   /** Kills a program during a transaction of another session, and returns that session when the server waits for it. */
-  const killDuring = async (url: string, statement: string): Promise<Client> => {
-    await using program = await searchInProgram(url, { reset: true }, CHANGES)
+  const killDuring = async (url: string, statement: string, request = CHANGES): Promise<Client> => {
+    await using program = await searchInProgram(url, { reset: true }, request)
     const session = new Client(url.replace("owner", "postgres"))
     await session.connect()
     onTestFinished(() => session.end())
@@ -272,8 +509,17 @@ describe("after its program is killed", () => {
     await using program = await searchInProgram(url, { reset: true }, CHANGES)
     expect(await run(url, "select from users")).toHaveLength(3)
     await program.kill()
-    await until(url, COPY_IS_GONE)
+    await until(`${url}?application_name=touchstone`, COPY_IS_GONE)
     expect(await dumpOf(url)).toBe(before)
+  })
+
+  it("is restored by the server, which keeps the rows of a program that is connected", async () => {
+    const url = await newDatabase("owner", WALLET)
+    await (await killDuring(url, "insert into wallet values (7)", "select 1")).query("commit")
+    await until(url, COPY_IS_GONE)
+    const [{ nspname }] = await run(url, "select nspname from pg_namespace where nspname ~ 'touchstone'")
+    expect(await run(url, `table ${nspname}."public.wallet"`)).toEqual([{ balance: 7 }])
+    expect(await run(url, "table wallet")).toEqual([{ balance: 100 }])
   })
 
   it.each([
@@ -284,7 +530,7 @@ describe("after its program is killed", () => {
     const before = await dumpOf(url)
     await (await killDuring(url, first)).query(last)
     await until(url, COPY_IS_GONE)
-    expect(await dumpOf(url)).toBe(before)
+    expect(await dumpOf(url, WITHOUT_KEPT)).toBe(before)
   })
 
   it("is restored by the next simulation if the server could not, which keeps the rows written since", async () => {
@@ -294,10 +540,9 @@ describe("after its program is killed", () => {
     await run(url, "select pg_terminate_backend(pid, 60000) from pg_stat_activity where query ~ '^\\s*do .guardian'")
     await program.kill()
     await run(url, "insert into wallet values (7)")
-    const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
-    onTestFinished(() => warn.mockRestore())
+    const warn = silencedWarnings()
     expect((await simulate(withdrawals(url, "for update"), OPTIONS)).verdict).toBe("holds")
-    const [schema] = /touchstone_replaced_\d+/.exec(String(warn.mock.calls[0][0]))!
+    const schema = keptSchemaIn(warn.mock.calls[0][0])
     expect(await run(url, `table ${schema}."public.wallet"`)).toEqual([{ balance: 100 }, { balance: 7 }])
     await run(url, `drop schema ${schema} cascade`)
     expect(await dumpOf(url)).toBe(before)

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
+import { forwarder, otherClient } from "../postgres/other-program.ts"
 import { searchInProgram } from "../postgres/searching-program.ts"
 import { redisServer } from "../servers/redis.ts"
 
@@ -79,7 +80,7 @@ it("lets a key that was there before expire in virtual time, in every execution"
   expect(await state()).toEqual(before)
 })
 
-it("leaves other databases alone", async () => {
+it("leaves the databases alone that no simulated client uses", async () => {
   const other = used.adopt(await connect(url.replace(/2$/, "3")), (client) => client.destroy())
   const { executions } = await simulate(increments(true, () => other.incr("setups")), OPTIONS)
   expect(Number(await other.get("setups"))).toBeGreaterThanOrEqual(executions)
@@ -122,4 +123,91 @@ it("restores the keys of a killed program, even after FLUSHALL, and saves those 
   const [, file] = /give (.*) to redis-cli/.exec(String(warn.mock.calls[0][0]))!
   expect(readFileSync(file, "latin1")).toMatch(/RESTORE.*later.*precious/s)
   rmSync(dirname(file), { recursive: true })
+})
+
+it("restores the copy that a killed run of 0.12.0 has left", async () => {
+  const name = "touchstone_reset_2"
+  const entries = `[["b2xk","AARrZXB0CgAiTAdJzs9beA==",-1,-1],["bg==","AMAACgCYQKd4+FADCA==",-1,-1]]`
+  await admin.functionLoad(`#!lua name=${name}\nredis.register_function("${name}", function() end)\n-- ${entries}`)
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue()
+  onTestFinished(() => warn.mockRestore())
+  expect((await simulate(increments(true), OPTIONS)).verdict).toBe("holds")
+  expect(await Promise.all(["DBSIZE", "MGET n old", "FUNCTION LIST"].map(send))).toEqual([2, ["0", "kept"], []])
+  rmSync(dirname(/give (.*) to redis-cli/.exec(String(warn.mock.calls[0][0]))![1]), { recursive: true })
+})
+
+it("restores another database that a client selects, or moves a key to", async () => {
+  const [selected, target] = [5, 6].map((number) => url.replace(/2$/, String(number)))
+  const { verdict } = await simulate(async (world) => {
+    world.server(url, { reset: true })
+    await (await connect()).move("hash", 6)
+    for (const name of ["a", "b"]) {
+      world.process(name, async () => {
+        const client = await connect(selected)
+        await client.set("n", Number(await client.get("n")) + 1)
+      })
+    }
+    return async () => Number(await (await connect(selected)).get("n")) >= 2
+  }, OPTIONS)
+  expect(verdict).toBe("violated")
+  expect(await send("INFO keyspace")).not.toMatch(/db[56]/)
+  expect(await state()).toEqual(before)
+  await simulate((world) => {
+    world.server(target)
+    return increments(true, async () => (await connect(target)).set("stays", 1))(world)
+  }, OPTIONS)
+  expect(await send("INFO keyspace")).toMatch(/db6/)
+})
+
+it("does not reset database 0 for a client that only publishes there", async () => {
+  const other = used.adopt(await connect(url.replace(/2$/, "0")), (client) => client.destroy())
+  let setups = 0
+  const setup = async () => {
+    await (await connect(url.replace(/2$/, "0"))).publish("news", "hello")
+    setups = await other.incr("setups")
+  }
+  await simulate(increments(true, setup), OPTIONS)
+  expect([setups > 1, await other.get("setups")]).toEqual([true, String(setups)])
+})
+
+it("keeps every key that it removes while another program is connected, and names the connection", async () => {
+  expect((await simulate(increments(true), OPTIONS)).warnings).toBeUndefined()
+  await using other = await otherClient(url)
+  let notes = 0
+  const { report, warnings } = await simulate(increments(true, () => other.send(`SET note:${++notes} mine`)), OPTIONS)
+  expect(warnings!.map(({ kind }) => kind)).toEqual(["sharedDatabase"])
+  const [, file] = /Warning: Another program .*dev-server.* give (.*) to redis-cli/.exec(report)!
+  expect(notes).toBeGreaterThan(1)
+  expect(readFileSync(file, "latin1").match(/note:\d+/g)).toHaveLength(notes)
+  rmSync(dirname(file), { recursive: true })
+  expect(await state()).toEqual(before)
+})
+
+it("needs no FLUSHDB, and drops only the search indexes that an execution has created", async () => {
+  // Debian's server has no search module, so its list of users stands in for the list of indexes.
+  await using forwarded = await forwarder(url.replace(/2$/, "0"), {
+    "*1\r\n$8\r\nFT._LIST": "*2\r\n$3\r\nACL\r\n$5\r\nUSERS",
+    "*2\r\n$12\r\nFT.DROPINDEX": "*3\r\n$3\r\nACL\r\n$7\r\nDELUSER",
+    "$7\r\nFLUSHDB": "$7\r\nUNKNOWN",
+  })
+  await send("ACL SETUSER older")
+  const indexes = await send("ACL USERS")
+  await simulate(async (world) => {
+    world.server(forwarded.url, { reset: true })
+    assert.deepEqual(await send("ACL USERS"), indexes)
+    await send("ACL SETUSER newer")
+    for (const name of ["a", "b"]) world.process(name, async () => (await connect(forwarded.url)).incr("n"))
+  }, OPTIONS)
+  expect(await send("ACL USERS")).toEqual(indexes)
+})
+
+it("lists the keys in the same order in every execution, however many an earlier one has written", async () => {
+  const orders = new Set<string>()
+  const setup = async () => {
+    const client = await connect()
+    orders.add(String([await client.keys("*"), (await client.scan("0", { COUNT: 100 })).keys]))
+    await client.mSet(Array.from({ length: 40 }, (_, index): [string, string] => [`key${index}`, ""]))
+  }
+  expect((await simulate(increments(true, setup), OPTIONS)).verdict).toBe("holds")
+  expect(orders.size).toBe(1)
 })
