@@ -229,6 +229,7 @@ it("runs the test of the guide, which fails until the application is fixed", asy
     block("diff").split("\n").filter((line) => line.startsWith(sign)).map((line) => line.slice(1)).join("\n")
   )
   await admin.query(block("sql"))
+  vi.stubEnv("TEST_DATABASE_URL", urlOf(admin)).stubEnv("DATABASE_URL", "the development database")
   const run = (main: string): Promise<unknown> => {
     const index = new URL("../../../model-check/simulation/index.ts", import.meta.url)
     const url = project({

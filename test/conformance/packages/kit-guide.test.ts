@@ -32,7 +32,7 @@ const outputOf = (code: string): Promise<string> => {
     ["--input-type=module-typescript", "--test-reporter=tap", "-e", source],
     {
       cwd: import.meta.dirname,
-      env: { ...process.env, TEST_REDIS_PORT: String(server.port), REDIS_URL: `redis://127.0.0.1:${server.port}` },
+      env: { ...process.env, TEST_REDIS_PORT: String(server.port), TEST_REDIS_URL: `redis://127.0.0.1:${server.port}` },
     },
   ).catch((error) => error).then(({ stderr, stdout }) => stdout + stderr)
 }

@@ -415,7 +415,7 @@ describe("beside another program", () => {
     const schema = keptSchemaIn(report)
     expect(notes).toBeGreaterThan(1)
     expect(await run(url, `table ${schema}."public.note"`)).toEqual(
-      Array(notes).fill({ body: "mine", mood: "calm", doc: {} }),
+      Array.from({ length: notes }, () => ({ body: "mine", mood: "calm", doc: {} })),
     )
     const drafts = await run(
       url,
