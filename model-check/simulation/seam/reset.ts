@@ -142,7 +142,8 @@ export const resetUsed = (
   const databases = known.get(timeline)
   if (databases === undefined) return undefined
   const named = declared.map((url) => ({ database: protocol.databaseOf(url), url }))
-  const isNamed = named.some(({ database }) => database === login.database)
+  // PostgreSQL's default is the database with the name of the user.
+  const isNamed = named.some(({ database }) => (database || login.user) === login.database)
   if (isNamed || !named.some((one) => databases.has(keyOf(one)))) return undefined
   return resetEachTime(timeline, keyOf(login), () =>
     protocol.copy(login, timeline, false).catch((error: Error) => {

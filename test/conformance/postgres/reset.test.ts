@@ -509,8 +509,8 @@ describe("after its program is killed", () => {
     await using program = await searchInProgram(url, { reset: true }, CHANGES)
     expect(await run(url, "select from users")).toHaveLength(3)
     await program.kill()
-    await until(`${url}?application_name=touchstone`, COPY_IS_GONE)
-    expect(await dumpOf(url)).toBe(before)
+    await until(url, COPY_IS_GONE)
+    expect(await dumpOf(url, WITHOUT_KEPT)).toBe(before)
   })
 
   it("is restored by the server, which keeps the rows of a program that is connected", async () => {
