@@ -8,7 +8,7 @@ import { type ChildProcess, fork } from "node:child_process"
 import { fileURLToPath } from "node:url"
 import type { ClientMessage, ClientSettings, FaultHappened } from "./client.ts"
 import { HistoryFile } from "./history-file.ts"
-import { killTree, signalOnExit } from "./process-tree.ts"
+import { killTrees, signalOnExit } from "./process-tree.ts"
 
 /**
  * A client file is missing, fails to load, or has no function as its default export.
@@ -135,7 +135,7 @@ export const startClient = Effect.fnUntraced(function*(
     resume: (fault) => send({ fault }),
     kill: () => {
       Deferred.doneUnsafe(ended, Effect.succeed(undefined))
-      killTree(child.pid as number)
+      killTrees(child.pid as number)
       recordUnlock(settings)
     },
   }

@@ -12,8 +12,9 @@ import type { ClusterNode } from "./cluster-options.ts"
 import { type ProxiedPort, proxiedPort } from "./cluster-ports.ts"
 import { now } from "./history-file.ts"
 import { Link, type LinkFault } from "./link.ts"
-import { parents, treeOf } from "./process-tree.ts"
-import { type OpenSocket, ownersOf, socketsOf } from "./sockets.ts"
+import { scanProcesses } from "./process-table.ts"
+import { treeOf } from "./process-tree.ts"
+import { hidesSockets, listeningPorts, type OpenSocket, ownersOf, socketsOf } from "./sockets.ts"
 
 /**
  * A reason to trust a result less.
@@ -57,8 +58,24 @@ type OwnedSocket = OpenSocket & { readonly node: ClusterNode | undefined }
 const crosses = ({ from, to }: Connection, { side }: Partition): boolean =>
   from !== "client" && (from === undefined || from === "closed" || side.includes(from) !== side.includes(to))
 
-const portName = ({ listen }: ClusterNode, port: number): string | undefined =>
-  Object.keys(listen).find((name) => listen[name] === port)
+const isListener = ({ isTcp, remotePort }: OpenSocket): boolean => isTcp && remotePort === 0
+
+const RELAY_RECIPE = "(see docs/real-clusters.md#servers-that-cannot-announce-another-port)"
+
+/** Describes a port of a node that a peer has reached directly, with the remedy. */
+const bypassText = ({ advertise, listen, name: node }: ClusterNode, port: number): string => {
+  const name = Object.keys(listen).find((name) => listen[name] === port || advertise[name] === port)
+  if (name === undefined) return `port ${port} of ${node}, which has no proxy; add a name for it to \`ports\``
+  return listen[name] === port
+    ? `listen.${name} of ${node}, past the proxy; it should use advertise.${name} ${RELAY_RECIPE}`
+    : `the address to which ${node} binds, past the proxy; ${node} should announce 127.0.0.1 ${RELAY_RECIPE}`
+}
+
+/** A port of a node, by name, that a process outside the node holds. */
+export interface EscapedPort {
+  readonly node: ClusterNode
+  readonly name: string
+}
 
 /** In milliseconds. */
 const MIN_QUERY_INTERVAL = 50
@@ -115,7 +132,8 @@ export class ClusterNetwork {
       // A node may have looked for another route during the partition.
       this.inspect()
       // Unix sockets, shared files and short connections escape `inspect`.
-      const message = `${node} has no connection to a peer through the proxies; peers should use the advertise ports`
+      const message = `${node} has no connection to a peer through the proxies; peers should use the advertise ports ` +
+        RELAY_RECIPE
       if (!this.#carriesPeers) this.#warn({ kind: "bypass", node, message })
     }
   }
@@ -135,27 +153,39 @@ export class ClusterNetwork {
   inspect(): ReadonlyArray<OwnedSocket> {
     this.#listProcesses()
     const sockets = socketsOf(this.#pids).map((socket) => ({ ...socket, node: this.#owners.get(socket.pid) }))
-    const listeners = sockets.filter(({ isTcp, remotePort }) => isTcp && remotePort === 0)
-    for (const { isLoopback, isTcp, node, port, remotePort } of sockets) {
+    const listeners = sockets.filter(isListener)
+    const proxied = new Set(this.#nodes.flatMap(({ advertise }) => Object.values(advertise)))
+    for (const { isLoopback, isTcp, isToLocalhost, node, port, remotePort } of sockets) {
       if (node === undefined) continue
       const warn = (kind: ClusterWarning["kind"], text: string) =>
         this.#warn({ kind, node: node.name, message: `${node.name} ${text}` })
-      const peer = listeners.find((listener) => listener.port === remotePort)?.node
+      // A node that is behind a relay has the number of its proxy, on another address.
+      const isToProxy = isToLocalhost && proxied.has(remotePort)
+      const peer = isToProxy ? undefined : listeners.find((one) => one.port === remotePort && one.node)?.node
       if (!isTcp) warn("udp", "has a UDP socket, and partitions affect only TCP")
       if (remotePort === 0 && !isLoopback) {
         warn("exposed", `listens on ${isTcp ? `port ${port}` : "UDP"} beyond loopback; bind it to 127.0.0.1`)
       }
-      if (isTcp && peer !== undefined && peer !== node) {
-        const name = portName(peer, remotePort)
-        warn(
-          "bypass",
-          name === undefined
-            ? `connects to port ${remotePort} of ${peer.name}, which has no proxy; add a name for it to \`ports\``
-            : `connects to listen.${name} of ${peer.name}, past the proxy; it should use advertise.${name}`,
-        )
-      }
+      if (isTcp && peer !== undefined && peer !== node) warn("bypass", `connects to ${bypassText(peer, remotePort)}`)
     }
     return sockets
+  }
+
+  /**
+   * The ports of these nodes on which a process listens that is not part of the node, so that its faults miss that
+   * process. The test itself may listen there, as a relay.
+   */
+  escapedPorts(nodes: ReadonlyArray<ClusterNode>): ReadonlyArray<EscapedPort> {
+    // These come first, so that a process which starts to listen meanwhile is not missed in the list of processes.
+    const listening = listeningPorts()
+    this.#listProcesses()
+    return nodes.flatMap((node) => {
+      const pids = this.#pids.filter((pid) => this.#owners.get(pid) === node)
+      if (pids.some(hidesSockets)) return []
+      const held = new Set(socketsOf([process.pid, ...pids]).filter(isListener).map(({ port }) => port))
+      const ports = Object.entries(node.listen).filter(([, port]) => listening.has(port) && !held.has(port))
+      return ports.map(([name]) => ({ node, name }))
+    })
   }
 
   /** Stops the proxies, and resets their connections. */
@@ -197,9 +227,9 @@ export class ClusterNetwork {
 
   /** Notes the processes of the nodes and the clients. */
   #listProcesses(): void {
-    const all = parents()
-    this.#pids = treeOf(process.pid, all)
-    this.#owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, all).map((pid) => [pid, node] as const)))
+    const table = scanProcesses()
+    this.#pids = treeOf(process.pid, table)
+    this.#owners = new Map(this.#nodes.flatMap((node) => treeOf(node.pid, table).map((pid) => [pid, node] as const)))
   }
 
   /** Applies each partition to the connections that cross it. */

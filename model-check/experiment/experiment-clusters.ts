@@ -7,6 +7,7 @@ import { Effect, type Scope } from "effect"
 import type { Annotation } from "../oracle/histories/annotation.ts"
 import { type ClusterWarning, isLeak } from "./cluster-network.ts"
 import { clusterOf, type RunningCluster } from "./cluster.ts"
+import { needsProxy } from "./fault-plan.ts"
 import { faultText, type InjectedFault } from "./fault.ts"
 import { now } from "./history-file.ts"
 import type { Logs } from "./node-logs.ts"
@@ -17,7 +18,7 @@ export interface ClusterObservations {
   /** With times from {@link now}. */
   readonly annotations: ReadonlyArray<Annotation>
   readonly warnings: ReadonlyArray<ClusterWarning>
-  /** The isolations that may have had no effect, and why. */
+  /** The faults that may have had no effect, and why. */
   readonly missed: ReadonlyArray<string>
   /** Empty without a cluster. */
   readonly logs: Logs
@@ -30,7 +31,10 @@ const observeCluster = Effect.fnUntraced(function*(cluster: RunningCluster, faul
   yield* ask
   const [start, leaders, elections] = [now(), leadership?.leaders ?? [], leadership?.elections]
   yield* Effect.acquireRelease(Effect.sync(() => leadership?.watch(nodes)), (stop) => Effect.sync(() => stop?.()))
-  return Effect.map(ask, (): ClusterObservations => {
+  // A daemon may have started at any time.
+  const victims = nodes.filter((node) => faults.some((fault) => fault.server === node && !needsProxy(fault)))
+  const escapes = Effect.promise(() => cluster.escapes(victims))
+  return Effect.map(Effect.andThen(ask, escapes), (escaped): ClusterObservations => {
     cluster.network.inspectPartitions()
     // A new leader shows that a partition had an effect in spite of a leak, unless another fault explains the election.
     const hasNewLeader = leaders.length > 0 && leadership?.elections !== elections
@@ -45,9 +49,10 @@ const observeCluster = Effect.fnUntraced(function*(cluster: RunningCluster, faul
         ...cluster.annotations.filter(({ at }) => at >= start),
       ],
       warnings: [...cluster.warnings],
-      missed: leak === undefined
-        ? []
-        : isolations.map((fault) => `${faultText(fault)} may have had no effect: ${leak.message}`),
+      missed: [
+        ...escaped,
+        ...leak ? isolations.map((fault) => `${faultText(fault)} may have had no effect: ${leak.message}`) : [],
+      ],
       logs: cluster.logs,
     }
   })

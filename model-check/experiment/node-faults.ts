@@ -39,9 +39,9 @@ export const pauseNode = (cluster: RunningCluster, node: ClusterNode): EndFault 
 
 /** Kills nodes with SIGKILL. Resolves once they can be restarted. */
 export const killNodes = async (cluster: RunningCluster, nodes: ReadonlyArray<ClusterNode>): Promise<void> => {
-  const killed = nodes.map((node) => cluster.kill(node))
+  const killed = cluster.kill(nodes)
   cluster.annotate(`${subject(nodes)} killed`)
-  await Promise.all(killed)
+  await killed
 }
 
 /** Restarts nodes that were killed. */

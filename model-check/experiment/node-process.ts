@@ -7,15 +7,26 @@ import { type ChildProcess, spawn } from "node:child_process"
 import { closeSync, openSync } from "node:fs"
 import type { Socket } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
-import { killTree, treeOf } from "./process-tree.ts"
+import { killTrees } from "./process-tree.ts"
 import { socketsOf } from "./sockets.ts"
 
+/** A shell command that lists the children of the process `$1`. A slim Linux image has neither `ps` nor `pgrep`. */
+const CHILDREN = process.platform === "linux"
+  ? `grep -ls "^PPid:.$1\\$" /proc/[0-9]*/status | cut -d / -f 3`
+  : `pgrep -P "$1"`
+
 /**
- * Starts a watchdog, and then becomes the server. The watchdog kills its own process group when descriptor 3 closes, as
- * it does however the test ends. It starts first, so no server is ever unwatched, and it is no descendant of the
- * server, so it keeps running during a pause.
+ * Starts a watchdog, and then becomes the server. The watchdog kills its own process group when it reads a line from
+ * descriptor 3. If that closes instead, as it does however the test ends, it first kills the server's descendants, which
+ * may have left the group. It starts first, so no server is ever unwatched, and it is no descendant of the server, so
+ * it keeps running during a pause.
  */
-const LAUNCHER = `( (read line <&3; kill -s KILL 0) & ); exec "$@" 3<&-`
+const LAUNCHER = `kill_tree() {
+  kill -s STOP "$1" && for child in $(${CHILDREN}); do kill_tree "$child"; done
+  kill -s KILL "$1"
+}
+( (read line <&3 || kill_tree $$; kill -s KILL 0) & )
+exec "$@" 3<&-`
 
 /** A command that runs in a process group of its own. */
 export class NodeProcess {
@@ -47,17 +58,23 @@ export class NodeProcess {
     return this.#child.pid ?? NaN
   }
 
-  /** Kills the processes immediately. Resolves once their ports are free. */
-  async kill(): Promise<void> {
-    this.#isKilled = true
+  /** Whether the processes have been killed. They may not yet have released their ports. */
+  get isKilled(): boolean {
+    return this.#isKilled
+  }
+
+  /** Kills the processes of these nodes immediately, and all at the same moment. Resolves once their ports are free. */
+  static async kill(nodes: ReadonlyArray<NodeProcess>): Promise<void> {
     // The ID of a process that has exited may belong to another.
-    const isRunning = this.#child.exitCode === null && this.#child.signalCode === null
-    const pids = isRunning ? treeOf(this.pid) : []
+    const running = nodes.filter((node) => node.#child.exitCode === null && node.#child.signalCode === null)
     // A descendant may have left the group, and a member of the group may have lost its parent.
-    if (isRunning) killTree(this.pid)
-    const watchdog = this.#child.stdio[3] as Socket | undefined
-    watchdog?.on("error", () => {}).resume().end()
-    await this.#closed
+    const pids = killTrees(...running.map(({ pid }) => pid))
+    for (const node of nodes) {
+      node.#isKilled = true
+      const watchdog = node.#child.stdio[3] as Socket | undefined
+      watchdog?.on("error", () => {}).resume().end("\n")
+    }
+    await Promise.all(nodes.map((node) => node.#closed))
     while (socketsOf(pids).length > 0) await sleep(10)
   }
 }

@@ -25,11 +25,12 @@ export interface RealStoreResult {
    *
    * - `timeout`: the cluster did not start or recover in time, which a slow machine can also cause;
    * - `exit`: a node exited without a fault;
+   * - `escaped`: a process outside a node, such as a daemon, listens on one of its ports;
    * - `read`: `read` returned a value that no client wrote;
    * - `leak`: nodes communicate past the proxies, and no change of leader shows that a partition had an effect;
    * - `search`: the history checker reached its memory limit.
    */
-  readonly reason?: "timeout" | "exit" | "read" | "leak" | "search"
+  readonly reason?: "timeout" | "exit" | "escaped" | "read" | "leak" | "search"
   /** A readable report: the faults of a pass, or the timeline of a violation. */
   readonly report: string
   /** The faults from which the store recovered, with the changes of leader. */
@@ -48,7 +49,9 @@ export interface RealStoreResult {
 
 const faultLine = ({ awaited, kind, leader, nodes }: StoreFault): string => {
   const fault = `  ${kind} of ${nodes.join(", ")}`
-  if (awaited !== undefined) return `${fault}: no failover; the store recovered only once ${awaited} had restarted`
+  if (awaited !== undefined) {
+    return `${fault}: no failover within seconds; the store recovered once ${awaited} had restarted`
+  }
   if (leader === undefined) return fault
   const { after, before } = leader
   return `${fault}: ${after === before ? `${before} stays leader` : `the leader changes from ${before} to ${after}`}`

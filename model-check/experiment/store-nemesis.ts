@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from "node:timers/promises"
 import { Random } from "../engine/walk/random.ts"
 import { type ClusterNode, namesOf } from "./cluster-options.ts"
-import { RealClusterFailed, type RunningCluster } from "./cluster.ts"
+import { RealClusterFailed, type Repetition, type RunningCluster } from "./cluster.ts"
 import { type EndFault, killNodes, partitionNodes, pauseNode, restartNodes } from "./node-faults.ts"
 import type { StoreHistory } from "./store-history.ts"
 import { within } from "./waiting.ts"
@@ -30,7 +30,7 @@ export interface StoreFault {
   readonly nodes: ReadonlyArray<string>
   /** The leader before the fault, and that of the other nodes during it. Absent without `isLeader`. */
   readonly leader?: { readonly before: string; readonly after: string }
-  /** The node without which the others did not recover from an outage within the `timeout`. Absent if they did. */
+  /** The node that was restarted after an outage although the others had not taken over. Absent if they had. */
   readonly awaited?: string
 }
 
@@ -91,6 +91,9 @@ export const ATTACKS: ReadonlyArray<Attack> = [
 /** Resolves when a call has succeeded or failed, or after a time. Its outcome is in the history. */
 const tried = (milliseconds: number, call: Promise<void>): Promise<void> => within(milliseconds, call.catch(() => {}))
 
+/** The milliseconds for each step of a takeover, in a store that need not have failover. */
+const OPTIONAL_TAKEOVER = 10_000
+
 const NO_FAILOVER =
   "If the store has no failover, check only outages: { without: [\"partition\", \"pause\", \"crash\"] }."
 
@@ -138,7 +141,7 @@ export class StoreNemesis {
   /**
    * Injects a fault, waits for the other nodes to take over, and ends it.
    *
-   * @param needsFailover - if false, the fault also ends when the other nodes have not taken over within the timeout.
+   * @param needsFailover - if false, the fault also ends when the other nodes have not taken over within seconds.
    * @param chosen - the node to aim at; the leader by default.
    */
   async inject(
@@ -154,6 +157,7 @@ export class StoreNemesis {
       await cluster.until(`\`isReady\` was not true for ${node.name}`, () => this.#isReady!(node))
     }
     await this.#served(nodes, "write", key)
+    await cluster.rejectEscapes()
     const target = chosen ?? await cluster.leader()
     const others = nodes.filter((node) => node !== target)
     const first = this.#random.below(others.length)
@@ -165,15 +169,17 @@ export class StoreNemesis {
     await this.#served(nodes.filter((node) => !this.#readOnly.includes(node)), "write", `${key}before`)
 
     const end = await begin(cluster, victims)
+    const limit = needsFailover ? undefined : OPTIONAL_TAKEOVER
     let successor: ClusterNode | undefined
     let awaited: string | undefined
     try {
       if (!isReadOnly) void tried(0, history.write(victims[0], `${key}alone`))
       // Frequent reads catch a new leader that responds before it has applied its log.
-      await this.#served(survivors, "read", `${key}before`, kind === "outage" ? RECOVERY_LATENCY : undefined)
+      const interval = kind === "outage" ? RECOVERY_LATENCY : undefined
+      await this.#served(survivors, "read", `${key}before`, { interval, limit })
       // Until there is a new leader, a client may be directed to the old one.
-      successor = chosen === undefined ? await cluster.leader(survivors) : undefined
-      await this.#served(survivors, "write", key)
+      successor = chosen === undefined ? await cluster.leader(survivors, { limit }) : undefined
+      await this.#served(survivors, "write", key, { limit })
       // A paused node finds these reads waiting when it resumes, before it can learn of its successor.
       await Promise.all(victims.flatMap((node) => [1, 2, 3].map(() => tried(300, history.read(node, key)))))
     } catch (error) {
@@ -204,6 +210,7 @@ export class StoreNemesis {
     // A deposed leader keeps the writes that it will lose until it steps down.
     if (cluster.leadership !== undefined) await cluster.leader()
     for (const key of this.#history.keys) await this.#served(cluster.nodes, "read", key)
+    await cluster.rejectEscapes()
   }
 
   async #client(node: ClusterNode, random: Random): Promise<void> {
@@ -219,14 +226,14 @@ export class StoreNemesis {
     nodes: ReadonlyArray<ClusterNode>,
     method: "read" | "write",
     key: string,
-    interval?: number,
+    repetition?: Repetition,
   ): Promise<void> {
     const isMissing = method === "read" && !this.#history.keys.has(key)
     const call = isMissing ? "`read` of a missing key" : `\`${method}\``
     await this.#cluster.until(
       `no ${call} succeeded at ${namesOf(nodes)}`,
       () => Promise.any(nodes.map((node) => this.#history[method](node, key))).then(() => true),
-      { interval },
+      repetition,
     )
   }
 }

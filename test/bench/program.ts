@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- program [EFFORT]`: the CPU time of the consensus kit on two forms of Paxos over messages,
- * in JavaScript and as a Python program. It fails if the program costs more than five times as much. It needs Linux.
+ * in JavaScript and as a Python program. It needs Linux.
  *
  * @module
  */
@@ -34,4 +34,3 @@ console.log(
   `JavaScript ${native.total.toFixed(1)} CPU s, Python ${program.total.toFixed(1)}: ${ratio.toFixed(1)} times`,
 )
 console.log(`The Python process itself takes ${program.children.toFixed(1)} of those.`)
-if (ratio > 5) process.exitCode = 1

@@ -10,10 +10,11 @@ afterAll(() => rmSync(folder, { recursive: true }))
 
 it.for(STORES)("$name: $verdict", async ({ prepare, verdict: expected }, { signal }) => {
   const check = await prepare(folder)
-  const { faults, logs, report, verdict, warnings } = await check({ seed: replay.seed, signal })
+  const { faults, logs, report, verdict, warnings, without } = await check({ seed: replay.seed, signal })
   expect(verdict === expected ? verdict : report).toBe(expected)
   expect(warnings).toEqual([])
   if (logs !== undefined) return rmSync(logs, { recursive: true })
   const deposing = faults.filter(({ leader }) => leader?.before !== leader?.after).map(({ kind }) => kind)
-  expect(deposing).toEqual(expect.arrayContaining(["partition", "pause", "crash"]))
+  const injected = (["partition", "pause", "crash"] as const).filter((kind) => !without.includes(kind))
+  expect(deposing).toEqual(expect.arrayContaining(injected))
 })

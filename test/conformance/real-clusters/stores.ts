@@ -15,6 +15,7 @@ import { compileGo } from "../servers/debian.ts"
 import { etcd } from "./etcd.ts"
 import { httpStore } from "./http-store.ts"
 import { jsonRequest } from "./json-request.ts"
+import { postgres } from "./postgres.ts"
 import { sentinel } from "./sentinel.ts"
 
 /** The argument of `own-node.ts`. */
@@ -81,12 +82,21 @@ const storeCase = (
   },
 })
 
+const ONLY_OUTAGES: RealStoreOptions = { without: ["partition", "pause", "crash"] }
+
 export const STORES: ReadonlyArray<StoreCase> = [
   storeCase("etcd", "passed", () => etcd()),
   storeCase("etcd, serializable reads", "violated", () => etcd({ serializable: true })),
   storeCase("Redis with Sentinel", "violated", () => sentinel()),
   storeCase("hashicorp/raft, 5 nodes", "passed", (folder) => hashicorp(folder, "get"), { nodes: 5 }),
   storeCase("hashicorp/raft, local reads", "violated", (folder) => hashicorp(folder, "local")),
+  storeCase("PostgreSQL", "passed", () => postgres(), ONLY_OUTAGES),
+  // The log is written every 200 ms, which may fall between a commit and the outage.
+  storeCase("PostgreSQL, asynchronous commit", "violated", () => postgres({ synchronousCommit: "off" }), {
+    ...ONLY_OUTAGES,
+    rounds: 5,
+  }),
+  storeCase("PostgreSQL, reads from a standby", "violated", () => postgres({ readsStandby: true }), ONLY_OUTAGES),
   storeCase("Touchstone's Raft", "passed", (folder) => own(folder, "raft", 3)),
   // Its state is in memory.
   storeCase("Touchstone's failover", "passed", (folder) => own(folder, "failover", 4), { without: ["outage"] }),

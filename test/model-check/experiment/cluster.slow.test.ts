@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process"
 import { subscribe, unsubscribe } from "node:diagnostics_channel"
 import { once } from "node:events"
-import { existsSync, readFileSync, rmSync, statSync } from "node:fs"
+import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs"
 import { connect, createServer, type Socket } from "node:net"
 import { dirname, join } from "node:path"
 import { text } from "node:stream/consumers"
@@ -17,9 +17,11 @@ import {
   type RealClusterOptions,
   startCluster,
 } from "../../../model-check/experiment/index.ts"
-import { ownersOf, socketsOf } from "../../../model-check/experiment/sockets.ts"
+import { treeOf } from "../../../model-check/experiment/process-tree.ts"
+import { listeningPorts, ownersOf, socketsOf } from "../../../model-check/experiment/sockets.ts"
 import { assertConsistent } from "../../../model-check/oracle/index.ts"
 import { register } from "../../../src/index.ts"
+import { withDaemon } from "./daemon.ts"
 import { quorumClient, quorumCluster } from "./quorum-store.ts"
 
 const runOn = (cluster: Cluster, ...faults: ReadonlyArray<InjectedFault>) =>
@@ -89,6 +91,19 @@ describe("an experiment on a cluster", () => {
     expect(() => assertConsistent(run.object, run)).toThrow("may have had no effect")
   })
 
+  it("does not pass if a fault has missed a daemon", async () => {
+    await using cluster = await startCluster(withDaemon)
+    const [other, node] = cluster.nodes
+    writeFileSync(join(node.directory, "start"), "")
+    await expect.poll(() => listeningPorts().has(node.listen["data"]), { timeout: 60_000 }).toBe(true)
+    const [missed, hit] = [
+      await runOn(cluster, pause(node, { turn: 1, milliseconds: 50 })),
+      await runOn(cluster, pause(other, { turn: 1, milliseconds: 50 })),
+    ]
+    expect(() => assertConsistent(missed.object, missed)).toThrow("a process outside n1 listens on its listen.data")
+    expect(hit.missed).toEqual([])
+  })
+
   it("rejects faults that do not fit", async () => {
     await using cluster = await startCluster({ ...quorumCluster(), nodes: 1 })
     const [node] = cluster.nodes
@@ -148,7 +163,26 @@ it("another user can reach a node's directory, but can read nothing until it is 
 })
 
 it("a log shows the command as a shell would take it", async () => {
-  await expect(startCluster({ command: () => ["sh", "-c", "exit 2", ""] })).rejects.toThrow("$ sh -c 'exit 2' ''")
+  const command: RealClusterOptions["command"] = (...args) => ["env", "A=b c", ...quorumCluster().command(...args)]
+  await using cluster = await startCluster({ ...quorumCluster(), command, nodes: 1 })
+  expect(readFileSync(`${cluster.nodes[0].directory}.log`, "utf8")).toMatch(/^\$ env 'A=b c' /)
+})
+
+it.each([["exit 2", 60_000], ["sleep 600", 200]])("an error after `%s` omits the command", async (script, timeout) => {
+  const command = () => ["sh", "-c", script, "--requirepass", "sec\nret"]
+  await expect(startCluster({ command, nodes: 1, timeout })).rejects.toThrow(/ ends:\n {2}\(none\)$/)
+})
+
+it("stops every process of every node before it kills any", async () => {
+  const { command, timeout } = quorumCluster()
+  const twoProcesses: typeof command = (...args) => ["sh", "-c", `"$@"; exit`, "sh", ...command(...args)]
+  const cluster = await startCluster({ command: twoProcesses, nodes: 2, timeout: timeout! })
+  const pids = cluster.nodes.flatMap(({ pid }) => treeOf(pid))
+  const signal = vi.spyOn(process, "kill")
+  onTestFinished(() => signal.mockRestore())
+  await cluster.close()
+  expect(signal.mock.calls.map(([, name]) => name)).toEqual([...Array(4).fill("SIGSTOP"), ...Array(4).fill("SIGKILL")])
+  expect(new Set(signal.mock.calls.map(([pid]) => pid))).toEqual(new Set(pids))
 })
 
 it("the operating system lists the sockets of a node", async () => {
@@ -156,11 +190,11 @@ it("the operating system lists the sockets of a node", async () => {
   const [{ listen, pid, port }] = cluster.nodes
   const client = connect(port, "127.0.0.1").on("error", () => {})
   await expect.poll(() => socketsOf([pid]), { timeout: 60_000 }).toHaveLength(4)
-  const onLoopback = { pid, isTcp: true, isLoopback: true, remotePort: 0 }
+  const onLoopback = { pid, isTcp: true, isLoopback: true, remotePort: 0, isToLocalhost: false }
   const expected = new Set([
     { ...onLoopback, port },
     { ...onLoopback, port: listen.peer },
-    { ...onLoopback, port, remotePort: client.localPort },
+    { ...onLoopback, port, remotePort: client.localPort, isToLocalhost: true },
     { ...onLoopback, isTcp: false, port: expect.any(Number) },
   ])
   expect(new Set(socketsOf([pid]))).toEqual(expected)
@@ -204,8 +238,10 @@ it.each(["SIGINT", "SIGKILL"] as const)("%s leaves no process or file, even of a
 import { pauseTree, treeOf } from ${urlOf("../../../model-check/experiment/process-tree.ts")}
 import { quorumCluster } from ${urlOf("./quorum-store.ts")}
 const { command, timeout } = quorumCluster()
-const twoProcesses = (...args) => ["sh", "-c", 'sleep 600 & "$@"; exit', "sh", ...command(...args)]
-const { nodes } = await startCluster({ command: twoProcesses, nodes: 2, timeout })
+// The supervisor starts the server in a process group of its own.
+const supervisor = 'child_process.spawn(process.argv[1], process.argv.slice(2), { detached: true, stdio: "inherit" })'
+const supervised = (...args) => ["sh", "-c", 'sleep 600 & exec "$@"', "sh", process.execPath, "-e", supervisor, ...command(...args)]
+const { nodes } = await startCluster({ command: supervised, nodes: 2, timeout })
 pauseTree(nodes[0].pid)
 console.log(JSON.stringify({ pids: nodes.flatMap(({ pid }) => treeOf(pid)), directory: nodes[0].directory }))`
   const test = spawn(process.execPath, ["--input-type=module", "-e", script], { stdio: ["ignore", "pipe", "inherit"] })

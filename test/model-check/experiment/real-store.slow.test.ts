@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs"
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs"
 import { join } from "node:path"
 import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest"
 import { RunningCluster } from "../../../model-check/experiment/cluster.ts"
@@ -10,6 +10,8 @@ import {
   type RealStoreOptions,
   type StoreFaultKind,
 } from "../../../model-check/experiment/index.ts"
+import { listeningPorts } from "../../../model-check/experiment/sockets.ts"
+import { withDaemon } from "./daemon.ts"
 import { quorumClient, quorumCluster } from "./quorum-store.ts"
 
 const KINDS = ["partition", "pause", "crash", "outage"] as const
@@ -85,9 +87,9 @@ describe("a store without failover", () => {
     )
   })
 
-  it("passes an outage only if it keeps its data", async () => {
-    const { report } = await check({ ...primary(true), command }, only("outage"))
-    expect(report).toMatch(/^passed.*\n {2}outage of n0, n1, n2: no failover; .* once n0 had restarted/)
+  it("passes an outage only if it keeps its data, and does not wait for the timeout", async () => {
+    const { report } = await check({ ...primary(true), command, timeout: 1e9 }, only("outage"))
+    expect(report).toMatch(/^passed.*\n {2}outage of n0, n1, n2: no failover within seconds; .* once n0 had restarted/)
     expect((await check({ ...primary(false), command }, only("outage"))).verdict).toBe("violated")
   })
 })
@@ -102,7 +104,7 @@ it("injects a fault only when all nodes are ready", async () => {
 describe("a check is incomplete", () => {
   it.each(
     [
-      ["bypass", /n\d connects to listen\.peer of n\d, past the proxy; it should use advertise\.peer/],
+      ["bypass", /n\d connects to listen\.peer of n\d, past the proxy; it should use advertise\.peer \(see docs/],
       ["udp", /n0 has a UDP socket/],
     ] as const,
   )("if a leak may have spoilt the partitions: %s", async (kind, warning) => {
@@ -110,6 +112,17 @@ describe("a check is incomplete", () => {
     expect({ reason, verdict }).toEqual({ reason: "leak", verdict: "incomplete" })
     expect(new Set(warnings.map((one) => one.kind))).toEqual(new Set([kind]))
     expect(report).toMatch(warning)
+  })
+
+  it("before any fault, if a daemon listens on a port of a node", async () => {
+    // The daemon listens only after the cluster has started.
+    const isReady: RealStore["isReady"] = async ({ directory, id, listen }: ClusterNode) => {
+      writeFileSync(join(directory, "start"), "")
+      return id !== 1 || listeningPorts().has(listen["data"])
+    }
+    const { annotations, reason, report } = await check({ ...withDaemon, isReady }, only("outage"))
+    expect({ annotations, reason }).toEqual({ annotations: [], reason: "escaped" })
+    expect(report).toMatch(/^incomplete: a process outside n1 listens on its listen\.data .* "tini", "-s", "--"/)
   })
 
   it("if no other node takes over", async () => {
@@ -134,7 +147,7 @@ describe("a check is incomplete", () => {
     const { _tag, message } = await assertRealStore(store).catch((error) => error)
     rmSync(/logs: (.*)/.exec(message)![1], { recursive: true })
     expect(_tag).toBe("StoreNotPassed")
-    expect(message).toMatch(/^incomplete: n\d exited with status 2\. Its output ends:\n.*\n {2}unknown flag/)
+    expect(message).toMatch(/^incomplete: n\d exited with status 2\. Its output ends:\n {2}unknown flag/)
   })
 })
 

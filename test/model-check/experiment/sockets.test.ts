@@ -23,7 +23,12 @@ it("reads the sockets from the output of lsof, and skips one that is not bound",
       ])
       expect(parseLsof(output.join(""))).toEqual(
         processes.flatMap(([pid, sockets]) =>
-          sockets.map(({ host: [, isLoopback], ...others }) => ({ pid, isLoopback, ...others }))
+          sockets.map(({ host: [host, isLoopback], ...others }) => ({
+            pid,
+            isLoopback,
+            isToLocalhost: others.remotePort > 0 && ["127.0.0.1", "[::127.0.0.1]"].includes(host),
+            ...others,
+          }))
         ),
       )
     }),
