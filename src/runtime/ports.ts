@@ -118,7 +118,7 @@ export class Store extends Context.Service<Store, {
 }>()("touchstone/runtime/Store") {}
 
 /**
- * The application around a process. A call that fails is retried with backoff.
+ * The application around a process. A call that fails is retried with backoff; `choose`, only while its input is due.
  *
  * @category Application
  */

@@ -66,6 +66,8 @@ export interface ProcessNode<S = any, R = any> {
   /**
    * Supplies an input as `choose` does, and waits for the next reply. If the process labels its replies, it waits for
    * the one whose label is the argument `request`.
+   *
+   * Fails with InvalidDefinition, and takes no step, if the process has no replies.
    */
   readonly request: (
     input: string,
@@ -141,6 +143,17 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
           if (isTaken !== undefined) journal.afterwards(Deferred.succeed(done, isTaken))
         }),
     )
+  const request: ProcessNode["request"] = (input, args = {}, instance = MAIN) =>
+    Effect.flatMap(
+      validateInput(node, input, args, instance),
+      (args) =>
+        queue.betweenSteps<any, InputIgnored | InvalidDefinition>((done) => {
+          waiters.add(instance, { input, request: args["request"], done })
+          if (applyInput(node, done, [instance, input, args]) !== true) {
+            failWaiters(node, instance, (waiter) => waiter.done === done)
+          }
+        }),
+    )
   return {
     name,
     begin: (instance = MAIN) =>
@@ -152,17 +165,9 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
         }),
       ),
     choose,
-    request: (input, args = {}, instance = MAIN) =>
-      Effect.flatMap(
-        validateInput(node, input, args, instance),
-        (args) =>
-          queue.betweenSteps<any, InputIgnored | InvalidDefinition>((done) => {
-            waiters.add(instance, { input, request: args["request"], done })
-            if (applyInput(node, done, [instance, input, args]) !== true) {
-              failWaiters(node, instance, (waiter) => waiter.done === done)
-            }
-          }),
-      ),
+    request: instances.hasReplies
+      ? request
+      : () => invalid(`${name} has no replies, so request would wait forever; use choose, or withLock for a lock`),
     state: (instance = MAIN) => Effect.sync(() => deepCopy(instances.stateOf(instance))),
     trace: (instance = MAIN) =>
       isTraced
