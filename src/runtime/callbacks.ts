@@ -16,10 +16,16 @@ const MAX_BACKLOG = 100_000
 
 type Call = Effect.Effect<unknown, unknown>
 
+/** How the callbacks of one instance are ordered. */
+export interface CallbackOrder {
+  /** Whether its notifications wait while one of its requests runs. Those of other instances do not wait. */
+  readonly awaitsInputs: boolean
+}
+
 /** The ways in which a node calls its application. */
 export interface Callbacks {
-  readonly request: (call: Call) => Effect.Effect<unknown>
-  readonly notify: (call: Call) => Effect.Effect<void>
+  readonly request: (instance: string, call: Call) => Effect.Effect<unknown>
+  readonly notify: (instance: string, call: Call) => Effect.Effect<void>
   /**
    * Waits while the application works off a backlog, and dies if that overflows.
    *
@@ -30,14 +36,34 @@ export interface Callbacks {
 
 /** Runs the callbacks of one process, until the scope closes. */
 export const callbacksOf = Effect.fnUntraced(
-  function*(process: string): Effect.fn.Return<Callbacks, never, Scope.Scope> {
+  function*(process: string, { awaitsInputs }: CallbackOrder): Effect.fn.Return<Callbacks, never, Scope.Scope> {
     const requests = yield* FiberSet.make()
     const notifications = yield* Queue.unbounded<Call>()
     const progress = Latch.makeUnsafe()
     let backlog = 0
     /** Turns backpressure off until the backlog is small again, or each callback that calls the node would stall it. */
     let hasStalled = false
+    /** By instance: the number of its running requests, and the notifications that wait for them. */
+    const busy = new Map<string, { running: number; readonly held: Array<Call> }>()
 
+    const enqueue = (call: Call): void => {
+      backlog++
+      Queue.offerUnsafe(notifications, call)
+    }
+    const holdingNotifications = (instance: string, call: Call): Call =>
+      Effect.suspend(() => {
+        const entry = busy.get(instance) ?? { running: 0, held: [] }
+        entry.running++
+        busy.set(instance, entry)
+        return Effect.ensuring(
+          call,
+          Effect.sync(() => {
+            if (--entry.running > 0) return
+            busy.delete(instance)
+            for (const held of entry.held) enqueue(held)
+          }),
+        )
+      })
     const retry = (call: Call) =>
       call.pipe(
         Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
@@ -69,12 +95,14 @@ export const callbacksOf = Effect.fnUntraced(
     }
 
     return {
-      request: (call) => FiberSet.run(requests, retry(call)),
-      notify: (call) =>
+      request: (instance, call) =>
+        FiberSet.run(requests, retry(awaitsInputs ? holdingNotifications(instance, call) : call)),
+      notify: (instance, call) =>
         // An absent callback needs no place in the queue.
         call === Effect.void ? Effect.void : Effect.sync(() => {
-          backlog++
-          Queue.offerUnsafe(notifications, call)
+          const held = busy.get(instance)?.held
+          if (held === undefined) enqueue(call)
+          else held.push(call)
         }),
       backpressure,
     }

@@ -9,6 +9,7 @@ import type { EventQueue } from "./event-queue.ts"
 import type { Instances } from "./instances.ts"
 import type { Journal, Tolerance } from "./journal.ts"
 import { InputIgnored, type Waiter, type Waiters } from "./waiters.ts"
+import type { Watchers } from "./watchers.ts"
 
 /** The default name of an instance. */
 export const MAIN = "main"
@@ -23,6 +24,7 @@ export interface NodeParts {
   readonly journal: Journal
   readonly channels: Channels
   readonly waiters: Waiters
+  readonly watchers: Watchers
   /** The instances that the application has ended. They never start again. */
   readonly ended: Set<string>
   /** The instances that may have run with a lost log, and have not started since. */

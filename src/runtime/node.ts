@@ -15,7 +15,7 @@ import type { Processes, ProcessNamed } from "../system/blueprint.ts"
 import type { AnyProcess, ReplyOf, StateOf } from "../system/process/process.ts"
 import { rulesOf } from "../system/rebuild/system-rules.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
-import { type Callbacks, callbacksOf } from "./callbacks.ts"
+import { type CallbackOrder, type Callbacks, callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
 import { monitoredBy } from "./detector.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
@@ -32,6 +32,7 @@ import { type ProcessNode, processNode } from "./process-node.ts"
 import { receiverOf } from "./receiver.ts"
 import { TIMING_REQUEST, timingOf, verifyTiming } from "./timing.ts"
 import { Waiters } from "./waiters.ts"
+import { Watchers } from "./watchers.ts"
 import { worldOf } from "./world.ts"
 
 /** How often a node looks for further events before an fsync. The limit keeps a steady stream from delaying it. */
@@ -49,7 +50,7 @@ const warningsAbout = (
 
 /** Runs the node until any part of it fails. Then all of it stops, and the reason is logged. */
 const runUntilFailure = (
-  { channels, instances, journal, name, queue }: StartedNode,
+  { channels, instances, journal, name, queue, watchers }: StartedNode,
   recovery: PeerRecovery,
   transport: Transport["Service"],
   { backpressure }: Callbacks,
@@ -64,7 +65,9 @@ const runUntilFailure = (
       for (const task of arrived) task()
     }
     if (recovery.rejection !== undefined) yield* recovery.onRejection(...recovery.rejection)
+    const { unwritten } = instances
     yield* journal.commit(instances.written)
+    watchers.wake(unwritten)
     yield* backpressure(instances.size)
   }))
   return Effect.catchCause(Effect.raceFirst(work, channels.retransmit), (failure) => {
@@ -74,38 +77,13 @@ const runUntilFailure = (
   })
 }
 
-/**
- * Starts a process of a system, and runs it until the scope closes. It needs the services {@link Transport}, {@link
- * Store} and {@link Environment}, and uses Effect's `Clock`. {@link run} does the same for programs without Effect.
- *
- * A node has the metrics `touchstone_steps`, `touchstone_forced_writes` and `touchstone_messages_sent`, and the span
- * `touchstone.write`.
- *
- * @category Nodes
- *
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { twoPhaseCommit } from "touchstone/commit"
- * import { environment, inMemoryNetwork, inMemoryStore, start } from "touchstone/runtime"
- * import { Effect, Layer } from "effect"
- *
- * const transfer = twoPhaseCommit({ participants: 2, maxDecisionRequests: "unbounded", network: unordered({ loss: "unbounded" }) })
- * const ports = Layer.mergeAll(inMemoryNetwork(), inMemoryStore(), environment({ inputs: { vote: () => ({ yes: true }) } }))
- * const begun = Effect.gen(function*() {
- *   const p1 = yield* start(transfer, { name: "p1", milliseconds: 500 })
- *   yield* p1.begin("t1")
- *   return yield* p1.state("t1")
- * })
- * await Effect.runPromise(Effect.provide(Effect.scoped(begun), ports))
- * // => { vote: "none", decision: "none", asked: false, decisionRequests: 0 }
- * ```
- */
-export const start = Effect.fnUntraced(function*<const L extends Processes, const N extends L[number]["name"]>(
-  { definition }: RunnableSystem<L>,
-  options: NodeOptions<N>,
+/** Starts a node. Returns its methods, and its parts for those that `serve` adds. */
+export const startNode = Effect.fnUntraced(function*(
+  { definition }: RunnableSystem,
+  options: NodeOptions,
+  order: CallbackOrder,
 ): Effect.fn.Return<
-  ProcessNode<StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>,
+  { readonly methods: ProcessNode; readonly node: StartedNode },
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
   Transport | Store | Environment | Scope.Scope
 > {
@@ -150,9 +128,10 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
     ended: new Set((yield* notesOf("ended")).map(([instance]) => instance)),
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
+    watchers: new Watchers(),
     queue: yield* EventQueue.make,
   }
-  const callbacks = yield* callbacksOf(name)
+  const callbacks = yield* callbacksOf(name, order)
   const alarms = yield* FiberMap.make<string>()
   const monitored = monitoredBy(definition, runnable, peers)
   const world = worldOf(parts, () => instances, { alarms, callbacks, clock, environment, monitored, timing })
@@ -177,5 +156,42 @@ export const start = Effect.fnUntraced(function*<const L extends Processes, cons
   // Finalizers run in reverse order, so the worker has ended before its queue shuts down.
   yield* Effect.addFinalizer(() => node.queue.stop(new NodeStopped({ node: name, reason: "it was closed" })))
   yield* Effect.forkScoped(runUntilFailure(node, recovery, transport, callbacks))
-  return processNode(node, store)
+  return { methods: processNode(node, store), node }
 })
+
+/**
+ * Starts a process of a system, and runs it until the scope closes. It needs the services {@link Transport}, {@link
+ * Store} and {@link Environment}, and uses Effect's `Clock`. {@link serve} builds on it, and is easier to use.
+ * {@link run} is for programs without Effect.
+ *
+ * A node has the metrics `touchstone_steps`, `touchstone_forced_writes` and `touchstone_messages_sent`, and the span
+ * `touchstone.write`.
+ *
+ * @category Nodes
+ *
+ * @example
+ * ```ts
+ * import { unordered } from "touchstone"
+ * import { twoPhaseCommit } from "touchstone/commit"
+ * import { environment, inMemoryNetwork, inMemoryStore, start } from "touchstone/runtime"
+ * import { Effect, Layer } from "effect"
+ *
+ * const transfer = twoPhaseCommit({ participants: 2, maxDecisionRequests: "unbounded", network: unordered({ loss: "unbounded" }) })
+ * const ports = Layer.mergeAll(inMemoryNetwork(), inMemoryStore(), environment({ inputs: { vote: () => ({ yes: true }) } }))
+ * const begun = Effect.gen(function*() {
+ *   const p1 = yield* start(transfer, { name: "p1", milliseconds: 500 })
+ *   yield* p1.begin("t1")
+ *   return yield* p1.state("t1")
+ * })
+ * await Effect.runPromise(Effect.provide(Effect.scoped(begun), ports))
+ * // => { vote: "none", decision: "none", asked: false, decisionRequests: 0 }
+ * ```
+ */
+export const start = <const L extends Processes, const N extends L[number]["name"]>(
+  system: RunnableSystem<L>,
+  options: NodeOptions<N>,
+): Effect.Effect<
+  ProcessNode<StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>,
+  InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
+  Transport | Store | Environment | Scope.Scope
+> => Effect.map(startNode(system, options, { awaitsInputs: false }), ({ methods }) => methods)

@@ -183,6 +183,8 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
           }
           instances.end(instance)
           failWaiters(node, instance)
+          // An instance that has never begun may have watchers too.
+          journal.afterwards(Effect.sync(() => node.watchers.wake([instance])))
           journal.afterwards(Deferred.succeed(done, undefined))
         }),
         // The instance records no further events, so its trace can be deleted.

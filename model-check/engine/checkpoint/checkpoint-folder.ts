@@ -2,6 +2,9 @@
  * The checkpoint folder: `search.json` identifies the search, `lock` names the process that is using the folder, and
  * each `run-N` holds the checkpoints of one process.
  *
+ * An older release rejects an entry of `search.json` that it does not know, instead of misreading it. When an older
+ * checkpoint is resumed, the missing entries are added.
+ *
  * @module
  */
 import { isRecord } from "../../../src/model/validation/definition.ts"
@@ -37,7 +40,10 @@ const OLDEST_FORMAT = 2
  */
 const FORMAT = 3
 
-/** Format 4 adds the labels of a search with liveness properties. Other searches still write format 3. */
+/**
+ * Format 4 adds the labels of a search with liveness properties, at least 4 bytes per state, and stores its safety phase
+ * in a subfolder. Other searches still write format 3.
+ */
 export const LIVENESS_FORMAT = 4
 
 const SAFETY = "safety"

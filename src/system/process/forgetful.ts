@@ -16,6 +16,7 @@ import {
   type Fields,
   fieldsOf,
   ignore,
+  type Input,
   type Process,
   type Reaction,
   recovered,
@@ -71,15 +72,31 @@ const withLife = (life: typeof Life.Type, reaction: Reaction<any>): Reaction<any
  *
  * @category Processes
  */
-export const forgetful = <S extends object, M extends Tagged, O extends keyof S, R, T extends string, U extends Fields>(
-  process: Process<S, M, O, R, T, U>,
+export const forgetful = <
+  S extends object,
+  M extends Tagged,
+  O extends keyof S,
+  R,
+  T extends string,
+  U extends Fields,
+  I = unknown,
+>(
+  process: Process<S, M, O, R, T, U, I>,
   definition: {
     /** The state in which the process handles messages for an unknown instance. */
     readonly blank: NoInfer<S>
     /** Whether the instance may be forgotten. */
     readonly isDone: (state: NoInfer<S>) => boolean
   },
-): Process<ForgetfulState<S>, M, O | "life", R, T, U> => {
+): Process<
+  ForgetfulState<S>,
+  M,
+  O | "life",
+  R,
+  T,
+  U,
+  unknown extends I ? unknown : I & { readonly [input in "open" | "forget"]: Input<S, {}> }
+> => {
   const { blank, isDone } = withKnownKeys("the options of forgetful", definition, ["blank", "isDone"])
   const taken = Object.hasOwn(fieldsOf(process), "life")
     ? "a field life"

@@ -1,4 +1,4 @@
-/** The procedures of "Recovering Raft" in `docs/runtime.md`, with real logs and connections. */
+/** The procedures of "Recovering Raft" in `docs/recovery.md`, with real logs and connections. */
 import { Schema } from "effect"
 import { cpSync, rmSync } from "node:fs"
 import { join } from "node:path"

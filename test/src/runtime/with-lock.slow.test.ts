@@ -1,0 +1,222 @@
+import { Clock, Effect, Exit, Fiber, Scope } from "effect"
+import { describe, expect, it } from "vitest"
+import { fifo, unordered } from "../../../src/index.ts"
+import * as locks from "../../../src/lock/index.ts"
+import { type RunnableSystem, serve, type ServedNode, withLock } from "../../../src/runtime/index.ts"
+import { inMemory, onTcp, type StoreOf } from "./effect-programs.ts"
+import { transfer } from "./transfer.ts"
+
+const network = unordered({ loss: "unbounded" })
+const leased = { clients: 2, lease: { term: 30, lease: 40 }, requests: "unbounded", network, clock: {} } as const
+const shared = { lease: leased.lease, requests: 100, delay: { min: 0, max: 1 }, clock: {} }
+const queued = { clients: 2, entries: 3, network: fifo() }
+
+const pessimistic = locks.pessimisticLock({ ...leased, extensions: "unbounded" })
+const fenced = locks.tokenLock(leased)
+const redlock = locks.redlock({ ...leased, nodes: 3, persistence: "disk" })
+const semaphore = locks.semaphore({ ...shared, clients: 2, permits: 1 })
+const readerWriter = locks.readerWriterLock({ ...shared, readers: 1, writers: 1 })
+const ricartAgrawala = locks.ricartAgrawala({ nodes: 2, entries: 3, network: fifo() })
+const maekawa = locks.maekawa({ requestSets: [["p1", "p2"], ["p1", "p2"]], entries: [3, 3], network: fifo() })
+const replicated = locks.replicatedLock({
+  clients: 2,
+  requests: "unbounded",
+  answers: "afterCopy",
+  detector: "unreliable",
+})
+const queue = locks.queueLock({ ...queued, detector: "unreliable" })
+const database = locks.databaseLock({ ...queued, lock: "row" })
+const pooled = locks.pooledLock({ ...queued, pooling: "session", lock: "session", sessions: 2 })
+
+/** Starts every process of a lock, and returns its clients. A tick takes 100 ms. */
+const clientsOf = Effect.fn(function*(lock: RunnableSystem, storeOf: StoreOf, milliseconds = 100) {
+  const clients: Array<ServedNode> = []
+  for (const { name, process } of lock.definition.processes) {
+    const node = yield* serve(lock, {
+      name,
+      milliseconds: lock.definition.clock ? milliseconds : 50_000,
+      store: storeOf(name),
+    })
+    if ("acquire" in process.inputs) clients.push(node)
+  }
+  return clients
+})
+
+/** Counts the sections that run concurrently. */
+const occupancy = () => {
+  const count = { inside: 0, most: 0 }
+  const counted = <A, E>(work: Effect.Effect<A, E>) =>
+    Effect.acquireUseRelease(
+      Effect.sync(() => count.most = Math.max(count.most, ++count.inside)),
+      () => work,
+      () => Effect.sync(() => count.inside--),
+    )
+  return { count, counted }
+}
+
+const short = Effect.as(Effect.sleep(200), "done")
+const concurrently = <A, E>(all: ReadonlyArray<Effect.Effect<A, E>>) =>
+  Effect.all(all.map((one) => Effect.catch(one, (error: any) => Effect.succeed(error._tag ?? error))), {
+    concurrency: "unbounded",
+  })
+
+describe("withLock", () => {
+  describe.each(
+    Object.entries({
+      pessimistic,
+      fenced,
+      redlock,
+      semaphore,
+      readerWriter,
+      ricartAgrawala,
+      maekawa,
+      replicated,
+      queue,
+      database,
+      pooled,
+    }),
+  )("%s", (_, lock) => {
+    it("excludes other sections, also those of the same client, and passes on their errors", () =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const [one, other] = (yield* clientsOf(lock, storeOf)).map((client) => withLock(client))
+        const { count, counted } = occupancy()
+        const sections = [
+          one(counted(short)),
+          one(counted(short)),
+          other(counted(Effect.fail("mine"))),
+          other(counted(short)),
+        ]
+        expect(yield* concurrently(sections)).toEqual(["done", "done", "mine", "done"])
+        expect(count.most).toBe(1)
+      })))
+
+    it("gives back a grant that arrives after its caller was interrupted", () =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const [one, other] = yield* clientsOf(lock, storeOf)
+        const caller = yield* Effect.forkChild(withLock(one)(Effect.die("must not run")))
+        yield* Effect.andThen(one.until(({ phase }) => phase === "waiting"), Fiber.interrupt(caller))
+        const before = yield* Clock.currentTimeMillis
+        yield* Effect.andThen(withLock(other)(Effect.void), withLock(one)(Effect.void))
+        // Nobody has waited for a lease to expire.
+        expect((yield* Clock.currentTimeMillis) - before).toBeLessThan(2_000)
+      })))
+  })
+
+  const outlasting = (lock: RunnableSystem, milliseconds: number) =>
+    Effect.fn(function*(storeOf: StoreOf) {
+      const [one, other] = (yield* clientsOf(lock, storeOf, milliseconds)).map((client) => withLock(client, "report"))
+      const { count, counted } = occupancy()
+      expect(
+        yield* concurrently([
+          one(counted(Effect.never)),
+          other(counted(Effect.never)),
+          one(counted(Effect.succeed("done"))),
+        ]),
+      )
+        .toEqual(["LeaseEnded", "LeaseEnded", "done"])
+      return count.most
+    })
+
+  it.each(Object.entries({ pessimistic, fenced, redlock, semaphore }))(
+    "interrupts a section before its lease expires: %s",
+    async (_, lock) => expect(await inMemory(outlasting(lock, 20))).toBe(1),
+  )
+
+  // In real time, a stalled machine may make the sections overlap.
+  it("interrupts a section on TCP", async () =>
+    expect(await onTcp(pessimistic, outlasting(pessimistic, 30))).toBeGreaterThan(0))
+
+  it("keeps a lease by extensions, until the server is unreachable", () => {
+    let isPartitioned = false
+    return inMemory(
+      Effect.fn(function*(storeOf) {
+        const [one, other] = yield* clientsOf(pessimistic, storeOf, 20)
+        const { count, counted } = occupancy()
+        const extended = withLock(one, "report", { extendEvery: 200 })
+        const competitor = Effect.delay(withLock(other, "report")(counted(short)), 100)
+        expect(yield* concurrently([extended(counted(Effect.as(Effect.sleep(3_000), "long"))), competitor])).toEqual([
+          "long",
+          "done",
+        ])
+        expect(count.most).toBe(1)
+        const { message } = yield* Effect.flip(
+          extended(Effect.andThen(Effect.sync(() => isPartitioned = true), Effect.never)),
+        )
+        expect(message).toContain("the lease of c1 on the lock report has ended")
+      }),
+      () => isPartitioned ? 0 : 1,
+    )
+  })
+
+  it("gives each section a higher fencing token", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const tokens: Array<number> = []
+      const [one, other] = (yield* clientsOf(fenced, storeOf)).map((client) =>
+        withLock(client)(({ token }) => Effect.sync(() => tokens.push(token)))
+      )
+      yield* concurrently([one, other, one])
+      expect(tokens).toEqual([1, 2, 3])
+    })))
+
+  it("runs the sections of different locks concurrently", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const [client] = yield* clientsOf(pessimistic, storeOf)
+      expect(yield* withLock(client, "outer")(withLock(client, "inner")(short))).toBe("done")
+    })))
+
+  it("repeats the lost request of a semaphore's client, which would otherwise wait forever", () => {
+    let sent = 0
+    return inMemory(
+      Effect.fn(function*(storeOf) {
+        const [client] = yield* clientsOf({ definition: { ...semaphore.definition, network } }, storeOf)
+        expect(yield* withLock(client)(short)).toBe("done")
+      }),
+      () => sent++ === 0 ? 0 : 1,
+    )
+  })
+
+  it("fails if the client has used all its requests", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const [client] = yield* clientsOf(ricartAgrawala, storeOf)
+      const { message } = yield* Effect.flip(Effect.forever(withLock(client)(Effect.void)))
+      expect(message).toBe("p1 may not request the lock main again; raise its requests or entries")
+    })))
+
+  it("interrupts a section when its client stops", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const scope = yield* Scope.make()
+      const [client] = yield* Scope.provide(clientsOf(pessimistic, storeOf), scope)
+      const section = yield* Effect.forkChild(Effect.flip(withLock(client)(Effect.never)))
+      yield* Effect.andThen(Effect.sleep(500), Scope.close(scope, Exit.void))
+      expect(yield* Fiber.join(section)).toMatchObject({ _tag: "NodeStopped" })
+    })))
+})
+
+/** Only the compiler checks these. */
+export const types = Effect.fn(function*(store: ReturnType<StoreOf>) {
+  const [c1, p1] = [{ name: "c1", store }, { name: "p1", store }] as const
+  withLock(yield* serve(pessimistic, c1), "report", { extendEvery: "1 second" })
+  void withLock(yield* serve(fenced, c1))(({ token }) => Effect.succeed(token satisfies number))
+  withLock(yield* serve(redlock, c1))
+  withLock(yield* serve(readerWriter, { name: "w1", store }))
+  withLock(yield* serve(ricartAgrawala, p1))
+  withLock(yield* serve(maekawa, p1))
+  withLock(yield* serve(replicated, c1))
+  withLock(yield* serve(queue, c1))
+  withLock(yield* serve(database, c1))
+  withLock(yield* serve(pooled, c1))
+  // @ts-expect-error This lock has no extensions.
+  withLock(yield* serve(fenced, c1), "report", { extendEvery: "1 second" })
+  // @ts-expect-error This lock has no token.
+  void withLock(yield* serve(pessimistic, c1))(({ token }) => Effect.succeed(token))
+  // @ts-expect-error This client does its own work, and has no input `release`.
+  withLock(yield* serve(locks.fencedLease({ ...leased, fencing: "all" }), c1))
+  // @ts-expect-error So does this one.
+  withLock(yield* serve({} as ReturnType<typeof locks.tutorialLock>, c1))
+  // @ts-expect-error A candidate has no inputs.
+  withLock(yield* serve({} as ReturnType<typeof locks.leaderElection>, c1))
+  // @ts-expect-error The server is no client.
+  withLock(yield* serve(pessimistic, { name: "server", store }))
+  // @ts-expect-error Nor is a participant.
+  withLock(yield* serve(transfer, p1))
+})
