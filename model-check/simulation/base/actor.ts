@@ -64,7 +64,7 @@ interface EventFields {
   readonly stack?: string | undefined
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
-  /** Present for a timer that may only do a package's housekeeping. See `package-timers.ts`. */
+  /** Present for a timer that may only do a package's housekeeping. See `execution/guessing`. */
   readonly housekeeper?: Housekeeper | undefined
   /** Present for a late message, and for the end of a pause or downtime. */
   held?: Delay | undefined
@@ -86,6 +86,9 @@ export interface Housekeeper extends PackageSite {
     readonly date: number
   } | undefined
 }
+
+/** The place of the timer with which Redis expires a key. */
+export const EXPIRY = "expiry"
 
 /** The tables or keys that a request to a real server names. */
 export interface Access {

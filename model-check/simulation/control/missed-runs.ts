@@ -9,6 +9,9 @@
 import { createHook } from "node:async_hooks"
 import type { TimerChain } from "./suspension.ts"
 
+/** The resolution of a cron expression, in milliseconds. */
+export const TICK = 1_000
+
 const MINUTE = 60_000
 const HOUR = 60 * MINUTE
 const DAY = 24 * HOUR

@@ -9,14 +9,11 @@ import { keepsAlive, type PendingEvent, receiverOf } from "../base/actor.ts"
 import { mix } from "../base/hash.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 import { NO_FAULTS } from "../scheduling/fault-profile.ts"
-import { isPackageTimer, loopOf, wokenAmong } from "../scheduling/package-timers.ts"
 import { thrown } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
+import { Guess } from "./guessing/guess.ts"
 import { Idleness } from "./idleness.ts"
 import { SilentRounds } from "./silent-rounds.ts"
-
-const LEAPS =
-  "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
 
 /** Why there is no next step. `idle` is a deadlock with unreferenced timers; `server` lasts while a server works. */
 export type Stop = "finished" | "deadlock" | "idle" | "cut" | "abandoned" | "server"
@@ -26,13 +23,13 @@ export class Scheduler {
   readonly idleness = new Idleness()
   readonly #execution: Execution
   readonly #silentRounds = new SilentRounds()
-  /** How many leaps of the plan it has passed. */
-  #leaps = 0
+  readonly #guess: Guess
   /** The step at which the last hidden rounds have started, and the length of the trace then. */
   #hidden: { readonly step: number; readonly lines: number } | undefined
 
   constructor(execution: Execution) {
     this.#execution = execution
+    this.#guess = new Guess(execution)
   }
 
   readonly #monitor = (): void => {
@@ -75,27 +72,7 @@ export class Scheduler {
     }
 
     // As in Node, messages in flight and referenced timers keep an execution alive after its processes have returned.
-    if (!haveEnded || agenda.events.some(keepsAlive)) return this.#choose()
-    const { packageTimers } = execution.session
-    const settledAt = execution.settledAt ??= agenda.now
-    if (agenda.events.some((event) => packageTimers.isAwaited(event, settledAt))) return this.#choose()
-    return this.#leap() ? this.#choose() : "finished"
-  }
-
-  /** Prepares the next leap of the plan that wakes a timer, and returns whether there is one. */
-  #leap(): boolean {
-    const { agenda, session: { packageTimers: { plan } }, trace } = this.#execution
-    while (this.#leaps < plan.leaps.length) {
-      const [length, loop] = plan.leaps[this.#leaps++]
-      const timers = agenda.events.filter(isPackageTimer)
-      const woken = wokenAmong(timers, loop, agenda.now + length)
-      if (woken.length === 0) continue
-      agenda.leap(length, woken, timers.filter((event) => plan.rivals.has(loopOf(event))))
-      trace?.note(undefined, `the clock leaps by ${length.toLocaleString("en-US")} ms, past idle polls and heartbeats`)
-      this.#execution.assume(LEAPS)
-      return true
-    }
-    return false
+    return !haveEnded || agenda.events.some(keepsAlive) || this.#guess.continues() ? this.#choose() : "finished"
   }
 
   /** Lets the strategy choose a step, and takes it. */

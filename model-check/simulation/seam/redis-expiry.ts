@@ -3,9 +3,8 @@
  *
  * @module
  */
-import type { PendingTimer } from "../base/actor.ts"
+import { EXPIRY, type PendingTimer } from "../base/actor.ts"
 import type { Backend } from "../redis/backend.ts"
-import { EXPIRY } from "../scheduling/package-timers.ts"
 import type { Host } from "./line.ts"
 
 /** Whether a channel or a pattern is one of keyspace events. */

@@ -9,8 +9,8 @@ import { SimulationError } from "../base/simulation-error.ts"
 import { underControl } from "../control/control.ts"
 import { Assumptions } from "../execution/assumptions.ts"
 import type { Session } from "../execution/execution.ts"
+import { PackageTimers, Restart } from "../execution/guessing/package-timers.ts"
 import { Warnings } from "../reporting/warnings.ts"
-import { PackageTimers, Restart } from "../scheduling/package-timers.ts"
 import type { Replay } from "./replay-token.ts"
 
 /** Repeats a search, each time in a new session, until none of its executions calls for a restart. */

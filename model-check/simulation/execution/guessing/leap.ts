@@ -6,17 +6,10 @@
  *
  * @module
  */
-import type { Ending } from "../base/ending.ts"
-import {
-  codeIn,
-  type Effects,
-  FAILED_ATTEMPT,
-  HORIZON,
-  keyOf,
-  type PackageTimer,
-} from "../scheduling/package-timers.ts"
-import type { Execution } from "./execution.ts"
+import type { Ending } from "../../base/ending.ts"
+import type { Execution } from "../execution.ts"
 import { YEAR } from "./look-ahead.ts"
+import { codeIn, type Effects, FAILED_ATTEMPT, HORIZON, keyOf, type PackageTimer } from "./package-timers.ts"
 import { fire, fireWithPollers, lookingAhead } from "./round.ts"
 
 /** Fires timers after the last step of an execution. */

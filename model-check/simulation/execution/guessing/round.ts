@@ -5,8 +5,9 @@
  * @module
  */
 import { promiseHooks } from "node:v8"
-import { currentActor, outside, type PendingEvent, receiverOf } from "../base/actor.ts"
-import { callingProject } from "../base/source-place.ts"
+import { currentActor, outside, type PendingEvent, receiverOf } from "../../base/actor.ts"
+import { callingProject } from "../../base/source-place.ts"
+import type { Execution } from "../execution.ts"
 import {
   codeIn,
   type Effects,
@@ -15,8 +16,7 @@ import {
   isPackageTimer,
   MAX_TIMERS,
   type PackageTimer,
-} from "../scheduling/package-timers.ts"
-import type { Execution } from "./execution.ts"
+} from "./package-timers.ts"
 
 /** A round with more steps is endless. */
 const MAX_STEPS = 1_000

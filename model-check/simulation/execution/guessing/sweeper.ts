@@ -8,10 +8,10 @@
  *
  * @module
  */
-import { codeIn, type Effects, HORIZON, loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
-import type { Execution } from "./execution.ts"
+import type { Execution } from "../execution.ts"
 import { firstWork, type Review, selectorOf, type Work } from "./leap.ts"
 import { DAY } from "./look-ahead.ts"
+import { codeIn, type Effects, HORIZON, loopOf, type PackageTimer } from "./package-timers.ts"
 import { fire, lookingAhead, REAL_IO } from "./round.ts"
 
 /** The effects of the work that each timer of a loop has left. */

@@ -3,11 +3,11 @@
  *
  * @module
  */
-import type { Ending } from "../base/ending.ts"
-import { realTime } from "../base/event-loop.ts"
-import { isExpiry, type Leap, loopOf, type PackageTimer } from "../scheduling/package-timers.ts"
+import type { Ending } from "../../base/ending.ts"
+import { realTime } from "../../base/event-loop.ts"
 import { firstWork, type Review, selectorOf } from "./leap.ts"
 import { cronJobsIn, fireAll, fireCronJobs } from "./look-ahead.ts"
+import { isExpiry, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
 import { awaitsRepair, awaitsSweep, dismissSweeper, isRepair } from "./sweeper.ts"
 
 /** A job that is retried needs one for each attempt. */

@@ -7,7 +7,8 @@
  *
  * @module
  */
-import type { PackageSite } from "../base/source-place.ts"
+import type { PackageSite } from "../../base/source-place.ts"
+import type { Execution } from "../execution.ts"
 import {
   codeIn,
   type Effects,
@@ -16,8 +17,7 @@ import {
   isPackageTimer,
   MAX_TIMERS,
   type PackageTimer,
-} from "../scheduling/package-timers.ts"
-import type { Execution } from "./execution.ts"
+} from "./package-timers.ts"
 import { byDueTime, fire, fireWithPollers, lookingAhead, REAL_IO, RECOVERY, rollBack, type Round } from "./round.ts"
 
 const MINUTE = 60_000

@@ -11,20 +11,18 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { Housekeeper, PendingEvent, PendingTimer } from "../base/actor.ts"
-import type { Ending } from "../base/ending.ts"
-import { mix, mixText } from "../base/hash.ts"
-import { atPlace, type PackageSite, withoutFolder } from "../base/source-place.ts"
+import { getOrInsert } from "../../../../src/model/values/lookup.ts"
+import { EXPIRY, type Housekeeper, type PendingEvent, type PendingTimer } from "../../base/actor.ts"
+import type { Ending } from "../../base/ending.ts"
+import { mix, mixText } from "../../base/hash.ts"
+import { atPlace, type PackageSite, withoutFolder } from "../../base/source-place.ts"
+import { TICK } from "../../control/missed-runs.ts"
 
 /** A chain of more timers than this is endless. */
 export const MAX_TIMERS = 25
 
 /** How long an execution may wait for endless timers without a leap, in milliseconds. */
 export const HORIZON = 10_000
-
-/** The resolution of a cron expression, in milliseconds. */
-export const TICK = 1_000
 
 /** A timer that may only do a package's housekeeping. */
 export type PackageTimer = PendingTimer & { readonly housekeeper: Housekeeper }
@@ -33,10 +31,7 @@ export type PackageTimer = PendingTimer & { readonly housekeeper: Housekeeper }
 export const isPackageTimer = (event: PendingEvent): event is PackageTimer =>
   event.housekeeper !== undefined && !event.isBackground && !event.actor.isDaemon
 
-/** The place of the timer with which Redis expires a key. */
-export const EXPIRY = "expiry"
-
-/** Whether it is that timer. Its only work is an event for a subscriber, which the look-ahead cannot miss. */
+/** Whether it expires a key of Redis. Its only work is an event for a subscriber, which the look-ahead cannot miss. */
 export const isExpiry = ({ housekeeper }: PackageTimer): boolean => housekeeper.place === EXPIRY
 
 /** What a timer has caused: its requests, their findings, its errors, and the places of the user's code that have run. */
