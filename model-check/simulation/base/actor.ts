@@ -28,7 +28,7 @@ export interface PendingMessage extends EventFields {
 /** A timer, with its virtual times. */
 export interface PendingTimer extends EventFields {
   readonly kind: "timer"
-  readonly timer: { readonly due: number; readonly delay: number }
+  readonly timer: { readonly due: number; readonly delay: number; readonly repeats?: boolean }
   readonly message?: undefined
 }
 
@@ -55,6 +55,10 @@ interface EventFields {
   readonly content?: number
   /** Whether it is a reply with rows or values, and not only a count. */
   readonly hasData?: boolean | undefined
+  /** Present for the reply to a call under `world.runFor`. See `execution/idle-instants.ts`. */
+  readonly finding?: { readonly hash: number; readonly isEmpty: boolean } | undefined
+  /** Whether it is a timer that is known to belong to a package. */
+  readonly isOfPackage?: boolean
   readonly lane?: Lane | undefined
   /** Events of the same thread share a priority in a random search. The default is the actor. */
   readonly thread?: object | undefined
@@ -136,6 +140,10 @@ export interface Environment {
   readonly isTearingDown: boolean
   /** Whether timers fire after the last step, only to find their work. */
   readonly isLookingAhead: boolean
+  /** Whether the scenario has called `world.runFor`, so that nothing is guessed about its timers. */
+  readonly isTimed: boolean
+  /** Whether the clock is well beyond the time that the scenario has asked for. See `execution/guessing/gate.ts`. */
+  readonly isGuessing: boolean
   /** Whether the simulation has ended because code escaped its control. */
   readonly hasEscaped: boolean
   /** Whether it replays a token of 0.7.0 or earlier, and so must offer exactly the choices of that release. */
@@ -178,6 +186,8 @@ export interface Environment {
   didIo(actor: Actor, what: string, advice?: string): void
   /** Reports real I/O that is about to happen, and returns the error of the simulation if it must be refused. */
   permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined
+  /** Reports that a guessed request to a target was not sent, since nothing could undo it. Returns the error for that. */
+  withhold(target: string): SimulationError
   /** Notes the address that a handler's real I/O has reached. */
   reached(service: string, address: string): void
   /** Runs a cleanup after the execution, however it ends, and before those of the scenario. */

@@ -23,6 +23,7 @@ export interface SimulationWarning {
    * - `leakedSession`: a connection returned to its pool with a transaction or a session lock;
    * - `concurrentReset`: another simulation was resetting the database, which may have undone what the test seeded;
    * - `sharedDatabase`: another program was connected to a database with `reset`, which has kept the data that it removed;
+   * - `restoredData`: a job that ran on a guess has changed rows that are older than the test, so they were restored;
    * - `refreshedView`: a materialised view has other rows than before the test, since `reset` can only refresh it;
    * - `leakedConnection`: in a conformance kit, a connection never returned to its pool;
    * - `deadlock`, `duplicateEvent`: in a kit, PostgreSQL had a deadlock or an event was repeated, without any fault.
@@ -40,6 +41,7 @@ export interface SimulationWarning {
     | "leakedSession"
     | "concurrentReset"
     | "sharedDatabase"
+    | "restoredData"
     | "refreshedView"
     | "leakedConnection"
     | "deadlock"

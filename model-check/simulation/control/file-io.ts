@@ -50,9 +50,7 @@ const mutates = (name: string, [file, flags]: Array<any>): boolean =>
     ? (flags & (O_CREAT | O_RDWR | O_TRUNC | O_WRONLY)) !== 0
     : name !== "readFile" && (typeof file !== "number" || !isLog(file))
 
-/** The look-ahead skips a synchronous deletion that would be permitted, since its date is years ahead. */
-const isPremature = ({ environment }: Actor, name: string): boolean =>
-  /^(?:rm|rmdir|unlink)$/.test(name) && (environment as Network).dryRun !== undefined
+const DELETIONS = new Set(["rm", "rmdir", "unlink"])
 
 const requestIn = (args: Array<any>): any => args.find((arg) => typeof arg?.oncomplete === "function")
 
@@ -97,8 +95,11 @@ export const guardFiles = (interception: Interception): void => {
         const isSynchronous = request === undefined && !args.includes(binding["kUsePromises"])
         const what = `does real I/O (${name}${isSynchronous ? "Sync" : ""})`
         const address = typeof file === "number" ? "an open file" : String(file)
-        const error = refusalOf(actor, { what, address, isSynchronous })
-        if (error === undefined) return isSynchronous && isPremature(actor, name) ? undefined : perform()
+        const deletes = isSynchronous && actor.kind !== "process" && DELETIONS.has(name)
+        // The look-ahead skips a deletion that would be permitted, since its date is years ahead.
+        if (deletes && (actor.environment as Network).dryRun !== undefined) return undefined
+        const error = refusalOf(actor, { what, address, isSynchronous, deletes })
+        if (error === undefined) return perform()
         if (!failsAloud(actor)) return isSynchronous ? undefined : new Promise(() => {})
         if (request === undefined) throw error
         return process.nextTick(() => request.oncomplete(error))

@@ -19,6 +19,8 @@ export interface Operation {
   /** The names of the host that it reaches, and the port. */
   readonly peer?: { readonly hosts: ReadonlyArray<unknown>; readonly port: unknown }
   readonly isSynchronous?: boolean
+  /** Whether it deletes a file, although such operations are otherwise permitted. */
+  readonly deletes?: boolean
 }
 
 /** After this many errors, refused operations do nothing. A retry loop without a sleep would otherwise never end. */
@@ -40,11 +42,13 @@ const bypassedOrigin = (actor: Actor, { peer }: Operation): SimulationError | un
 
 /** Reports an operation, and returns the error that ends the simulation if it must not happen. */
 export const refusalOf = (actor: Actor, operation: Operation): SimulationError | undefined => {
-  const { address, advice, isSynchronous, what } = operation
+  const { address, advice, deletes, isSynchronous, what } = operation
   const { environment, kind, service } = actor
   const bypass = bypassedOrigin(actor, operation)
   // The connections of a remote or the setup belong to the real world once the execution is over.
   if (bypass !== undefined || (environment.isOver && kind !== "process")) return bypass
+  const isIrreversible = (kind === "remote" || deletes) && environment.isGuessing && environment.isScheduling
+  if (isIrreversible) return environment.withhold(kind === "remote" ? `${actor.name}, which ${what}` : String(address))
   // Processes that share files race between two synchronous calls, where there is no scheduling point. A remote's
   // method is one step, so it may make such calls.
   const error = isSynchronous && kind !== "process" ? undefined : environment.permitIo(actor, what, advice)

@@ -32,6 +32,8 @@ const POOLED = "Requests that share connections affect each other only through t
 const OUTSIDE_VIRTUAL_TIME = "Virtual time does not reach a Date.now that a module saved when it was loaded, or a " +
   "promise from outside the simulation that races a timer."
 
+const GUESSED = "Which timers have work is a guess; world.runFor says how long time runs."
+
 const USE_A_DRIVER = "world.server, world.postgres and world.redis lift this."
 
 /** Watches all executions of a simulation. */
@@ -63,6 +65,7 @@ export class Assumptions {
   /** Whether explored code has read the clock, and so may have a lease without a timer. */
   #hasReadClock = false
   #hasTimePassed = false
+  #hasGuessed = false
 
   constructor(settings: Settings, sharing: Sharing) {
     this.#sharing = sharing
@@ -97,7 +100,7 @@ export class Assumptions {
 
   /** The gaps that the simulation cannot detect, as far as they could matter to this search. */
   get limits(): ReadonlyArray<string> {
-    return this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : []
+    return [...this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : [], ...this.#hasGuessed ? [GUESSED] : []]
   }
 
   get list(): ReadonlyArray<SimulationAssumption> {
@@ -158,6 +161,10 @@ export class Assumptions {
 
   checkReturnedNull(): void {
     this.#hasNullCheck = true
+  }
+
+  guessed(): void {
+    this.#hasGuessed = true
   }
 
   drewNumber(): void {

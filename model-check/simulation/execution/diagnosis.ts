@@ -21,6 +21,7 @@ interface Stopped {
   readonly trace: Trace | undefined
   readonly step: number
   readonly isIsolated: boolean
+  readonly isTimed: boolean
   readonly hasServer: boolean
 }
 
@@ -83,10 +84,11 @@ export const whyStarved = (execution: Stopped, isStuck: boolean): string | undef
 }
 
 /** Explains why an execution was still alive at `maxSteps`. */
-export const whyCut = (execution: Stopped): string => {
-  const cut = `an execution was cut off after ${execution.step} steps (maxSteps)`
+export const whyCut = (execution: Stopped, maxSteps: number): string => {
+  const cut = `an execution was cut off after ${maxSteps} steps (maxSteps)`
   const unfinished = waitingIn(execution).map(({ actor, stack }) => `${actor.name} has not returned${atPlace(stack)}`)
   if (unfinished.length > 0) return `${cut}: ${unfinished.join(", ")}`
+  if (execution.isTimed) return `${cut}: timers still had work; raise that limit, or shorten world.runFor`
   // The timer of a long poll belongs to the remote, but it is the daemon that keeps calling.
   const polls = [...execution.openCalls].map(({ request }) => request).filter(({ actor }) => actor.isDaemon)
   const alive = execution.agenda.events.find(keepsAlive)
@@ -94,6 +96,6 @@ export const whyCut = (execution: Stopped): string => {
   if (pending === undefined) return cut
   const { actor, kind, stack } = pending
   const text = `${cut}: all processes have returned, but ${actor.name} still has a ${kind}${atPlace(stack)}`
-  if (kind === "timer") return `${text}; clear it or unref it`
+  if (kind === "timer") return `${text}; clear it, unref it, or say how long it runs with world.runFor`
   return actor.isDaemon ? `${text}; call world.stop()` : text
 }

@@ -26,6 +26,7 @@ import { Agenda, type Choice, type Hazard } from "../scheduling/agenda.ts"
 import { NO_FAULTS } from "../scheduling/fault-profile.ts"
 import { Monitors } from "../scheduling/monitors.ts"
 import { FAULTS, type Settings } from "../scheduling/options.ts"
+import { Periods } from "../scheduling/periods.ts"
 import type { Sample } from "../scheduling/sample.ts"
 import type { TableUse } from "../scheduling/tables.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
@@ -33,6 +34,7 @@ import type { Scenario } from "../world/scenario.ts"
 import { Population } from "../world/world.ts"
 import type { Assumptions } from "./assumptions.ts"
 import { thrown } from "./diagnosis.ts"
+import { Gate } from "./guessing/gate.ts"
 import type { Effects, PackageTimer, PackageTimers } from "./guessing/package-timers.ts"
 import { RealTime } from "./real-time.ts"
 import { addStep } from "./state-key.ts"
@@ -48,8 +50,8 @@ export interface Session {
   readonly packageTimers: PackageTimers
   readonly timeline: Timeline
   readonly sharing: Sharing
-  /** The real time at which `maxSeconds` ends. */
-  readonly deadline: number
+  /** The real time at which `maxSeconds` ends. It moves by the time spent waiting for a database. */
+  deadline: number
   /** Whether only the requests of an execution matter, so that its ending needs no review. */
   readonly ignoresEndings?: boolean
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
@@ -58,6 +60,14 @@ export interface Session {
 
 /** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
 export type Strategy = (choices: ReadonlyArray<Choice>, execution: Execution) => number | undefined
+
+/** An instant in which the search need not try all choices. See `idle-instants.ts`. */
+export interface IdleInstant {
+  /** The step at which it starts. */
+  readonly step: number
+  /** For each step with several choices, how many of the first are needless. */
+  readonly skipped: ReadonlyMap<number, number>
+}
 
 const ignore = (): void => {}
 
@@ -68,6 +78,8 @@ export class Execution implements Controller {
   readonly openCalls = new Set<OpenCall>()
   readonly trace: Trace | undefined
   readonly monitors = new Monitors()
+  readonly periods: Periods
+  readonly idleInstants: Array<IdleInstant> = []
   readonly sample: Sample | undefined
   readonly faults: Array<SimulatedFault> = []
   readonly seed: number
@@ -104,6 +116,7 @@ export class Execution implements Controller {
   distant: ReadonlyMap<PackageTimer, Effects> = new Map()
   /** The number of short timeouts that packages have set, by place. */
   readonly shortTimeouts = new Map<string, number>()
+  readonly gate: Gate = new Gate(this)
   isLookingAhead = false
   dryRun: DryRun | undefined
   /** Whether the scenario has ended the execution early. */
@@ -121,6 +134,7 @@ export class Execution implements Controller {
     this.strategy = strategy
     this.watchdog = new Watchdog(this, session.settings.maxStepsPerInstant)
     this.agenda = new Agenda(session.settings, granularity.delaysAnyEvent)
+    this.periods = new Periods(this.agenda)
     this.population = new Population(this, (actor) => this.#returned(actor))
     this.realTime = new RealTime(
       session.loop,
@@ -157,6 +171,18 @@ export class Execution implements Controller {
 
   get hasServer(): boolean {
     return declaredIn.has(this)
+  }
+
+  get isTimed(): boolean {
+    return this.periods.areGiven
+  }
+
+  get isGuessing(): boolean {
+    return this.gate.isGuessing
+  }
+
+  get undo(): DryRun | undefined {
+    return this.dryRun ?? this.gate.undo
   }
 
   get hasEscaped(): boolean {
@@ -346,6 +372,19 @@ export class Execution implements Controller {
     const conflict = this.realTime.conflictOf(actor, this.openCalls)
     if (conflict !== undefined) this.abort(conflict)
     return this.session.error
+  }
+
+  admits(remote: Actor): boolean {
+    return !this.population.proxied.has(remote) || this.gate.admits(remote)
+  }
+
+  withhold(target: string): SimulationError {
+    return this.gate.withhold(target)
+  }
+
+  repeatAfter(preparation: () => Promise<void>): void {
+    this.gate.preparation ??= preparation
+    this.isAbandoned = true
   }
 
   abort(error: SimulationError): SimulationError {

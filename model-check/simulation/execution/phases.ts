@@ -5,6 +5,7 @@
  */
 import type { Actor } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
+import { realTime as realNow } from "../base/event-loop.ts"
 import { shown } from "../base/payload.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
@@ -13,6 +14,7 @@ import { expectStragglers } from "../control/stragglers.ts"
 import { performed } from "../world/world.ts"
 import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
+import { Repetition } from "./guessing/gate.ts"
 import type { Probe } from "./guessing/leap.ts"
 import { lookAhead } from "./guessing/look-ahead.ts"
 import { isPackageTimer } from "./guessing/package-timers.ts"
@@ -22,7 +24,8 @@ import { Scheduler, type Stop } from "./scheduler.ts"
 /** How long a deadlock is watched, in real milliseconds, for a process that something outside wakes. */
 const GRACE = 100
 
-const AFTER_LEAP = "\nThe check ran after a leap of the clock to delayed work; world.stop() checks before that work."
+/** The packages that close idle connections. Knex uses tarn. */
+const POOLS = /^(?:(?:pg|sequelize|generic)-pool|tarn)$/
 
 /** Explains a check that may have run earlier than its author expects. */
 const whyEarly = ({ agenda, hasServer, isStopped, openCalls, population }: Execution): string => {
@@ -32,7 +35,7 @@ const whyEarly = ({ agenda, hasServer, isStopped, openCalls, population }: Execu
   const daemon = population.processes.find((actor) => actor.isDaemon && !actor.isReliable && sleeps(actor))
   return daemon === undefined || isStopped || !hasServer
     ? ""
-    : `\nThe daemon ${daemon.name} was asleep or blocked, and executions do not wait for it; if the check needs its work, let a process wait for that.`
+    : `\nThe daemon ${daemon.name} was asleep or blocked, and executions do not wait for it; if the check needs its work, let a process wait for that, or call world.runFor.`
 }
 
 const runCheck = async (execution: Execution, check: () => unknown): Promise<void> => {
@@ -42,7 +45,7 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
     async () => performed(execution, "the final check", await check()),
   )
   if (outcome === undefined) return
-  const advice = execution.agenda.hasLeapt ? AFTER_LEAP : whyEarly(execution)
+  const advice = execution.agenda.hasLeapt || execution.isTimed ? "" : whyEarly(execution)
   if ("error" in outcome) {
     const { error } = outcome
     execution.violation ??= {
@@ -111,6 +114,22 @@ const checkHistories = (execution: Execution): string | undefined => {
   return undefined
 }
 
+/** The test's own pool outlives an execution. Its idle timeout would close a real socket, in some executions only. */
+const keepPooledConnections = ({ agenda }: Execution): void => {
+  for (const event of agenda.events.filter(({ housekeeper }) => POOLS.test(housekeeper?.name ?? ""))) {
+    agenda.remove(event)
+  }
+}
+
+/** Otherwise a slow final check or teardown would let the timers fire that are due after `world.runFor`. */
+const dropTimers = (execution: Execution): void => {
+  const timers = execution.agenda.events.filter(({ kind }) => kind === "timer")
+  const owners = [...new Set(timers.flatMap(({ housekeeper }) => housekeeper?.name ?? []))].toSorted().join(", ")
+  const examples = owners === "" ? "" : `, such as those of ${owners},`
+  if (timers.length > 0) execution.assume(`Timers that are due after the time of world.runFor${examples} do not fire.`)
+  for (const timer of timers) execution.agenda.remove(timer)
+}
+
 /** Runs all phases before the teardown. */
 const runPhases = async (execution: Execution, probe: Probe | undefined): Promise<Ending> => {
   const { agenda, openCalls, population, realTime, session } = execution
@@ -122,6 +141,13 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
   session.timeline.setupEnded()
   if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
   if (execution.hasFailed) return { type: "abandoned" }
+  if (execution.isTimed && !session.timeline.isTimed) {
+    // The setup runs again, so that it does not matter where it calls `runFor`.
+    session.timeline.isTimed = session.timeline.repeatsJitter = true
+    session.timeline.restart()
+    return { type: "abandoned" }
+  }
+  if (execution.isTimed) keepPooledConnections(execution)
   const check = finishSetup(execution, setup?.value)
   execution.isScheduling = true
   population.cluster.boot()
@@ -134,18 +160,20 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
     await reportDeadlock(execution, stop === "idle" ? scheduler.idleness : undefined)
   }
   if (stop === "abandoned") return { type: "abandoned" }
-  if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
-  if (stop === "finished" && !execution.isStopped) {
-    execution.unfired = agenda.events.filter(isPackageTimer)
-    for (const line of linesIn(execution)) line.checkForLeak()
-  }
+  const hasFinished = stop === "finished" && !execution.isStopped
+  if (execution.isTimed) dropTimers(execution)
+  else if (hasFinished) execution.unfired = agenda.events.filter(isPackageTimer)
+  else if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
+  if (hasFinished) { for (const line of linesIn(execution)) line.checkForLeak() }
+  if (execution.settledAt !== undefined && !execution.isStopped) assumptions.guessed()
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 
   await probe?.(execution)
   if (execution.isAbandoned) return { type: "abandoned" }
   if (stop === "finished" && check !== undefined) await runCheck(execution, check)
-  const reason = checkHistories(execution) ?? (stop === "cut" ? whyCut(execution) : staleness)
+  const reason = checkHistories(execution) ??
+    (stop === "cut" ? whyCut(execution, execution.isTimed ? session.settings.maxSteps : execution.step) : staleness)
   const mayLearn = probe === undefined && !session.packageTimers.isFixed
   if (mayLearn && execution.unfired.length > 0) execution.distant = await lookAhead(execution)
   return reason === undefined ? { type: "passed" } : { type: "cut", reason }
@@ -162,7 +190,8 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
     await realTime.unscheduled("a remote", scenario, () => {}).catch(() => {})
   }
   // A real pool's `end` waits for the connections that crashed or unfinished processes hold.
-  const mayHang = execution.hasServer
+  // Under `runFor`, a worker's `stop` may wait for a timer that was dropped.
+  const mayHang = execution.hasServer || execution.isTimed
   for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
     const cleanup = next
     const outcome = await realTime
@@ -171,6 +200,14 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
     if (outcome !== undefined && "error" in outcome) errors.push(outcome.error)
   }
   return errors
+}
+
+/** The wait for a database is no part of the search. */
+const prepare = async ({ gate, session }: Execution): Promise<never> => {
+  const remaining = session.deadline - realNow()
+  await gate.preparation!()
+  session.deadline = realNow() + remaining
+  throw new Repetition()
 }
 
 /**
@@ -189,6 +226,7 @@ export const runExecution = async (execution: Execution, probe?: Probe): Promise
     const { violation } = execution
     const starvation = violation && whyStarved(execution, false)
     const errors = await tearDown(execution)
+    if (execution.gate.preparation !== undefined && execution.session.error === undefined) await prepare(execution)
     if (execution.timeline.needsRestart) execution.abort(invalid("the search must restart with other clocks"))
     if (execution.session.error !== undefined) throw execution.session.error
     // A teardown may fail because of the violation, and must not hide it.

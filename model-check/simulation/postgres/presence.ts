@@ -197,6 +197,11 @@ export class Presence {
   }
 }
 
+/** Ends the presences of a simulation's current search. Its next statement joins again. */
+export const leaveAll = async (timeline: Timeline): Promise<void> => {
+  for (const presence of joined.get(timeline) ?? []) await presence.leave()
+}
+
 /** A mistake in the use of the API does not depend on the data. */
 const mayDependOnData = (error: unknown): boolean =>
   !(error instanceof SimulationError) || error.reason === "unrepeatable" || error.reason === "stalled"
@@ -219,7 +224,7 @@ export const undisturbed = async <A>(
       await presences[disturbed.indexOf(true)].waitUntil("claims")
     }
   } finally {
-    for (const presence of joined.get(timeline) ?? []) await presence.leave()
+    await leaveAll(timeline)
     joined.delete(timeline)
   }
 }

@@ -120,12 +120,13 @@ export class Session {
     statements: ReadonlyArray<Tokens>,
     prepare: (client: PoolClient) => Promise<Epilogue>,
     startTimer?: (timeout: Timeout) => void,
-    detour?: Detour,
+    route?: Detour | Promise<Detour | undefined>,
   ): Promise<Outcome> {
     this.#busy.add(this)
     this.#cancellation = undefined
     this.#mayHaveLock ||= statements.some(mayLock)
     return this.#run(async (client) => {
+      const detour = await route
       if (detour !== undefined) {
         const outcome = await detour(client, async (other, text) => {
           const epilogue = await prepare(other)

@@ -18,13 +18,13 @@ export const REPLACED = "touchstone_replaced_"
 const NOT_THE_USERS = `'\\m(pg_(toast|temp)\\w*|${COPY}|${REPLACED}\\d+)\\M'`
 
 /** They make names and values print exactly, scans keep the order of rows, and a policy fail instead of hiding rows. */
-const SETTINGS = `
+export const SETTINGS = `
   set local lock_timeout = '10s'; set local row_security = off; set local extra_float_digits = 3;
   set local datestyle = 'iso'; set local intervalstyle = 'postgres'; set local jit = off;
   set local synchronize_seqscans = off; set local max_parallel_workers_per_gather = 0;`
 
 /** The tables, sequences and materialised views that the role can change. Those of extensions are left alone. */
-const RELATIONS = `
+export const RELATIONS = `
   select pg_class.oid as id, format('%I.%I', nspname, relname) as name, relname, relkind as kind
   from pg_class join pg_namespace on pg_namespace.oid = relnamespace
   where pg_class.oid >= 16384 and relkind in ('r', 'S', 'm') and relispopulated and nspname !~ ${NOT_THE_USERS}
@@ -331,7 +331,7 @@ export const lastRestoration = (keepIn?: string): string => `
 export const FINISH = lastRestoration()
 
 /** Waits for the writes in progress, and holds up later ones. */
-const LOCK_TABLES = `
+export const LOCK_TABLES = `
   for item in select name from ${COPY}.relations where kind = 'r' and to_regclass(name) is not null loop
     execute format('lock table only %s in share mode', item.name);
   end loop;`

@@ -46,10 +46,15 @@ const KEPT =
 
 const ignore = (): void => {}
 
-const block = (body: string): string => `do $block$ begin ${body} end $block$;`
+/** Makes a statement of PL/pgSQL. */
+export const block = (body: string): string => `do $block$ begin ${body} end $block$;`
 
-/** @param mayCommit - runs last in the transaction, which is rolled back if it returns false. */
-const run = async (
+/**
+ * Runs a script in a transaction.
+ *
+ * @param mayCommit - runs last in the transaction, which is rolled back if it returns false.
+ */
+export const run = async (
   pool: RealPool,
   script: string,
   isolation = "read committed",
@@ -68,7 +73,8 @@ const run = async (
   }
 }
 
-const hasSchema = async (pool: RealPool, name: string): Promise<boolean> =>
+/** Whether the database has that schema. */
+export const hasSchema = async (pool: RealPool, name: string): Promise<boolean> =>
   (await rowsOf(pool, `select from pg_namespace where nspname = '${name}'`)).length > 0
 
 const failure = (what: string, { code, message }: NodeJS.ErrnoException, remedy: string): SimulationError => {
@@ -76,7 +82,8 @@ const failure = (what: string, { code, message }: NodeJS.ErrnoException, remedy:
   return invalid(`{ reset: true } cannot ${what}: ${message}${hint}. ${remedy}`)
 }
 
-const remedyForRestoring = ({ code }: NodeJS.ErrnoException): string => {
+/** What to do after a restoration has failed. */
+export const remedyForRestoring = ({ code }: NodeJS.ErrnoException): string => {
   if (code === LOCK_NOT_AVAILABLE) return `End it. ${KEPT}`
   if (code === DEADLOCK) return `Stop the other programs that use the database. ${KEPT}`
   return `${code === MIGRATED ? "Nothing more was restored. " : ""}Run migrations before the simulation. ${KEPT}`
@@ -91,7 +98,7 @@ const remedyForCopying = async (pool: RealPool, { code }: NodeJS.ErrnoException)
 }
 
 /** Restores the copy of a simulation whose guardian has died with it, as in a restart of the server. */
-const recover = async (pool: RealPool): Promise<void> => {
+export const recover = async (pool: RealPool): Promise<void> => {
   const replaced = `${REPLACED}${Date.now()}`
   await run(pool, block(keepReplaced(replaced) + FINISH)).catch((error) => {
     throw failure("restore the database after an interrupted simulation", error, remedyForRestoring(error))

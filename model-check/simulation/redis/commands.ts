@@ -34,6 +34,9 @@ export const usesRealClock = (command: Command): boolean =>
   REAL_CLOCK.has(nameOf(command)) || streamOption(command, "CLAIM") >= 0 ||
   (nameOf(command) === "OBJECT" && /^idletime$/i.test(String(command.args[1])))
 
+/** Whether a command stores a value. Its reply may not show that: `HSET` returns 0 for a field that exists. */
+export const stores = (name: string): boolean => /SET|(?:IN|DE)CR|^[LR]PUSH|ADD|APPEND|STORE|RENAME/.test(name)
+
 const MANY_KEYS = setOf("MGET EXISTS TOUCH WATCH MSETNX SINTER SUNION SDIFF PFCOUNT")
 const NO_KEYS = setOf("DEL UNLINK PING ECHO INFO CLIENT CONFIG SCRIPT FLUSHDB FLUSHALL PUBLISH KEYS SCAN")
 

@@ -18,6 +18,8 @@ export interface Reply {
   readonly content: ReadonlyArray<unknown>
   /** Whether a server has returned rows or values. A count is none: it gives a sweeper nothing to work on. */
   readonly hasData?: boolean
+  /** Present in the reply of a server: whether it has found and changed nothing. */
+  readonly isEmpty?: boolean
   /** Only called in a traced execution. */
   readonly describe: () => string
   readonly deliver: () => void
@@ -89,6 +91,7 @@ export abstract class Call implements OpenCall {
       thread: lane,
       stack,
       run: () => {
+        if (!network.admits(this.remote)) return this.loseRequest()
         if (caller.requestsToLose === 0) return this.#arrive()
         caller.requestsToLose--
         this.loseRequest()
@@ -326,7 +329,14 @@ export abstract class Call implements OpenCall {
     for (const forward of this.#earlyAborts) this.forwardEarlyAbort(forward)
   }
 
-  #send({ content, deliver, describe, hasData, isError }: Reply, canBeLost: boolean, isPart = false): void {
+  /** Equal for the rounds of a poller or a heartbeat, even if their requests to a server contain the time. */
+  #findingOf({ content, isEmpty }: Reply): PendingEvent["finding"] {
+    const question = isEmpty === undefined ? this.request.content : mixText(0, this.callee)
+    return { hash: fingerprintAll(question, content), isEmpty: isEmpty === true }
+  }
+
+  #send(reply: Reply, canBeLost: boolean, isPart = false): void {
+    const { content, deliver, describe, hasData, isError } = reply
     if (this.#isAbandoned || this.#isBroken) return
     if (!isPart) this.#withdraw()
     const { caller, connection, remote, request } = this
@@ -346,6 +356,7 @@ export abstract class Call implements OpenCall {
       content: options.volatile ? mix(0, Number(isError)) : fingerprintAll(0, content),
       lane: isLocal ? undefined : this.#parts ?? connection.lanesOf(caller)?.replies,
       hasData,
+      finding: network.isTimed ? this.#findingOf(reply) : undefined,
       thread: request.thread,
       stack: request.stack,
       run: () => receive(deliver),

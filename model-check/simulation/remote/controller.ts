@@ -11,6 +11,7 @@ import { invalid } from "../base/simulation-error.ts"
 import type { Trace } from "../reporting/trace.ts"
 import type { Agenda } from "../scheduling/agenda.ts"
 import type { Monitors } from "../scheduling/monitors.ts"
+import type { Periods } from "../scheduling/periods.ts"
 import type { Sample } from "../scheduling/sample.ts"
 import type { Network } from "./connection.ts"
 
@@ -18,6 +19,7 @@ import type { Network } from "./connection.ts"
 export interface Controller extends Network {
   readonly agenda: Agenda
   readonly monitors: Monitors
+  readonly periods: Periods
   readonly scenario: Actor
   /** The first violation. */
   readonly violation: SimulatedViolation | undefined

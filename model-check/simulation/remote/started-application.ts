@@ -37,6 +37,8 @@ export const startedApplications: WeakMap<object, StartedApplication> = new Weak
 
 /** Passes requests to the current run of an entry point. */
 export class StartedApplication {
+  /** The virtual milliseconds that the setup has waited for it. */
+  startupTime = 0
   readonly #network: Controller
   readonly #entryPoint: EntryPoint
   readonly #services = new Set<Service>()

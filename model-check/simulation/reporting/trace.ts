@@ -150,6 +150,12 @@ export class Trace {
     if (isReply) this.#reply = { position: this.steps.length - 1, client, resumed: new Map() }
   }
 
+  /** Removes the steps from a position on. */
+  truncate(length: number): void {
+    this.#attributeReply()
+    this.steps.splice(length)
+  }
+
   /** Ends the trace. */
   stop(): void {
     this.#attributeReply()

@@ -95,6 +95,8 @@ export class Timeline {
   isVolatile = false
   /** Whether `random()` in SQL is seeded. A queue draws the time of a retry with it, which executions must agree on. */
   repeatsJitter = false
+  /** Whether a setup has called `world.runFor`, so that the next knows that from its start. */
+  isTimed = false
   /** Whether a handler's file reads and lookups are scheduled, unlike in 0.11.0, and whether it has had any. */
   schedulesHandlerIo = true
   hasHandlerIo = false

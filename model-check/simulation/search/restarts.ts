@@ -38,6 +38,7 @@ export const withRestarts = async <A>(
       if (session.error !== undefined) throw session.error
       return found
     } catch (thrown) {
+      deadline = session.deadline
       const error = thrown instanceof Restart ? session.error ?? thrown : thrown
       // A client whose write was refused waits for the reply forever, and would stall the next setup.
       const hasEscaped = error instanceof SimulationError && error.reason === "escaped"

@@ -7,7 +7,8 @@ import type { Ending } from "../base/ending.ts"
 import { COARSE, type Granularity } from "../base/granularity.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
-import { Execution, type Session, type Strategy } from "../execution/execution.ts"
+import { Execution, type IdleInstant, type Session, type Strategy } from "../execution/execution.ts"
+import { Repetition } from "../execution/guessing/gate.ts"
 import type { Probe } from "../execution/guessing/leap.ts"
 import { reviewed } from "../execution/guessing/review.ts"
 import { runExecution } from "../execution/phases.ts"
@@ -27,6 +28,7 @@ export interface Run {
   /** For each step, the signature of the execution before it, and the number of choices. */
   readonly signatures: ReadonlyArray<number>
   readonly widths: ReadonlyArray<number>
+  readonly idleInstants: ReadonlyArray<IdleInstant>
   /** Its random decisions, in a swarm search. */
   readonly sample?: Sample | undefined
   readonly granularity: Granularity
@@ -77,9 +79,13 @@ export const execute = async (
     sample,
   )
   const ending = await runExecution(execution)
-  const run = { schedule, ending, signatures, widths, sample, granularity, hasFibers: execution.hasFibers }
+  const { hasFibers, idleInstants } = execution
+  const run = { schedule, ending, signatures, widths, idleInstants, sample, granularity, hasFibers }
   const repeat = (probe: Probe): Promise<Ending> =>
     runExecution(new Execution(session, following(schedule, []), false, granularity, sample?.rewound()), probe)
+      .catch((error) =>
+        error instanceof Repetition && !session.timeline.needsRestart ? repeat(probe) : Promise.reject(error)
+      )
   const runPlain = async () => {
     const plain = new Execution(session, following([], []), false, granularity, undefined)
     return { execution: plain, ending: await runExecution(plain) }
@@ -99,6 +105,9 @@ export const following = (schedule: Schedule, expected: ReadonlyArray<number>, s
     return choice < choices.length ? choice : undefined
   }
 }
+
+const DRIFT = "The data has real times, so each execution starts at another time of day, which shifts cron jobs. " +
+  "Seed such rows with a client that the scenario creates after world.server.\n"
 
 /** The error for an execution that departed from an earlier one. It is run again, traced, to name the place. */
 export const unrepeatable = async (
@@ -120,11 +129,12 @@ export const unrepeatable = async (
   const realIo = session.warnings.list(false).filter(({ kind }) => kind === "realIo")
   // The test's own pool would have a virtual timer in the first execution only.
   const when = execution.hasServer ? ", before world.server" : ""
+  const drift = execution.isTimed && session.timeline.isMoving ? DRIFT : ""
   return new SimulationError({
     reason: "unrepeatable",
     message: `the same choices led to a different execution than before. It differs after ${after}` +
       `${next === "" ? "." : `, which now leads to:${next}`}\n` +
-      realIo.map(({ message }) => `${message}\n`).join("") +
+      realIo.map(({ message }) => `${message}\n`).join("") + drift +
       `Create all state inside the scenario, and reset real servers there${when}. If only generated values differ, ` +
       "such as ids, give the remote { volatile: true }.",
   })

@@ -27,7 +27,7 @@ export interface ProcessOptions {
   readonly restart?: boolean
   /**
    * A background task, which need not return. The execution waits for its calls, but not for its timers. If it always
-   * has a call in progress, as a long poll does, end the execution with `world.stop()`.
+   * has a call in progress, as a long poll does, end the execution with `world.runFor` or `world.stop`.
    */
   readonly daemon?: boolean
   /** No fault hits the process or its messages. Use it for the driver of a test. */
@@ -213,6 +213,23 @@ export interface World {
   readonly note: (text: string | (() => string)) => void
   /** Ends the execution after this step, whatever is pending. The final check still runs. */
   readonly stop: () => void
+  /**
+   * Says how long the world runs after the processes have returned. Every timer that is due in that time fires as an
+   * ordinary event, even an unreferenced one, and no later timer does. A fault starts that time again, so that your code
+   * can recover. Then the final check runs.
+   *
+   * Call it anywhere in the setup. A further call adds a further period. Without it, an execution waits for your own
+   * timers as Node does, and guesses which timers of packages and of `start` have work.
+   *
+   * The search tries only one order of a round of timers in which the servers find and change nothing, or which repeats
+   * the requests and replies of earlier rounds. Timers that are due at different times race only under the faults
+   * `late` and `pause`.
+   *
+   * @param options.after - first skips this many milliseconds, in which nothing runs. Leases expire meanwhile, and
+   * intervals and cron jobs miss their runs. A timer that was due fires afterwards. But a package's timer of up to a minute
+   * keeps the time that it had left, so run for at least one poll of your queue or scheduler: croner polls every 30 s.
+   */
+  readonly runFor: (milliseconds: number, options?: { readonly after?: number }) => void
 }
 
 /**

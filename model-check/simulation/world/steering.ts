@@ -12,7 +12,10 @@ import { checkProfile } from "../scheduling/fault-profile.ts"
 import type { ArbitraryLike } from "../scheduling/sample.ts"
 import type { World } from "./scenario.ts"
 
-type Steering = Pick<World, "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "setFaults" | "endFaults">
+type Steering = Pick<
+  World,
+  "choose" | "invariant" | "until" | "fail" | "note" | "stop" | "runFor" | "setFaults" | "endFaults"
+>
 
 /** Creates those methods. */
 export const steeringOf = (controller: Controller): Steering => {
@@ -62,9 +65,21 @@ export const steeringOf = (controller: Controller): Steering => {
       controller.agenda.isClockRead = isClockRead
     },
     stop: () => {
-      checkNotIsolated(controller, "world.stop")
       expect(controller.isScheduling, "world.stop is called in the setup or the final check; call it from a process")
       controller.stop()
+    },
+    runFor: (length, options = {}) => {
+      expect(!controller.isScheduling && controller.step === 0, "world.runFor is called too late; call it in the setup")
+      const { after = 0, ...others } = Object(options)
+      const hasOnlyAfter = Object(options) === options && Object.keys(others).length === 0
+      expect(hasOnlyAfter, `the options of world.runFor are ${shown(options)}; give { after: milliseconds }`)
+      for (const time of [length, after]) {
+        expect(
+          Number.isSafeInteger(time) && time >= 0,
+          `world.runFor needs a whole number of milliseconds, and so does its option after, but got ${shown(time)}`,
+        )
+      }
+      controller.periods.add({ after, length })
     },
     setFaults: (profile) => {
       expect(sample !== undefined, `world.setFaults needs { search: "swarm" }; other searches have the option faults`)

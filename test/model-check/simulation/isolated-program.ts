@@ -27,6 +27,8 @@ export interface IsolatedProgram {
   /** If present, the processes call the remote through a fetch handler of this kind. */
   readonly handler?: "stateful" | "restart" | "stateless" | undefined
   readonly faults: FaultBudgets
+  /** The first process stops the world before it returns, or the world runs for these milliseconds and skipped ones. */
+  readonly end?: "stop" | readonly [length: number, after: number]
 }
 
 /** @param shapes - for each process, the number of its instructions. */
@@ -58,7 +60,8 @@ export const isolatedPrograms = (...shapes: Array<Array<number>>): fc.Arbitrary<
 
 /** @param started - is given the logs of each execution, which show all that the remotes and each process observe. */
 export const isolatedScenario =
-  ({ handler, ordered, processes }: IsolatedProgram, started: (logs: unknown) => void): Scenario => (world) => {
+  ({ end, handler, ordered, processes }: IsolatedProgram, started: (logs: unknown) => void): Scenario => (world) => {
+    if (typeof end === "object") world.runFor(end[0], { after: end[1] })
     const shared: Array<string> = []
     const logs = processes.map((): Array<string> => [])
     const waiters: Array<(count: number) => void> = []
@@ -136,6 +139,7 @@ export const isolatedScenario =
         log("start")
         for (; at < code.length; at++) await perform[code[at][0]](code[at][1])
         log("end")
+        if (end === "stop" && index === 0) world.stop()
       }
       const daemon = role === "daemon" && index > 0
       world.process(name, body, { restart: role === "restart" || daemon, daemon, reliable: role === "reliable" })

@@ -12,6 +12,7 @@
  *    the check tolerates that (`sweeper.ts`).
  * 4. A check that passes only after other timers, or that fails before delayed work in some schedules only, gives
  *    `incomplete` (`review.ts`).
+ * 5. No guess destroys data (`gate.ts`).
  *
  * It can miss a bug, or blame correct code:
  *
@@ -28,11 +29,26 @@
  *
  * @module
  */
+import type { SimulatedViolation } from "../../base/ending.ts"
 import type { Execution } from "../execution.ts"
 import { isPackageTimer, loopOf, wokenAmong } from "./package-timers.ts"
 
 const LEAPS =
   "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
+
+/** Says how a violation depends on the guess, if it does. */
+export const adviceOnGuess = (execution: Execution, { kind }: SimulatedViolation): ReadonlyArray<string> => {
+  const { now, session: { packageTimers }, settledAt = now, unfired } = execution
+  if (now > settledAt) {
+    return [
+      "A delayed job ran first, because the simulator guessed that it should. To check before it, call " +
+      "world.runFor(0) in the setup.",
+    ]
+  }
+  return kind === "check" && unfired.some((timer) => packageTimers.isEndless(timer))
+    ? ["The simulator guessed that the periodic timers have no work. If the check needs them, call world.runFor."]
+    : []
+}
 
 /** Follows the plan of the search in one execution. */
 export class Guess {
@@ -47,6 +63,7 @@ export class Guess {
   /** Whether the execution continues, although nothing but the timers of packages keeps it alive. */
   continues(): boolean {
     const { agenda, session: { packageTimers } } = this.#execution
+    if (!agenda.events.some(isPackageTimer)) return false
     const settledAt = this.#execution.settledAt ??= agenda.now
     return agenda.events.some((event) => packageTimers.isAwaited(event, settledAt)) || this.#leap()
   }

@@ -18,7 +18,17 @@ import {
   MAX_TIMERS,
   type PackageTimer,
 } from "./package-timers.ts"
-import { byDueTime, fire, fireWithPollers, lookingAhead, REAL_IO, RECOVERY, rollBack, type Round } from "./round.ts"
+import {
+  byDueTime,
+  fire,
+  fireWithPollers,
+  lookingAhead,
+  REAL_IO,
+  RECOVERY,
+  rollBack,
+  type Round,
+  WITHHELD,
+} from "./round.ts"
 
 const MINUTE = 60_000
 
@@ -61,6 +71,11 @@ const mayStrandJob = ({ faults }: Execution): boolean => faults.some(({ kind }) 
 const hasEffects = ({ effects }: Round): boolean => effects.size > 0
 
 const effectsOf = (rounds: ReadonlyArray<Round>): Effects => new Set(rounds.flatMap(({ effects }) => [...effects]))
+
+const commonTo = (rounds: ReadonlyArray<Round>): Effects => {
+  const all = rounds.filter(hasEffects).map(({ effects }) => effects)
+  return all.reduce((common, one) => common.intersection(one), all[0] ?? new Set())
+}
 
 const workOf = ({ session }: Execution, first: PackageTimer, rounds: ReadonlyArray<Round>): Array<Round> =>
   rounds.filter(({ effects }) => session.packageTimers.workIn(first, effects).size > 0)
@@ -113,9 +128,12 @@ const follow = async (
 const followFar = async (execution: Execution, chain: Chain, start: number): Promise<Array<Round>> => {
   const { first, near, next } = chain
   // Some effects are idle only in the present, as the renewal of a lease is.
-  const late = isQuiet(near) ? [] : near.slice(MAX_TIMERS / 2).filter(hasEffects).map(({ effects }) => effects)
-  const steady = late.reduce((all, one) => all.intersection(one), late[0] ?? new Set())
-  if (near.some(hasEffects)) addIdle(execution, chain, steady)
+  if (near.some(hasEffects)) addIdle(execution, chain, commonTo(isQuiet(near) ? [] : near.slice(MAX_TIMERS / 2)))
+  // Likewise, a poller runs other code before the gate withholds its requests.
+  const sent = near.filter((round) => hasEffects(round) && !round.effects.has(WITHHELD))
+  if (near.some(({ effects }) => effects.has(WITHHELD))) {
+    addIdle(execution, chain, commonTo(sent.slice(sent.length / 2)))
+  }
   const far: Array<Round> = []
   for (let timer = next; timer && execution.agenda.events.includes(timer) && !execution.hasFailed;) {
     far.push(await fire(execution, timer, start + YEAR * (far.length + 1), start + HORIZON))

@@ -15,6 +15,7 @@ import { getOrInsert } from "../../../../src/model/values/lookup.ts"
 import { EXPIRY, type Housekeeper, type PendingEvent, type PendingTimer } from "../../base/actor.ts"
 import type { Ending } from "../../base/ending.ts"
 import { mix, mixText } from "../../base/hash.ts"
+import type { SimulationError } from "../../base/simulation-error.ts"
 import { atPlace, type PackageSite, withoutFolder } from "../../base/source-place.ts"
 import { TICK } from "../../control/missed-runs.ts"
 
@@ -105,6 +106,10 @@ export class PackageTimers {
   cronJobs: "needed" | "optional" | undefined
   /** The places of the timers that free the job of a crashed worker, which a poller then takes. */
   readonly recoverers = new Set<string>()
+  /** The names of the remotes that have done real I/O in any execution. */
+  readonly realRemotes = new Set<string>()
+  /** The error of a search that finds no violation, if a check has failed perhaps because a request was withheld. */
+  undecided: SimulationError | undefined
   /** How executions have ended without their delayed work, by their losses if that work is a recovery. */
   readonly #earlyEndings = new Map<string, Set<string>>()
   /** The effects that each endless timer repeats. */
@@ -212,6 +217,7 @@ export class PackageTimers {
     }
     this.plan.wait = wait
     this.#earlyEndings.clear()
+    this.undecided = undefined
     throw new Restart()
   }
 

@@ -5,6 +5,8 @@
  */
 import type { Ending } from "../../base/ending.ts"
 import { realTime } from "../../base/event-loop.ts"
+import { invalid } from "../../base/simulation-error.ts"
+import type { Execution } from "../execution.ts"
 import { firstWork, type Review, selectorOf } from "./leap.ts"
 import { cronJobsIn, fireAll, fireCronJobs } from "./look-ahead.ts"
 import { isExpiry, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
@@ -12,6 +14,8 @@ import { awaitsRepair, awaitsSweep, dismissSweeper, isRepair } from "./sweeper.t
 
 /** A job that is retried needs one for each attempt. */
 const MAX_LEAPS = 32
+
+const SAY_IT = "say how long time runs with world.runFor"
 
 const namesOf = (timers: Iterable<PackageTimer>): string =>
   [...new Set(Array.from(timers, ({ housekeeper }) => housekeeper.name))].join(" and ")
@@ -60,6 +64,21 @@ const classifyWork = async (review: Review): Promise<void> => {
   packageTimers.noteEarly(plain.ending, packageTimers.isRecovery ? "" : undefined)
 }
 
+/** A check may have failed only because the gate has withheld a job's request, unless another schedule passes too. */
+const withoutRequest = (
+  { faults, session: { packageTimers } }: Execution,
+  ending: Extract<Ending, { readonly type: "violated" }>,
+  target: string,
+): Ending => {
+  const { kind, message } = ending.violation
+  if (kind !== "check" || (packageTimers.cronJobs === "optional" && faults.length === 0)) return ending
+  const reason = `${message}\nThat may be because a background job must not reach ${target}, at a time that the ` +
+    `simulator has only guessed; ${SAY_IT}`
+  packageTimers.cronJobs ??= "needed"
+  packageTimers.undecided ??= invalid(reason)
+  return { type: "cut", reason }
+}
+
 /** Restarts the search if an execution has left work for which it needs a leap. Otherwise returns its ending. */
 export const reviewed = async (review: Review): Promise<Ending> => {
   const { ending, execution, repeat } = review
@@ -75,14 +94,13 @@ export const reviewed = async (review: Review): Promise<Ending> => {
     if (length === 0) await classifyWork(review)
     if (length < MAX_LEAPS && realTime() < deadline) packageTimers.restartAfter(leaps)
     const limit = length < MAX_LEAPS ? `${settings.maxSeconds} s (maxSeconds)` : `${MAX_LEAPS} leaps of the clock`
-    const reason = `the timers of ${namesOf(distant.keys())} still find work after ${limit}; call world.stop() to ` +
-      "check earlier"
+    const reason = `the timers of ${namesOf(distant.keys())} still find work after ${limit}; ${SAY_IT}`
     return { type: "cut", reason }
   }
   if (ending.type === "passed" && await hidesViolation(review)) {
     const reason =
       "in some schedules, the final check fails before the clock leaps to a job or an expiry, and passes " +
-      "afterwards; call world.stop() to check before that work, or let the check always require that it is done"
+      "afterwards; call world.runFor(0) to check before that work, or a longer world.runFor to check after it"
     return { type: "cut", reason }
   }
   if (ending.type === "passed" && execution.faults.length === 0) {
@@ -93,7 +111,7 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   if (ending.type !== "violated") return ending
   if (execution.agenda.hasLeapt && packageTimers.punctual.size > 0) {
     const reason = "an execution fails, perhaps because the clock has leapt past the heartbeats of " +
-      `${[...packageTimers.punctual].join(" and ")}; leave these out of the scenario, or shorten the delay of the job`
+      `${[...packageTimers.punctual].join(" and ")}; ${SAY_IT}`
     return { type: "cut", reason }
   }
   // The job may also remove the evidence of a bug, for which 0.11.0 gives `violated` under `world.load`.
@@ -104,15 +122,17 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   if (mayNeedJob && (await repeat(fireCronJobs)).type === "passed") {
     packageTimers.cronJobs = "needed"
     const reason = `the final check passes only after the next run of a periodic job of ${namesOf(cronJobs)}, for ` +
-      "which executions do not wait; call the job's function in a process, let a process sleep until it has run, or " +
-      "call world.stop() to check without it"
+      `which executions do not wait; ${SAY_IT}`
     return { type: "cut", reason }
   }
   // The look-ahead misses some work, such as a synchronous change of memory.
   const mayHaveWork = unfired.some((timer) => !isExpiry(timer) || packageTimers.isEndless(timer))
-  if (!mayHaveWork || (await repeat(fireAll)).type !== "passed") return ending
+  if (!mayHaveWork) return ending
+  let withheld: string | undefined
+  const probed = await repeat((again) => fireAll(again).then(() => void (withheld = again.gate.withheld[0])))
+  if (probed.type !== "passed") return withheld === undefined ? ending : withoutRequest(execution, ending, withheld)
   if (mayNeedJob) packageTimers.cronJobs = "needed"
   const reason = `the final check passes only after the timers of ${namesOf(unfired)} have fired, which seem to be ` +
-    "idle; let a process await their outcome, or call world.stop() to check without them"
+    `idle; ${SAY_IT}`
   return { type: "cut", reason }
 }

@@ -24,6 +24,9 @@ const MAX_STEPS = 1_000
 /** The effect of real I/O that a round has tried to do. */
 export const REAL_IO = "real I/O"
 
+/** Comes with that effect if the gate has refused the I/O. */
+export const WITHHELD = "withheld"
+
 /** The effect of a round after which a poller has work. */
 export const RECOVERY = "recovery"
 
@@ -96,6 +99,7 @@ export const fire = async (
   const effects = new Set<string>()
   const [places, findings] = [new Set<string>(), new Set<string>()]
   const taken = { requests: 0, timers: 0, steps: 0 }
+  const withheld = execution.gate.withheld.length
   let handler: Promise<unknown> | undefined
   // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
   const stop = promiseHooks.onInit((promise) => {
@@ -123,6 +127,7 @@ export const fire = async (
   } finally {
     stop()
   }
+  if (execution.gate.withheld.length > withheld) effects.add(REAL_IO).add(WITHHELD)
   const isRejected = await Promise.race([handler, undefined]).then(() => false, () => true)
   if (isRejected && !effects.has(REAL_IO)) effects.add(FAILED_ATTEMPT)
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.

@@ -41,11 +41,13 @@ const runsCleanly = ({ effects }: Work): boolean => !effects.has(REAL_IO) && !ef
 
 /** Whether the check passes after one sweeper has run alone. */
 const survives = async ({ execution, repeat }: Review, timer: PackageTimer, { busy }: Work): Promise<boolean> => {
+  let hasRun = false
   const { type } = await repeat(async (again) => {
     const same = selectorOf(execution, timer)(again)
     if (same !== undefined) await lookingAhead(again, () => fire(again, same, again.now + busy, Infinity, true))
+    hasRun = again.gate.withheld.length === 0
   })
-  return type === "passed"
+  return hasRun && type === "passed"
 }
 
 /** Whether a sweeper that the plain schedule does not need runs other code in this execution, after a fault. */

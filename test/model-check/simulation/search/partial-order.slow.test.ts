@@ -41,7 +41,8 @@ const outcomesOf = (
     assumptions: new Assumptions(settings, sharing),
     warnings: new Warnings(),
     packageTimers: new PackageTimers(),
-    timeline: new Timeline(),
+    // Otherwise the first execution of a scenario with `runFor` would restart the search.
+    timeline: Object.assign(new Timeline(), { isTimed: true }),
     sharing,
     deadline: Infinity,
   }
@@ -171,5 +172,24 @@ it.each([
       minimums,
       () => ({ ...seen, ...rare, seldomBeyondDeadlock: beyondDeadlock <= Math.ceil(programs / 100) }),
     ),
+  )
+}, 3_600_000)
+
+it.each<[string, fc.Arbitrary<NonNullable<IsolatedProgram["end"]>>]>([
+  ["world.stop", fc.constant("stop")],
+  ["world.runFor", fc.tuple(fc.nat(2), fc.constantFrom(0, 0, 1, 5))],
+])("partial-order reduction finds the outcomes of the full search under %s", async (_, ends) => {
+  const seen = { changed: 0, reduced: 0 }
+  await fc.assert(
+    fc.asyncProperty(isolatedPrograms([1, 1], [2, 1], [1, 2], [1, 1, 1]), ends, async (open, end) => {
+      const program = { ...open, end }
+      const full = await outcomesOf(program, byDeviations, false, 400)
+      const { deadlocksWithBudget, outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
+      fc.pre(!deadlocksWithBudget)
+      expect(outcomes).toEqual(full.outcomes)
+      seen.changed += Number(outcomes.difference((await outcomesOf(open, byPartialOrder, true)).outcomes).size > 0)
+      seen.reduced += Number(progress.executions < full.progress.executions / 2)
+    }),
+    reaching(100, { changed: 10, reduced: 10 }, () => seen),
   )
 }, 3_600_000)

@@ -1,0 +1,78 @@
+/**
+ * Races and their fixes behind a day's delay, in the queues and schedulers of npm, under `world.runFor`.
+ *
+ * @module
+ */
+import { afterEach, beforeAll, describe, expect, it, vi } from "vitest"
+import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
+import { LIMITS } from "../postgres/database.ts"
+import { admin, DAY, deposits, LIBRARIES, urls, useQueues } from "./queues.ts"
+import { application, POOL } from "./started-project.ts"
+
+useQueues()
+
+beforeAll(() => admin.postgres.query("create table subscriptions (due timestamptz); create table charges ()"))
+
+afterEach(() => void vi.restoreAllMocks())
+
+const HOUR = 3_600_000
+
+/** The message of a violation, or else the report. A replay must give the same. */
+const failureOf = async (scenario: Scenario): Promise<string> => {
+  const { replay, report, violation } = await simulate(scenario, { ...LIMITS, maxExecutions: 100 })
+  if (violation === undefined) return report
+  expect((await simulate(scenario, { ...LIMITS, replay: replay! })).violation?.message).toBe(violation.message)
+  return violation.message
+}
+
+describe.each(["BullMQ", "pg-boss"])("a delayed job of %s", (name) => {
+  const depositing = (isFixed: boolean): Scenario => (world) => {
+    world.runFor(15_000, { after: DAY })
+    return deposits(LIBRARIES[name], { delay: DAY, failures: 0 }, isFixed)(world)
+  }
+
+  it("loses an update", async () => {
+    expect(await failureOf(depositing(false))).toContain("expected 10 to be 20")
+  })
+
+  it("holds with the fix", async () => {
+    const { report } = await simulate(depositing(true), { ...LIMITS, isolated: true, maxExecutions: 100 })
+    expect(report).toMatch(/^holds/)
+  })
+})
+
+describe.each([
+  ["croner", `import { Cron } from "croner"\nconst schedule = (time, run) => new Cron(time, run)`],
+  ["node-cron", `import { schedule } from "node-cron"`],
+])("an hourly job of %s in two instances", (_, scheduler) => {
+  const CHARGE = `await pool.query("insert into charges default values")`
+  const RACY = `if ((await pool.query("select from subscriptions where due <= now()")).rowCount) {
+    await pool.query("delete from subscriptions"); ${CHARGE} }`
+  const FIXED = `if ((await pool.query("delete from subscriptions where due <= now()")).rowCount) ${CHARGE}`
+
+  const renewing = (renew: string, after: number): Scenario => {
+    // node-cron logs each run that it has missed.
+    vi.spyOn(console, "warn").mockImplementation(() => {})
+    const url = application(
+      `${POOL}\n${scheduler}\nschedule("0 * * * *", async () => { ${renew} })`,
+      `await pool.query("insert into subscriptions values (now() + '1 day')")`,
+    )
+    return async (world) => {
+      await admin.postgres.query("delete from subscriptions; delete from charges")
+      world.server(urls.postgres)
+      world.fetch(await world.start(url))
+      await world.start(url)
+      world.runFor(HOUR + 1_000, { after })
+      world.process("ann", () => fetch("http://shop.test"))
+      return async () => expect((await admin.postgres.query("table charges")).rowCount).toBe(1)
+    }
+  }
+
+  it.each([DAY, DAY + HOUR / 2])("charges twice after %d ms", async (after) => {
+    expect(await failureOf(renewing(RACY, after))).toContain("expected 2 to be 1")
+  })
+
+  it("holds with the fix", async () => {
+    expect((await simulate(renewing(FIXED, DAY), { ...LIMITS, maxExecutions: 500 })).report).toMatch(/^holds/)
+  })
+})

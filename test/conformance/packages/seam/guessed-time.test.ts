@@ -1,0 +1,240 @@
+/**
+ * Time that a scenario has not asked for destroys no data.
+ *
+ * @module
+ */
+import * as fc from "fast-check"
+import { spawn } from "node:child_process"
+import { once } from "node:events"
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { tmpdir } from "node:os"
+import { join } from "node:path"
+import { runInThisContext } from "node:vm"
+import { Client, Pool } from "pg"
+import { describe, expect, it, onTestFinished } from "vitest"
+import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+import { reaching } from "../../../support/reaching.ts"
+import { LIMITS } from "../../postgres/database.ts"
+import { increment, readAndWrite, useServers } from "./servers.ts"
+
+const { count, newPool, newRedis, real } = useServers(`
+  create table orders (id int primary key, at timestamptz, state text);
+  create table uploads (at float);
+  create role clerk login;
+  grant all on counter, orders to clerk`)
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000]
+
+const SCHEDULER = "(period, run) => void setInterval(run, period)"
+
+/** Its frames are those of an installed package. */
+const every: (period: number, run: () => unknown) => void = runInThisContext(
+  SCHEDULER,
+  join(import.meta.dirname, "node_modules", "jobs", "index.js"),
+)
+
+const seed = async (): Promise<void> => {
+  await real.sql.query(
+    `delete from orders; insert into orders select id, now(), 'open' from generate_series(1, 5) as id;
+    delete from uploads; insert into uploads values (extract(epoch from now()) * 1000)`,
+  )
+  await real.keys.multi().flushall().zadd("sessions", Date.now(), "ann").exec()
+}
+
+const data = async (): Promise<unknown> => [
+  (await real.sql.query("select * from orders order by id")).rows,
+  (await real.sql.query("table uploads")).rows,
+  await real.keys.zrange("sessions", "0", "-1"),
+]
+
+const ownSchemas = async (): Promise<Array<string>> =>
+  (await real.sql.query("select nspname from pg_namespace where nspname like 'touchstone%'")).rows
+    .map(({ nspname }) => nspname)
+
+const dropOwnSchemas = async (): Promise<void> => {
+  for (const name of await ownSchemas()) await real.sql.query(`drop schema ${name} cascade`)
+}
+
+type World = Parameters<Scenario>[0]
+
+/** Each returns a job that removes what is older than an age, in milliseconds. */
+const JOBS = {
+  deletes: (_: World, age: number, pool = newPool()) => () =>
+    pool.query("delete from orders where at < now() - $1 * interval '1 ms' returning id", [age]),
+  updates: (_: World, age: number, pool = newPool()) => () =>
+    pool.query("update orders set state = 'old' where state = 'open' and at < now() - $1 * interval '1 ms'", [age]),
+  trims: (_: World, age: number, redis = newRedis()) => async () => {
+    for (const name of await redis.zrangebyscore("sessions", 0, Date.now() - age)) await redis.zrem("sessions", name)
+  },
+  purges: (world: World, age: number) => {
+    const store = world.remote("store", {
+      ping: () => real.sql.query("select"),
+      purge: (before: number) => real.sql.query("delete from uploads where at < $1", [before]).then(() => {}),
+    })
+    world.process("visitor", () => store.ping().then(() => {}))
+    return async () => void await store.purge(Date.now() - age)
+  },
+}
+
+interface Test {
+  readonly job: keyof typeof JOBS
+  readonly period?: number
+  readonly age?: number
+  /** `fails` is wrong in every schedule, and `races` in some. */
+  readonly check: "passes" | "fails" | "races"
+  readonly reset?: "none" | "postgres" | "redis"
+  readonly user?: string
+}
+
+const scenarioOf = ({ age = 365 * DAY, check, job, period = DAY, reset, user }: Test): Scenario => async (world) => {
+  const connectionString = real.postgresUrl.replace("postgres@", `${user ?? "postgres"}@`)
+  world.server(connectionString, { reset: reset === "postgres" })
+  world.server(real.redisUrl, { reset: reset === "redis" })
+  await real.sql.query("update counter set n = 0")
+  const pool = () => newPool({ connectionString })
+  every(period, user === undefined ? JOBS[job](world, age) : JOBS.deletes(world, age, pool()))
+  world.process("ann", () => (check === "races" ? readAndWrite : increment)(pool()))
+  if (check === "races") world.process("bob", () => readAndWrite(pool()))
+  return async () => await count() === (check === "passes" ? 1 : 2)
+}
+
+/** The report, or the message of the error. The data must be as before. */
+const outcomeOf = async (scenario: Scenario): Promise<string> => {
+  await seed()
+  const before = await data()
+  const outcome = await simulate(scenario, { ...LIMITS, isolated: true })
+    .then(({ report }) => report, ({ message, reason }) => `${reason}: ${message}`)
+  expect(await data()).toEqual(before)
+  expect(await ownSchemas()).not.toContain("touchstone_reset")
+  await dropOwnSchemas()
+  return outcome
+}
+
+it("keeps the data that existed before, whatever the job, the check and the server with reset", async () => {
+  const seen = { passes: 0, fails: 0, races: 0, restored: 0, withheld: 0 }
+  const tests = fc.noBias(fc.record<Test>({
+    job: fc.constantFrom("deletes", "deletes", "updates", "trims", "purges"),
+    period: fc.constantFrom(30_000, HOUR, DAY),
+    age: fc.constantFrom(10 * MINUTE, 3 * DAY, 365 * DAY),
+    check: fc.constantFrom("passes", "fails", "races"),
+    reset: fc.constantFrom("none", "postgres", "redis"),
+  }))
+  await fc.assert(
+    fc.asyncProperty(tests, async (test) => {
+      const outcome = await outcomeOf(scenarioOf(test))
+      const isUndecided = test.job === "purges" && test.check === "fails"
+      expect(outcome).toMatch(isUndecided ? /^invalid[^]*runFor/ : test.check === "passes" ? /^holds/ : /^violated/)
+      seen[test.check]++
+      seen.restored += Number(outcome.includes("The database is restored"))
+      seen.withheld += Number(outcome.includes("does no real I/O"))
+    }),
+    reaching(16, { passes: 2, fails: 2, races: 2, restored: 1, withheld: 1 }, () => seen),
+  )
+})
+
+describe("a retention job", () => {
+  it.each<Test>([
+    { job: "deletes", check: "fails" },
+    { job: "deletes", check: "passes", reset: "redis" },
+  ])("has its rows restored, and the result says so: %o", async (test) => {
+    expect(await outcomeOf(scenarioOf(test))).toMatch(/restored.*schema touchstone_replaced_\d+.*world\.runFor/)
+  })
+
+  it("has its keys restored", async () => {
+    expect(await outcomeOf(scenarioOf({ job: "trims", check: "fails" }))).toMatch(/^violated/)
+  })
+
+  it("has its rows restored if the program is killed", async () => {
+    await seed()
+    const before = await data()
+    const program = `import pg from "pg"
+      import { runInThisContext } from "node:vm"
+      import { simulate } from "${import.meta.resolve("../../../../model-check/simulation/index.ts")}"
+      const kill = process.kill.bind(process)
+      const every = runInThisContext("${SCHEDULER}", "/node_modules/jobs/index.js")
+      await simulate((world) => {
+        world.server("${real.postgresUrl}")
+        const pool = new pg.Pool({ connectionString: "${real.postgresUrl}" })
+        every(${DAY}, () => pool.query("delete from orders where at < now() - interval '3 days' returning id"))
+        world.process("ann", () => pool.query("select"))
+        return async () => {
+          if ((await pool.query("table orders")).rowCount === 0) kill(process.pid, "SIGKILL")
+          return false
+        }
+      }, ${JSON.stringify(LIMITS)})`
+    const child = spawn(process.execPath, ["--input-type=module", "-e", program], {
+      cwd: import.meta.dirname,
+      stdio: "inherit",
+    })
+    expect(await once(child, "exit")).toEqual([null, "SIGKILL"])
+    await expect.poll(ownSchemas, { timeout: 60_000 }).toEqual([expect.stringMatching(/replaced/)])
+    expect(await data()).toEqual(before)
+    await dropOwnSchemas()
+  })
+
+  it("does not run under a role that cannot copy, which is an error only if the verdict depends on it", async () => {
+    const as = (check: Test["check"]) => outcomeOf(scenarioOf({ job: "deletes", check, user: "clerk" }))
+    expect(await as("passes")).toMatch(/^holds/)
+    expect(await as("races")).toMatch(/^violated/)
+    expect(await as("fails")).toMatch(/^invalid.*cannot be copied \(permission denied.*world\.runFor/)
+  })
+
+  it("does not reach a real store that only the job calls", async () => {
+    const outcome = await outcomeOf((world) => {
+      world.server(real.postgresUrl)
+      const store = world.remote("store", async (before: number) => {
+        const client = new Client(real.postgresUrl)
+        await client.connect()
+        await client.query("delete from uploads where at < $1", [before]).finally(() => client.end())
+      })
+      every(DAY, async () => void await store(Date.now() - 365 * DAY))
+      world.process("ann", () => increment(newPool()))
+    })
+    expect(outcome).toMatch(/^holds/)
+  })
+
+  it("deletes no file", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "uploads-"))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    writeFileSync(join(folder, "old"), "")
+    const outcome = await outcomeOf((world) => {
+      world.server(real.postgresUrl)
+      every(DAY, () => rmSync(join(folder, "old"), { force: true }))
+      world.process("ann", () => increment(newPool()))
+      return () => !existsSync(join(folder, "old"))
+    })
+    expect([outcome, existsSync(join(folder, "old"))]).toEqual([expect.stringMatching(/^invalid[^]*old.*runFor/), true])
+  })
+})
+
+describe("a sweeper that changes only the test's own rows", () => {
+  const sweeping = (urlOf: () => Promise<string>): Scenario => async (world) => {
+    const url = await urlOf()
+    world.server(url)
+    const pool = new Pool({ connectionString: url })
+    await pool.query("delete from counter; insert into counter values (0, now() + '1 hour')")
+    every(HOUR, () => pool.query("update counter set n = 1, until = null where until <= now() returning 1"))
+    world.process("ann", () => pool.query("select"))
+    return async () => (await pool.query("table counter")).rows[0].n === 1
+  }
+
+  it("leaves no schema, and gets no warning", async () => {
+    await seed()
+    const result = await simulate(sweeping(async () => real.postgresUrl), LIMITS)
+    expect([result.verdict, result.warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
+  })
+
+  it("needs no copy of a database that each setup creates", async () => {
+    await real.sql.query("create database shop")
+    const template = new Client(real.postgresUrl.replace(/postgres$/, "shop"))
+    await template.connect()
+    await template.query("create table counter (n int, until timestamptz); create table plans as select 1")
+    await template.end()
+    let databases = 0
+    const create = async (): Promise<string> => {
+      await real.sql.query(`create database shop_${++databases} template shop`)
+      return real.postgresUrl.replace(/postgres$/, `shop_${databases}`)
+    }
+    expect((await simulate(sweeping(create), LIMITS)).report).toMatch(/^holds/)
+  })
+})

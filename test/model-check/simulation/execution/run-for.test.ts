@@ -1,0 +1,182 @@
+import { setTimeout as sleep } from "node:timers/promises"
+import { describe, expect, it } from "vitest"
+import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000]
+
+type World = Parameters<Scenario>[0]
+
+/** The times at which `note` is called, and then that of the final check, in the plain schedule. */
+const timesOf = async (setup: (world: World, note: () => void) => unknown, body = () => sleep(5)) => {
+  let times: Array<number> = []
+  await simulate((world) => {
+    times = []
+    setup(world, () => times.push(world.now))
+    world.process("ann", body)
+    return () => void times.push(world.now)
+  }, { maxExecutions: 1 })
+  return times
+}
+
+describe("world.runFor", () => {
+  it("fires the timers that are due after the processes have returned, unreferenced or not, and no later one", async () => {
+    expect(
+      await timesOf((world, note) => {
+        setInterval(note, 40).unref()
+        setTimeout(note, 105)
+        setTimeout(note, 106)
+        world.runFor(100)
+      }),
+    ).toEqual([40, 80, 105, 105])
+  })
+
+  it("delivers the messages in flight, but fires no timer, if the time is 0", async () => {
+    expect(
+      await timesOf((world, note) => {
+        const db = world.remote("db", { write: async () => note() })
+        world.runFor(0)
+        setTimeout(() => void db.write(), 5)
+        setTimeout(note, 6)
+      }),
+    ).toEqual([5, 5])
+  })
+
+  it("does not let a slow final check fire a later timer", async () => {
+    const { verdict } = await simulate((world) => {
+      let hasFired = false
+      world.runFor(0)
+      setTimeout(() => hasFired = true, 10)
+      world.process("ann", () => {})
+      return () => sleep(20).then(() => !hasFired)
+    })
+    expect(verdict).toBe("holds")
+  })
+
+  it("skips time: an interval keeps its phase, and another overdue timer fires first", async () => {
+    expect(
+      await timesOf((world, note) => {
+        world.runFor(2_000, { after: DAY })
+        setInterval(note, 1_000)
+        setTimeout(note, HOUR)
+      }),
+    ).toEqual([DAY + 7, DAY + 1_000, DAY + 2_000, DAY + 2_005])
+  })
+
+  it("fires an overdue interval once if the period has none of its rounds", async () => {
+    const daily = (world: World, note: () => void) => (world.runFor(100, { after: 2 * DAY }), setInterval(note, DAY))
+    expect(await timesOf(daily)).toEqual([2 * DAY + 6, 2 * DAY + 105])
+  })
+
+  it("adds a period with each call", async () => {
+    expect(
+      await timesOf((world, note) => {
+        world.runFor(MINUTE)
+        world.runFor(MINUTE)
+        world.runFor(MINUTE, { after: HOUR })
+        setInterval(note, MINUTE)
+      }),
+    ).toEqual([MINUTE, 2 * MINUTE, HOUR + 3 * MINUTE, HOUR + 3 * MINUTE + 5])
+  })
+
+  it.each([{ lost: 1 }, { late: 1 }])("starts the time again after the fault %o", async (faults) => {
+    const result = await simulate((world) => {
+      let isSent = false
+      const mail = world.remote("mail", { send: async () => void (isSent = true) })
+      const send = () => void setTimeout(() => mail.send().catch(send), 900)
+      world.runFor(1_000)
+      world.process("ann", send)
+      return () => isSent
+    }, { faults })
+    expect(result).toMatchObject({ verdict: "holds", faults: { [Object.keys(faults)[0]]: expect.any(Number) } })
+  })
+
+  it.each([
+    [(world: World) => world.runFor(-1), /needs a whole number of milliseconds.*but got -1/],
+    [(world: World) => world.runFor(1, { after: "1 day" as never }), /option after, but got '1 day'/],
+    [(world: World) => world.runFor(1, { skip: 1 } as never), /give \{ after: milliseconds \}/],
+    [(world: World) => world.runFor(1, DAY as never), /give \{ after: milliseconds \}/],
+    [(world: World) => world.process("bob", () => world.runFor(1)), /call it in the setup/],
+  ])("rejects a wrong call (%#)", async (call, message) => {
+    await expect(simulate((world) => (call(world), world.process("ann", () => {})))).rejects.toThrow(message)
+  })
+
+  it("is the advice for an endless interval", async () => {
+    const endless: Scenario = (world) => world.process("ann", () => void setInterval(() => {}, 1_000))
+    expect((await simulate(endless, { maxSteps: 20 })).reason).toMatch(/still has a timer.*world\.runFor/)
+  })
+
+  it("names the limit if the timers keep having work", async () => {
+    const { reason } = await simulate((world) => {
+      let count = 0
+      const db = world.remote("db", { next: async () => count++ })
+      world.runFor(HOUR)
+      world.process("ann", () => void setInterval(() => db.next(), 1_000))
+    }, { maxSteps: 20 })
+    expect(reason).toMatch(/after 20 steps \(maxSteps\).*shorten world\.runFor/)
+  })
+
+  it("reports a deadlock behind an unreferenced interval", async () => {
+    const { violation } = await simulate((world) => {
+      world.runFor(0)
+      setInterval(() => {}, 1_000).unref()
+      world.process("ann", () => new Promise(() => {}))
+    }, { maxSteps: 40 })
+    expect(violation?.message).toMatch(/^deadlock\n {2}ann waits/)
+  })
+})
+
+describe.each([{}, { isolated: true }])("idle rounds with %o", (options) => {
+  /** Two relays poll each second for an event that is due after 20. */
+  const relaying = (isAtomic: boolean): Scenario => (world) => {
+    let [isSent, sends] = [false, 0]
+    const isDue = () => !isSent && performance.now() > 20_000
+    const db = world.remote("db", {
+      isDue: async () => isDue(),
+      claim: async () => isDue() && (isSent = true),
+    })
+    const relay = async () => {
+      if (!await (isAtomic ? db.claim() : db.isDue())) return
+      sends++
+      if (!isAtomic) await db.claim()
+    }
+    world.runFor(40_000)
+    world.process("relays", () => void [1, 2].map(() => setInterval(relay, 1_000)))
+    return () => sends <= 1
+  }
+
+  it("do not multiply the schedules, or use up maxSteps", async () => {
+    const { report } = await simulate(relaying(true), { ...options, maxSteps: 40, maxExecutions: 300 })
+    expect(report).toMatch(/^holds[^]*A round of timers runs in one order/)
+  })
+
+  it("do not hide a race, and are left out of its report and its replay", async () => {
+    const { replay, report, schedule } = await simulate(relaying(false), options)
+    expect(report).toMatch(/^violated[^]*find nothing new are not shown/)
+    expect(schedule!.length).toBeLessThan(25)
+    expect(await simulate(relaying(false), { ...options, replay: replay! })).toMatchObject({ replay, schedule })
+  })
+
+  it("do not include timers that race in memory, even in a later round", async () => {
+    const { report } = await simulate((world) => {
+      let seat = "held"
+      const whenDue = (state: string) => () => world.now >= 4_000 && seat === "held" && (seat = state)
+      world.runFor(4_000)
+      setInterval(whenDue("sold"), 2_000)
+      setInterval(whenDue("free"), 1_000)
+      world.process("ann", () => {})
+      return () => seat === "sold"
+    }, options)
+    expect(report).toMatch(/^violated.*with 1 deviation/)
+  })
+})
+
+it("accepts world.stop under isolated, and tries it before the steps of others", async () => {
+  const { verdict } = await simulate((world) => {
+    let isWritten = false
+    const db = world.remote("db", { write: async () => void (isWritten = true) })
+    world.process("ann", () => db.write())
+    world.process("end", () => world.stop())
+    return () => isWritten
+  }, { isolated: true })
+  expect(verdict).toBe("violated")
+})
