@@ -31,7 +31,7 @@ export const mayEnd = ({ instants, isOptional, since }: Delay, now: number): boo
  * no timer that would tell its length. Longer periods are typically the retention of idempotency keys, which correct
  * code may rely on.
  */
-const LONGEST_LEASE = 3_600_000
+export const LONGEST_LEASE = 3_600_000
 
 /** A timeout or lease must be within this many periods of the shortest timer, which may be a heartbeat. */
 const REACH = 100

@@ -67,6 +67,8 @@ export interface IdleInstant {
   readonly step: number
   /** For each step with several choices, how many of the first are needless. */
   readonly skipped: ReadonlyMap<number, number>
+  /** If it is the last repetition of an instant, the steps of that one. It is idle only if one of them has deviated. */
+  original?: ReadonlyArray<number>
 }
 
 const ignore = (): void => {}

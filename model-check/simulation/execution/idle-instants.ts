@@ -2,29 +2,35 @@
  * Keeps the idle rounds of pollers from multiplying the schedules under `world.runFor`. They all run, but the search tries
  * no other order in them. Whether an instant of virtual time was idle is known only at its end:
  *
- * - If an earlier instant had the same timers, requests and replies, the search has explored that one.
+ * - If an earlier instant had the same timers, requests and replies, the search has explored that one. But each such round
+ *   may repair the damage of the one before, so the last is explored too, while the first keeps its plain order.
  * - Otherwise, if servers have found and changed nothing, the order cannot matter to them. Its faults are still tried.
- *   If only packages' timers fire, a reply that is known from an earlier instant counts as nothing too: the heartbeats of
- *   a queue meet in too many combinations.
+ *   If only packages' timers fire, the replies of one earlier instant count as nothing too: a queue's heartbeat meets its
+ *   other timers in too many combinations.
  *
  * No instant is idle in which an unfinished process acts, or a fault is in force. Nor is one in which a timer of the
  * user's sends nothing, since its effect on memory is invisible. The exception is a loop in a scenario whose data is on
- * a real server, such as the clean-up of a cache: only the first rule applies to it.
+ * a real server, such as the clean-up of a cache: only the first rule applies to it. Beside such a server, a job that a
+ * package's timer runs is taken for idle if it sends nothing.
  *
  * @module
  */
 import type { PendingEvent } from "../base/actor.ts"
 import { mix } from "../base/hash.ts"
 import type { Choice } from "../scheduling/agenda.ts"
-import type { Execution } from "./execution.ts"
+import type { Execution, IdleInstant } from "./execution.ts"
 
 const ASSUMPTION = "A round of timers runs in one order if it finds nothing new, and also without faults if it has " +
-  "the same requests and replies as an earlier round."
+  "the same requests and replies as an earlier and a later round."
 
 /** The steps since the clock has last advanced. */
 class Instant {
   steps = 0
   isBusy = false
+  /** Whether the search tries all its orders. */
+  isExplored = false
+  /** Whether it has had the plain order. */
+  isPlain = true
   /** Whether only the timers of packages and servers have fired. */
   isOfPackages = true
   /** The hashes of the events that may have found or changed something. */
@@ -60,9 +66,10 @@ export class IdleInstants {
   /** Whether the search has seen the last step. */
   hasShownStep = true
   readonly #execution: Execution
-  /** The hashes and the findings of the earlier instants that were not busy. */
-  readonly #hashes = new Set<number>()
-  readonly #findings = new Set<number>()
+  /** The first instant with each hash, among those that were not busy. */
+  readonly #first = new Map<number, Instant>()
+  /** The latest repetition of each that was not empty. */
+  readonly #latest = new Map<number, IdleInstant>()
   readonly #loops = new WeakSet<PendingEvent>()
   #instant: Instant
   #busySteps = 0
@@ -111,10 +118,11 @@ export class IdleInstants {
   }
 
   /** Is called before a step is taken. */
-  take(choice: Choice): void {
+  take(choice: Choice, isPlain: boolean): void {
     const instant = this.#instant
     const { action, event } = choice
     instant.steps++
+    instant.isPlain &&= isPlain
     instant.isBusy ||= isAwaited(choice) || (action !== "run" && action !== "advance")
     if (event?.timer !== undefined) instant.delays.add(event.timer.delay)
     // The reply stands for a request to a server, whose values may contain the time.
@@ -126,25 +134,35 @@ export class IdleInstants {
 
   /** Ends the current instant. */
   close(): void {
-    const execution = this.#execution
-    const { findings, hash, isBusy, isOfPackages, lines, orders, step, steps } = this.#instant
-    const isEmpty = isOfPackages ? findings.isSubsetOf(this.#findings) : findings.size === 0
-    const isRepeated = this.#hashes.has(hash)
-    const isIdle = !isBusy && (isEmpty || isRepeated)
-    if (!isBusy) {
-      this.#hashes.add(hash)
-      for (const finding of findings) this.#findings.add(finding)
+    const instant = this.#instant
+    const { hash, isBusy, isPlain, lines, steps } = instant
+    const original = this.#first.get(hash)
+    const isIdle = !isBusy && (original !== undefined || this.#isEmpty(instant))
+    if (isIdle && instant.orders.size > 0) this.#prune(instant, original)
+    if (isIdle && isPlain) this.#fold(lines)
+    else this.#wasIdle = false
+    if (!isIdle) this.#busySteps += steps
+    instant.isExplored = !isIdle
+    if (!isBusy && original === undefined) this.#first.set(hash, instant)
+    this.#instant = new Instant(this.#execution)
+  }
+
+  #isEmpty({ findings, isOfPackages }: Instant): boolean {
+    return findings.size === 0 ||
+      (isOfPackages && this.#first.values().some((earlier) => findings.isSubsetOf(earlier.findings)))
+  }
+
+  /** @param original - the earlier instant that it repeats, if any. */
+  #prune({ hash, orders, step }: Instant, original: Instant | undefined): void {
+    const skipped = original === undefined ? orders : new Map(orders.keys().map((at) => [at, Infinity]))
+    const idle: IdleInstant = { step, skipped }
+    if (original?.isExplored) {
+      delete this.#latest.get(hash)?.original
+      idle.original = [...original.orders.keys()]
+      this.#latest.set(hash, idle)
     }
-    if (isIdle) {
-      if (orders.size > 0) execution.assume(ASSUMPTION)
-      if (isRepeated) { for (const at of orders.keys()) orders.set(at, Infinity) }
-      if (orders.size > 0) execution.idleInstants.push({ step, skipped: orders })
-      this.#fold(lines)
-    } else {
-      this.#busySteps += steps
-      this.#wasIdle = false
-    }
-    this.#instant = new Instant(execution)
+    this.#execution.assume(ASSUMPTION)
+    this.#execution.idleInstants.push(idle)
   }
 
   /** Replaces consecutive idle instants in the trace by one note, unless they have notes of their own. */

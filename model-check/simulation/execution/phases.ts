@@ -148,6 +148,7 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
     return { type: "abandoned" }
   }
   if (execution.isTimed) keepPooledConnections(execution)
+  else execution.gate.start()
   const check = finishSetup(execution, setup?.value)
   execution.isScheduling = true
   population.cluster.boot()

@@ -135,7 +135,7 @@ export class Scheduler {
     if (++this.#steps > MAX_TIMED_STEPS) return (execution.abort(invalid(tooLong(agenda.now))), "abandoned")
     const choice = instants.shows(choices) ? this.#ask(choices) : choices[0]
     if (choice === undefined) return "abandoned"
-    instants.take(choice)
+    instants.take(choice, choice === choices[0])
     return void this.#step(choice)
   }
 
@@ -171,6 +171,7 @@ export class Scheduler {
     const { agenda } = execution
     execution.current = choice
     if (choice.action === "advance") {
+      execution.gate.advance(choice.time)
       execution.session.assumptions.delayEnded(agenda.advance(choice.time))
       execution.watchdog.clockAdvanced()
     }

@@ -2,9 +2,13 @@
  * Protects the rows that a database had before a search from the timers that the simulation fires on a guess. All of this
  * runs outside the simulation.
  *
- * The first guess only notes which rows exist. Those that survive the next setup are *old*: the test does not seed them.
- * If there are any, the second guess has the database copied. Once an old row has changed, the copy is put back after
- * each execution, and the rows that this removes are kept too. Otherwise the copy is only dropped at the end.
+ * The first guess only notes which rows exist, and the second has the database copied. The copy is put back only if a guess
+ * has done damage, since other programs may use the database. The rows that this removes are kept too.
+ *
+ * - A row is *old* if the test has not written it since the first guess. Once a guess has changed an old row, the copy is
+ *   put back after each execution.
+ * - A row that the setup merely updates is not old, but no setup brings it back. So the copy is also put back at the end,
+ *   if a guess has made a table smaller and no later execution has refilled it.
  *
  * @module
  */
@@ -15,17 +19,7 @@ import { type RealPool, rowsOf } from "./driver.ts"
 import { guard } from "./guardian.ts"
 import { leaveAll, Presence, sessionName } from "./presence.ts"
 import type { Detour } from "./session.ts"
-import {
-  COPY,
-  lastRestoration,
-  LOCK_TABLES,
-  REHEARSE,
-  RELATIONS,
-  REPLACED,
-  restoration,
-  SAVE,
-  SETTINGS,
-} from "./snapshot-sql.ts"
+import { COPY, lastRestoration, LOCK_TABLES, REHEARSE, REPLACED, restoration, SAVE, SETTINGS } from "./snapshot-sql.ts"
 import { block, hasSchema, recover, remedyForRestoring, run } from "./snapshot.ts"
 
 /** What a server had at the first guess. */
@@ -44,47 +38,43 @@ const HORIZON = `select (txid_snapshot_xmax(txid_current_snapshot()) % 429496729
 
 const THIS_DATABASE = "select oid::text as id from pg_database where datname = current_database()"
 
-const isOld = (horizon: string): string => `age(xmin) > age('${horizon}'::xid)`
+/** Adds a ledger to the copy. The counts are those at the start of the current guess. */
+const LEDGER = `
+  create table ${COPY}.ledger as
+    select name, null::bigint as rows, null::bigint as old_rows, null::bigint as missing, false as is_seeded
+    from ${COPY}.relations where refill is not null;`
 
-/** The query for the number of old rows in the table `item`. */
-const oldRows = (horizon: string): string =>
-  `format($$select count(*) from only %s where ${isOld(horizon)}$$, item.name)`
-
-/** It fails if it finds an old row, or may not look. */
-const requireNoOldRows = (horizon: string): string => `
-  declare item record; old bigint;
+/**
+ * Counts the rows at the start of a guess, or after an execution. Restored rows are no longer old, so the schema
+ * `replaced` records that one has changed. `missing` is the size of a table before a guess made it smaller.
+ */
+const count = (horizon: string, replaced: string, isStart: boolean): string => `
+  declare item record; total bigint; old bigint;
   begin ${SETTINGS}
-    for item in select name from (${RELATIONS}) as relations where kind = 'r' loop
-      execute ${oldRows(horizon)} into old;
-      if old > 0 then raise 'old rows'; end if;
-    end loop;
-  end;`
-
-const countOldRows = (horizon: string): string => `
-  declare item record; old bigint;
-  begin
-    create table ${COPY}.old_rows (name text, count bigint);
-    for item in select name from ${COPY}.relations where refill is not null loop
-      execute ${oldRows(horizon)} into old;
-      insert into ${COPY}.old_rows select item.name, old where old > 0;
-    end loop;
-  end;`
-
-/** Runs one of two scripts. Restored rows are no longer old, so the schema `replaced` records that one has changed. */
-const ifDamaged = (horizon: string, replaced: string, then: string, otherwise = "null;"): string => `
-  declare item record; old bigint;
-  begin ${SETTINGS}
-    for item in table ${COPY}.old_rows loop
+    for item in select * from ${COPY}.ledger where to_regclass(name) is not null loop
       exit when to_regnamespace('${replaced}') is not null;
-      old := 0;
-      if to_regclass(item.name) is not null then execute ${oldRows(horizon)} into old; end if;
-      if old < item.count then create schema ${replaced}; end if;
+      continue when not ${isStart} and item.rows is null and item.missing is null;
+      execute format($$select count(*), count(*) filter (where age(xmin) > age('${horizon}'::xid)) from only %s$$, item.name)
+        into total, old;
+      if old < item.old_rows then create schema ${replaced}; end if;
+      if total >= item.missing then item.is_seeded := true; end if;
+      update ${COPY}.ledger set is_seeded = item.is_seeded,
+        missing = case when not item.is_seeded then coalesce(missing, case when total < rows then rows end) end,
+        rows = case when ${isStart} then total end, old_rows = case when ${isStart} then old end
+        where name = item.name;
     end loop;
-    if to_regnamespace('${replaced}') is not null then ${then} else ${otherwise} end if;
   end;`
+
+const repair = (horizon: string, replaced: string): string =>
+  `${count(horizon, replaced, false)}
+  if to_regnamespace('${replaced}') is not null then ${restoration(replaced)} end if;`
 
 const settle = (horizon: string, replaced: string): string =>
-  ifDamaged(horizon, replaced, lastRestoration(replaced), `drop schema ${COPY} cascade;`)
+  `${count(horizon, replaced, false)}
+  if exists (select from ${COPY}.ledger where missing is not null) then create schema if not exists ${replaced}; end if;
+  if to_regnamespace('${replaced}') is not null then ${
+    lastRestoration(replaced)
+  } else drop schema ${COPY} cascade; end if;`
 
 /** The other backends of a program that has died still finish their statements. */
 const settleAfterDeath = (horizon: string, replaced: string): string => `
@@ -104,8 +94,10 @@ export class SafetyCopy {
   #isSafe: Promise<boolean> | undefined
   /** Why there can be no copy. */
   #obstacle: string | undefined
-  /** The script that puts the copy back if necessary, once there is one. */
-  #repair: string | undefined
+  /** Once there is a copy, what runs at the start of a guess, and after each execution. */
+  #scripts: { readonly start: string; readonly end: string } | undefined
+  /** Present once the current execution has started to guess. */
+  #guess: Promise<void> | undefined
 
   /** @param login - `user@host:port/database`. */
   constructor(pool: RealPool, timeline: Timeline, login: string) {
@@ -114,32 +106,37 @@ export class SafetyCopy {
     this.#address = /@[^@]*?\//.exec(login)![0]
   }
 
-  /** Keeps a guessed statement from running, unless the old rows are safe. */
+  /** Keeps a guessed statement from running, unless the rows are safe. */
   async detourIn(network: Network, server: string): Promise<Detour | undefined> {
     const known = getOrInsert(horizons, this.#timeline, () => new Map<string, Horizon>())
     const horizon = known.get(this.#address)
     if (horizon === undefined) {
       network.repeatAfter(async () => void known.set(this.#address, (await rowsOf<Horizon>(this.#pool, HORIZON))[0]))
-    } else if (await (this.#isSafe ??= this.#needsNoCopy(horizon))) return undefined
-    else if (this.#obstacle === undefined) network.repeatAfter(() => this.#copy(horizon.transaction))
+    } else if (await (this.#isSafe ??= this.#needsNoCopy(horizon))) {
+      return void await (this.#guess ??= this.#run("start"))
+    } else if (this.#obstacle === undefined) network.repeatAfter(() => this.#copy(horizon.transaction))
     else network.withhold(`${server}, whose data cannot be copied (${this.#obstacle})`)
     return WITHHOLD
   }
 
   /** Is called after each execution, so that the next finds the same rows. The last attempt reports any error. */
-  async repair(): Promise<void> {
-    if (this.#repair !== undefined) await run(this.#pool, this.#repair).catch(() => {})
+  repair(): Promise<void> {
+    this.#guess = undefined
+    return this.#run("end")
+  }
+
+  async #run(script: "start" | "end"): Promise<void> {
+    if (this.#scripts !== undefined) await run(this.#pool, block(this.#scripts[script])).catch(() => {})
   }
 
   /** `reset` or another role may have made one already. */
-  async #needsNoCopy({ databases, transaction }: Horizon): Promise<boolean> {
+  async #needsNoCopy({ databases }: Horizon): Promise<boolean> {
     const guardians = `select from pg_stat_activity
       where datname = current_database() and application_name = '${sessionName(this.#timeline, "resets")}'`
     if ((await rowsOf(this.#pool, guardians)).length > 0) return true
     const [{ id }] = await rowsOf<{ id: string }>(this.#pool, THIS_DATABASE)
     // A setup may create a database from a template in each execution.
-    return !databases.split(" ").includes(id) ||
-      run(this.#pool, block(requireNoOldRows(transaction))).then(() => true, () => false)
+    return !databases.split(" ").includes(id)
   }
 
   async #copy(horizon: string): Promise<void> {
@@ -153,10 +150,10 @@ export class SafetyCopy {
       await presence.waitUntil("claims")
       if (await hasSchema(pool, COPY)) await recover(pool)
       dismiss = await guard(pool, { watched: name, guardian: name }, settleAfterDeath(horizon, replaced))
-      const script = `${block(SAVE + countOldRows(horizon))} savepoint saved; ${block(REHEARSE)} rollback to saved;`
+      const script = `${block(SAVE + LEDGER)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
       await run(pool, script, "repeatable read")
       this.#isSafe = Promise.resolve(true)
-      this.#repair = block(ifDamaged(horizon, replaced, restoration(replaced)))
+      this.#scripts = { start: count(horizon, replaced, true), end: repair(horizon, replaced) }
       timeline.cleanups.push(() => this.#settle(horizon, replaced).finally(dismiss))
     } catch (error) {
       this.#obstacle = (error as Error).message
@@ -170,7 +167,7 @@ export class SafetyCopy {
     const warn = (text: string): void =>
       void this.#timeline.warnings.push({
         kind: "restoredData",
-        message: `Rows that are older than the test have changed, perhaps through a background job. ${text}`,
+        message: `A background job has changed rows that seem to be older than the test. ${text}`,
       })
     try {
       await run(this.#pool, block(settle(horizon, replaced)))

@@ -5,8 +5,18 @@
  * @module
  */
 import { isError } from "../base/reflection.ts"
+import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { HEX } from "./deadlines.ts"
 import type { Command, Wire } from "./driver.ts"
+
+/** The error that keeps a command from writing a key which the user may not restore. */
+const UNSAVED = "touchstone cannot undo this write"
+
+const cannotUndo = (): SimulationError =>
+  invalid(
+    "a background job would write to Redis at a time that the scenario has not asked for, and undoing that needs the " +
+      "right to run EVAL, DUMP and RESTORE; grant it, or say how long time runs with world.runFor",
+  )
 
 /**
  * Defines `save`, which adds a note for each key that a command may write, unless it is in the list `saved`. Lua cannot
@@ -27,6 +37,7 @@ local function save(args)
   for _, key in ipairs(writtenBy(args)) do
     local id = hex(key) .. " " .. db
     if not added[id] and not string.find(saved, "," .. id .. ",", 1, true) then
+      if not (real.acl_check_cmd("dump", key) and real.acl_check_cmd("restore", key, "0", "")) then error("${UNSAVED}") end
       local dump = real.pcall("dump", key) or ""
       added[id] = true
       if type(dump) == "string" then
@@ -67,8 +78,14 @@ export class UndoLog {
         args: ["EVAL", SAVE_ARGUMENTS, "0", ...args, database, this.saved],
       })),
     )
-    // A user may lack the right to run scripts.
+    if (replies.some((reply) => isError(reply) && reply.message.startsWith("NOPERM"))) throw cannotUndo()
+    this.check(replies)
     for (const note of replies.filter(Array.isArray).flat()) this.add(String(note))
+  }
+
+  /** Throws if one of some replies is that of a script which could not save a key. */
+  check(replies: ReadonlyArray<unknown>): void {
+    if (replies.flat().some((reply) => isError(reply) && reply.message.includes(UNSAVED))) throw cannotUndo()
   }
 
   /** @param note - `saved KEY DB DEADLINE DUMP`. The dump of a missing key is empty. */

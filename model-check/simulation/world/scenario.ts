@@ -222,7 +222,8 @@ export interface World {
    * timers as Node does, and guesses which timers of packages and of `start` have work.
    *
    * The search tries only one order of a round of timers in which the servers find and change nothing, or which repeats
-   * the requests and replies of earlier rounds. Timers that are due at different times race only under the faults
+   * the requests and replies of an earlier and a later round. Beside a real server, that includes a job of a scheduler
+   * package that changes only memory. Timers that are due at different times race only under the faults
    * `late` and `pause`.
    *
    * @param options.after - first skips this many milliseconds, in which nothing runs. Leases expire meanwhile, and

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { runInThisContext } from "node:vm"
+import { Pool } from "pg"
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest"
 import { type Scenario, simulate } from "../../../model-check/simulation/index.ts"
 import { LIMITS } from "../postgres/database.ts"
@@ -75,4 +77,38 @@ describe.each([
   it("holds with the fix", async () => {
     expect((await simulate(renewing(FIXED, DAY), { ...LIMITS, maxExecutions: 500 })).report).toMatch(/^holds/)
   })
+})
+
+it("finds the deadlock of two cron jobs that first meet after each has run alone", async () => {
+  await admin.postgres.query("create table a as select 0 as n; create table b as select 0 as n")
+  const { report } = await simulate((world) => {
+    world.server(urls.postgres)
+    world.runFor(6 * HOUR)
+    for (const [hours, ...tables] of [[2, "a", "b"], [3, "b", "a"]] as const) {
+      const pool = new Pool({ connectionString: urls.postgres, max: 1 })
+      const job = async (): Promise<void> => {
+        for (const text of ["begin", ...tables.map((table) => `update ${table} set n = 1`), "commit"]) {
+          await pool.query(text)
+        }
+      }
+      // Its frames are those of an installed package.
+      const every = runInThisContext("(period, run) => void setInterval(run, period)", "/node_modules/jobs/index.js")
+      world.process(tables[0], () => every(hours * HOUR, job))
+    }
+  }, { ...LIMITS, isolated: true })
+  expect(report).toMatch(/^violated[^]*deadlock detected/)
+})
+
+it.each([true, false])("leaves the connection of the test's own pool open (connected before: %s)", async (isWarm) => {
+  const own = new Pool({ connectionString: urls.postgres, allowExitOnIdle: true })
+  if (isWarm) await own.query("select")
+  const { report } = await simulate(async (world) => {
+    world.server(urls.postgres)
+    world.runFor(15_000)
+    const client = await own.connect()
+    await client.query("delete from charges").finally(() => client.release())
+    for (const name of "ab") world.process(name, () => new Pool({ connectionString: urls.postgres }).query("select"))
+  }, { ...LIMITS, isolated: true })
+  await own.on("error", () => {}).end().catch(() => {})
+  expect(report).toMatch(/^holds/)
 })

@@ -1,6 +1,8 @@
 /**
- * Keeps time that nobody has asked for from destroying data. In its first minute, a program does only what it would do
- * in a real test. Each later request passes this gate:
+ * Keeps time that nobody has asked for from destroying data. Without `world.runFor`, a scenario asks for the time of its
+ * setup, of its processes' own timeouts, and of its faults. All other time passes only because of background timers: in
+ * a leap or the look-ahead, behind an endless interval, or while a process hangs. In the first minute of that, a program
+ * does only what it would do in a real test. Each later request passes this gate:
  *
  * - Redis undoes its writes after the execution (`redis/undo-log.ts`), unless the program is killed first.
  * - PostgreSQL runs it in a dry run, or once the old rows have a copy (`postgres/safety-copy.ts`). Sequences advance.
@@ -10,9 +12,11 @@
  *
  * @module
  */
-import { type Actor, type Environment, outside } from "../../base/actor.ts"
+import { type Actor, type Environment, keepsAlive, outside, type PendingEvent } from "../../base/actor.ts"
+import { LONGEST_LEASE } from "../../base/delay.ts"
 import type { DryRun } from "../../base/dry-run.ts"
 import { invalid, type SimulationError } from "../../base/simulation-error.ts"
+import type { Agenda } from "../../scheduling/agenda.ts"
 import { type PackageTimers, Restart } from "./package-timers.ts"
 
 /** In milliseconds. */
@@ -23,9 +27,15 @@ export class Repetition extends Restart {}
 
 interface Guessing extends Environment {
   readonly scenario: Actor
-  readonly settledAt: number | undefined
+  readonly agenda: Agenda
+  readonly population: { readonly haveEnded: boolean }
   readonly session: { readonly packageTimers: PackageTimers }
 }
+
+/** Whether a process, a node or a fake waits for a timer. Those of the setup belong to background jobs. */
+const isTimeout = (event: PendingEvent): boolean =>
+  event.timer !== undefined && !event.timer.repeats && event.actor.kind !== "scenario" &&
+  (keepsAlive(event) || (event.actor.kind === "process" && !event.actor.hasEnded))
 
 /** The gate of one execution. */
 export class Gate {
@@ -35,14 +45,36 @@ export class Gate {
   preparation: (() => Promise<void>) | undefined
   readonly #execution: Guessing
   #undo: DryRun | undefined
+  /** The milliseconds that the scenario has asked for. Until the setup has ended, those are all. */
+  #asked = Infinity
+  /** When the last timeout is due. Those that are set after the processes have ended may belong to an endless loop. */
+  #lastTimeout = 0
+  #haveEnded = false
 
   constructor(execution: Guessing) {
     this.#execution = execution
   }
 
+  /** The final check and the teardown are the test's own code. */
   get isGuessing(): boolean {
-    const { now, settledAt = Infinity } = this.#execution
-    return now > settledAt + UNGUARDED
+    const { isScheduling, now } = this.#execution
+    return isScheduling && now > this.#asked + UNGUARDED
+  }
+
+  /** Is called at the end of a setup that has not called `world.runFor`. */
+  start(): void {
+    this.#asked = this.#execution.now
+  }
+
+  /** Is called before the clock advances in a step. */
+  advance(time: number): void {
+    const { agenda: { budgets, events, now }, population: { haveEnded } } = this.#execution
+    if (!this.#haveEnded) this.#lastTimeout = Math.max(...events.filter(isTimeout).map(({ timer }) => timer!.due))
+    this.#haveEnded = haveEnded
+    // A delay may be prolonged until any timer is due, even a daily one.
+    const longest = Math.max(budgets.maxDelay, LONGEST_LEASE + 1)
+    const faults = events.flatMap(({ held }) => held === undefined ? [] : held.since + longest)
+    this.#asked += Math.max(0, Math.min(time, Math.max(this.#lastTimeout, ...faults)) - now)
   }
 
   /** Collects the guessed writes to Redis, which the teardown undoes. */
@@ -69,7 +101,7 @@ export class Gate {
   withhold(target: string): SimulationError {
     const execution = this.#execution
     const error = invalid(
-      `a background job would reach ${target}, at a time that the simulator has only guessed. That could destroy ` +
+      `a background job would reach ${target}, at a time that the scenario has not asked for. That could destroy ` +
         "data, so say how long time runs with world.runFor",
     )
     this.withheld.push(target)

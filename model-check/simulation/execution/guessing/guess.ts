@@ -12,7 +12,7 @@
  *    the check tolerates that (`sweeper.ts`).
  * 4. A check that passes only after other timers, or that fails before delayed work in some schedules only, gives
  *    `incomplete` (`review.ts`).
- * 5. No guess destroys data (`gate.ts`).
+ * 5. Requests at a guessed time are undone or withheld (`gate.ts`).
  *
  * It can miss a bug, or blame correct code:
  *

@@ -73,7 +73,7 @@ const withoutRequest = (
   const { kind, message } = ending.violation
   if (kind !== "check" || (packageTimers.cronJobs === "optional" && faults.length === 0)) return ending
   const reason = `${message}\nThat may be because a background job must not reach ${target}, at a time that the ` +
-    `simulator has only guessed; ${SAY_IT}`
+    `scenario has not asked for; ${SAY_IT}`
   packageTimers.cronJobs ??= "needed"
   packageTimers.undecided ??= invalid(reason)
   return { type: "cut", reason }

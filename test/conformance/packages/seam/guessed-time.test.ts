@@ -4,6 +4,7 @@
  * @module
  */
 import * as fc from "fast-check"
+import { Redis } from "ioredis"
 import { spawn } from "node:child_process"
 import { once } from "node:events"
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
@@ -11,13 +12,15 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { runInThisContext } from "node:vm"
 import { Client, Pool } from "pg"
-import { describe, expect, it, onTestFinished } from "vitest"
-import { type Scenario, simulate } from "../../../../model-check/simulation/index.ts"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
+import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/simulation/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { LIMITS } from "../../postgres/database.ts"
-import { increment, readAndWrite, useServers } from "./servers.ts"
+import { ignore, increment, readAndWrite, useServers } from "./servers.ts"
 
-const { count, newPool, newRedis, real } = useServers(`
+const HOLDS = "create table holds (id int primary key, until timestamptz); create table releases ()"
+
+const { count, newPool, newRedis, real } = useServers(`${HOLDS};
   create table orders (id int primary key, at timestamptz, state text);
   create table uploads (at float);
   create role clerk login;
@@ -99,10 +102,10 @@ const scenarioOf = ({ age = 365 * DAY, check, job, period = DAY, reset, user }: 
 }
 
 /** The report, or the message of the error. The data must be as before. */
-const outcomeOf = async (scenario: Scenario): Promise<string> => {
+const outcomeOf = async (scenario: Scenario, options?: SimulationOptions): Promise<string> => {
   await seed()
   const before = await data()
-  const outcome = await simulate(scenario, { ...LIMITS, isolated: true })
+  const outcome = await simulate(scenario, { ...LIMITS, isolated: true, ...options })
     .then(({ report }) => report, ({ message, reason }) => `${reason}: ${message}`)
   expect(await data()).toEqual(before)
   expect(await ownSchemas()).not.toContain("touchstone_reset")
@@ -138,6 +141,39 @@ describe("a retention job", () => {
     { job: "deletes", check: "passes", reset: "redis" },
   ])("has its rows restored, and the result says so: %o", async (test) => {
     expect(await outcomeOf(scenarioOf(test))).toMatch(/restored.*schema touchstone_replaced_\d+.*world\.runFor/)
+  })
+
+  it.each<[string, (world: World, purge: () => unknown) => unknown, SimulationOptions?]>([
+    ["whose rows the setup updates", (_, purge) => (every(DAY, purge), real.sql.query("update orders set at = at"))],
+    ["on the scenario's own interval", (_, purge) => setInterval(purge, DAY)],
+    [
+      "beside a process that hangs",
+      (world, purge) => (every(DAY, purge), world.process("bob", () => new Promise(ignore))),
+    ],
+    ["for which a late message waits", (_, purge) => every(DAY, purge), { faults: { late: 1 } }],
+  ])("%s has its rows restored", async (_, setup, options) => {
+    // If the search ends with an error, its warning is emitted.
+    const warn = vi.spyOn(process, "emitWarning").mockImplementation(ignore)
+    onTestFinished(() => warn.mockRestore())
+    const outcome = await outcomeOf(async (world) => {
+      world.server(real.postgresUrl)
+      await setup(world, JOBS.deletes(world, 12 * HOUR))
+      world.process("ann", () => newPool().query("select"))
+      return () => options !== undefined
+    }, { maxSteps: 30, maxExecutions: 10, ...options })
+    expect(outcome + warn.mock.calls.join()).toContain("The database is restored")
+  })
+
+  it.each(["a command", "a script"])("does not write to Redis in %s, if its user cannot undo that", async (how) => {
+    await real.keys.call("ACL", "SETUSER", "clerk", "on", ">secret", "~*", "+@all", "-restore")
+    const url = real.redisUrl.replace("//", "//clerk:secret@")
+    const outcome = await outcomeOf((world) => {
+      world.server(url)
+      const redis = new Redis(url)
+      every(DAY, () => how === "a command" ? redis.del("sessions") : redis.eval("redis.call('del', 'sessions')", 0))
+      world.process("ann", () => redis.ping())
+    })
+    expect(outcome).toMatch(/^invalid.*RESTORE.*world\.runFor/)
   })
 
   it("has its keys restored", async () => {
@@ -212,10 +248,18 @@ describe("a sweeper that changes only the test's own rows", () => {
     const url = await urlOf()
     world.server(url)
     const pool = new Pool({ connectionString: url })
-    await pool.query("delete from counter; insert into counter values (0, now() + '1 hour')")
-    every(HOUR, () => pool.query("update counter set n = 1, until = null where until <= now() returning 1"))
+    await pool.query("insert into holds values (1, now() + '1 hour')")
+    world.teardown(() => pool.query("delete from holds; delete from releases"))
+    every(HOUR, async () => {
+      if (
+        (await pool.query("table holds")).rowCount &&
+        (await pool.query("delete from holds where until <= now()")).rowCount
+      ) {
+        await pool.query("insert into releases default values")
+      }
+    })
     world.process("ann", () => pool.query("select"))
-    return async () => (await pool.query("table counter")).rows[0].n === 1
+    return async () => (await pool.query("table releases")).rowCount === 1
   }
 
   it("leaves no schema, and gets no warning", async () => {
@@ -224,11 +268,23 @@ describe("a sweeper that changes only the test's own rows", () => {
     expect([result.verdict, result.warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
   })
 
+  it("gets no warning either if the setup refills its table", async () => {
+    await seed()
+    const { verdict, warnings } = await simulate(async (world) => {
+      await seed()
+      world.server(real.postgresUrl)
+      every(HOUR, JOBS.deletes(world, HOUR / 2))
+      world.process("ann", () => increment(newPool()))
+      return async () => (await real.sql.query("table orders")).rowCount === 0
+    }, LIMITS)
+    expect([verdict, warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
+  })
+
   it("needs no copy of a database that each setup creates", async () => {
     await real.sql.query("create database shop")
     const template = new Client(real.postgresUrl.replace(/postgres$/, "shop"))
     await template.connect()
-    await template.query("create table counter (n int, until timestamptz); create table plans as select 1")
+    await template.query(`${HOLDS}; create table plans as select 1`)
     await template.end()
     let databases = 0
     const create = async (): Promise<string> => {

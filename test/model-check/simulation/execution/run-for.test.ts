@@ -145,7 +145,7 @@ describe.each([{}, { isolated: true }])("idle rounds with %o", (options) => {
   }
 
   it("do not multiply the schedules, or use up maxSteps", async () => {
-    const { report } = await simulate(relaying(true), { ...options, maxSteps: 40, maxExecutions: 300 })
+    const { report } = await simulate(relaying(true), { ...options, maxSteps: 40, maxExecutions: 500 })
     expect(report).toMatch(/^holds[^]*A round of timers runs in one order/)
   })
 
@@ -154,6 +154,19 @@ describe.each([{}, { isolated: true }])("idle rounds with %o", (options) => {
     expect(report).toMatch(/^violated[^]*find nothing new are not shown/)
     expect(schedule!.length).toBeLessThan(25)
     expect(await simulate(relaying(false), { ...options, replay: replay! })).toMatchObject({ replay, schedule })
+  })
+
+  it("include neither the first nor the last of the rounds that repair each other's damage", async () => {
+    const { report } = await simulate((world) => {
+      let rows = 0
+      const db = world.remote("db", { clear: async () => void (rows = 0), insert: async () => void rows++ })
+      world.runFor(3 * HOUR)
+      for (const name of "ab") {
+        world.process(name, () => void setInterval(() => db.clear().then(() => db.insert()), HOUR))
+      }
+      return () => rows === 1
+    }, options)
+    expect(report).toMatch(/^violated[^]*10800000 ms {2}b → db.clear/)
   })
 
   it("do not include timers that race in memory, even in a later round", async () => {
