@@ -92,11 +92,11 @@ it.each([
     }
     const shop = await makeWorkerUtils({ connectionString: urls.postgres, logger })
     if ("crash" in faults) {
-      await shop.addJob("deposit")
+      await shop.addJob("deposit", {})
       world.process("worker", () => run(options), { restart: true })
     } else {
       await run(options)
-      world.process("shop", () => shop.addJob("deposit"), { reliable: true })
+      world.process("shop", () => shop.addJob("deposit", {}), { reliable: true })
     }
     return () => void expect(runs).toBeGreaterThan(0)
   }, { ...LIMITS, faults, maxDeviations: 1 })
