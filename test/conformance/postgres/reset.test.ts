@@ -468,7 +468,10 @@ describe("beside another program", () => {
 })
 
 describe("with the copy that a killed run of 0.12.0 has left", () => {
-  const DUMP = readFileSync(new URL("reset-copy-0.12.0.sql", import.meta.url), "utf8")
+  // The dump is from PostgreSQL 15. On 18, a copy also lists each `not null` as a constraint.
+  const DUMP = `${readFileSync(new URL("reset-copy-0.12.0.sql", import.meta.url), "utf8")}
+    insert into touchstone_reset.objects select 'table constraint', conname || ' on public.item' from pg_constraint
+      where contype = 'n' and conrelid = 'public.item'::regclass`
 
   it("restores the database, and keeps the rows that this replaces", async () => {
     const url = await newDatabase("owner", DUMP)
