@@ -63,6 +63,8 @@ export class Deployment {
   readonly bytes = { sent: 0, written: 0 }
   readonly names: ReadonlyArray<string>
   readonly #disks: ReadonlyMap<string, Map<string, string>>
+  /** Per process, the earlier text of each record that has changed since its last fsync. */
+  readonly #unsynced: ReadonlyMap<string, Map<string, string | undefined>>
   readonly #runs = new Map<string, Run>()
   readonly #agenda = new Map<number, Set<() => void>>()
   readonly #ready = new Set<() => void>()
@@ -75,6 +77,7 @@ export class Deployment {
     this.deployable = deployable
     this.names = deployable.system.definition.processes.map(({ name }) => name)
     this.#disks = new Map(this.names.map((name) => [name, new Map()]))
+    this.#unsynced = new Map(this.names.map((name) => [name, new Map()]))
   }
 
   every(period: number, task: () => void): void {
@@ -127,6 +130,16 @@ export class Deployment {
     const fiber = this.#runs.get(name)?.fiber
     this.#runs.delete(name)
     if (fiber !== undefined) this.#fork(Fiber.interrupt(fiber))
+  }
+
+  /** A crash that also loses the writes since the last fsync. */
+  losePower(name: string): void {
+    this.crash(name)
+    const disk = this.#disks.get(name)!
+    for (const [key, text] of this.#unsynced.get(name)!) {
+      if (text === undefined) disk.delete(key)
+      else disk.set(key, text)
+    }
   }
 
   isUp(name: string): boolean {
@@ -243,7 +256,12 @@ export class Deployment {
     return Layer.succeed(Store)({
       read: disk.read,
       write: (changes, forced) => {
-        for (const [key, text] of changes) this.bytes.written += key.length + (text?.length ?? 0)
+        const unsynced = this.#unsynced.get(name)!
+        for (const [key, text] of changes) {
+          this.bytes.written += key.length + (text?.length ?? 0)
+          if (!unsynced.has(key)) unsynced.set(key, this.#disks.get(name)!.get(key))
+        }
+        if (forced) unsynced.clear()
         return disk.write(changes, forced)
       },
     })

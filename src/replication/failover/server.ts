@@ -6,6 +6,7 @@
 import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { overriding } from "../../system/composition/overriding.ts"
+import { withForcedReceipts } from "../../system/process/forced-receipts.ts"
 import { withProbes } from "../../system/process/probes.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { withSubjects } from "../../system/process/subjects.ts"
@@ -108,10 +109,12 @@ export const failoverServer = (
     observed: ["sessions"],
   })
   const chunked = rules.chunkedTransfer ? withChunkedTransfer(process, ["State"]) : process
+  // A restarted replica would accept its view's State again, and so go back before the requests that it has confirmed.
+  const deployed = withForcedReceipts(chunked, ["State", "Chunk"])
   return withSettings(
     heartbeat === undefined
-      ? withProbes(chunked)
-      : withSubjects(chunked, ({ _tag }) => _tag === "Heartbeat" ? _tag : undefined),
+      ? withProbes(deployed)
+      : withSubjects(deployed, ({ _tag }) => _tag === "Heartbeat" ? _tag : undefined),
     settings,
     (earlier): AnyProcess => failoverServer({ ...definition, ...earlier }),
   )
