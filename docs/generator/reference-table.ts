@@ -8,7 +8,7 @@ import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { CORE_PROTOCOLS, type CoreProtocol } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { proofs } from "../../model-check/suites/proofs.ts"
+import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { fuzzedProperties } from "../../test/fuzz/references.ts"
 import { largeEnough } from "./evidence.ts"
 import { kitOf } from "./kit-section.ts"
@@ -33,9 +33,9 @@ const checkedCell = (suite: Suite, { properties }: CoreProtocol): string => {
 const fuzzedCell = (suite: Suite, { properties }: CoreProtocol): string =>
   fuzzedProperties(suite).some((name) => properties.includes(name)) ? YES : NO
 
-const provedCell = (suite: Suite, { isProvedInPart }: CoreProtocol, { ofGuide }: Urls): string => {
-  if (!proofs.some(({ name }) => name === suite.name)) return NO
-  return isProvedInPart ? `[partly](${ofGuide("docs/proofs.md")}#shipped-proofs)` : YES
+const provedCell = (suite: Suite, { provedOnly }: CoreProtocol, { ofGuide }: Urls): string => {
+  if (proofsOfSuite(suite.name).length === 0) return NO
+  return provedOnly === undefined ? YES : `[${provedOnly}](${ofGuide("docs/proofs.md")}#shipped-proofs)`
 }
 
 const kitCell = (suite: Suite, { ofGuide }: Urls): string => {

@@ -6,7 +6,7 @@
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { AnyModel } from "../../src/index.ts"
-import type { Proof } from "../../src/system/proof/proof.ts"
+import type { ProofSummary } from "../../src/system/proof/summary.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
 
@@ -27,11 +27,14 @@ export interface Subject {
   readonly checked: ReadonlyArray<Checked>
   /** The roles of its algorithm. One that it borrows names the suite whose page shows it. */
   readonly roles?: ReadonlyArray<Role & { readonly definedBy: string | undefined }>
-  /** The summary of its proof for any size. */
-  readonly proof?: ReturnType<Proof["summary"]> | undefined
+  /** The summaries of its proofs for any size. */
+  readonly proofs?: ReadonlyArray<NamedSummary> | undefined
   /** The names of the suites that use it, if it belongs to none. */
   readonly users?: ReadonlyArray<string>
 }
+
+/** The summary of a proof, with its name. */
+export type NamedSummary = ProofSummary & { readonly name: string }
 
 /** The file of a subject's page, without its extension. */
 export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceAll("/", "-")
@@ -39,9 +42,11 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
-/** The claims that a subject's proof establishes. */
-export const provedOf = ({ proof }: Pick<Subject, "proof">) =>
-  proof?.statements.filter(({ kind }) => kind !== "lemma") ?? []
+/** The claims that a subject's proofs establish. Of two with one name, the later proof has the stronger. */
+export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
+  const claims = proofs.flatMap(({ statements }) => statements).filter(({ kind }) => kind !== "lemma")
+  return [...new Map(claims.map((claim) => [claim.name, claim])).values()]
+}
 
 const models = new Map<Configuration, AnyModel>()
 

@@ -33,8 +33,8 @@ export interface CoreProtocol {
   readonly label: string
   /** Its main properties, on which its ticks in the README rest. */
   readonly properties: ReadonlyArray<string>
-  /** Whether its proof leaves out a main feature or guarantee, such as changes of membership. */
-  readonly isProvedInPart?: boolean
+  /** The restriction of its proofs in a few words, if they leave out a main feature or guarantee. */
+  readonly provedOnly?: string
   readonly share: Share
   readonly plan: Plan
 }
@@ -56,7 +56,7 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "consensus/multi-paxos": {
     label: "Multi-Paxos",
     properties: ["prefixAgreement", "linearizable"],
-    isProvedInPart: true,
+    provedOnly: "logs agree",
     share: {
       maxGenerated: 9_000,
       plus: ["all-faults-client-disks", "fifo-crash", "one-leader"],
@@ -67,7 +67,7 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "replication/raft-cluster": {
     label: "Raft",
     properties: ["electionSafety", "leaderCompleteness", "linearizable"],
-    isProvedInPart: true,
+    provedOnly: "elections",
     share: { maxGenerated: 1_000, plus: ["basic-all-faults-3", "defaults-three-candidates-one-term", "defaults-lost"] },
     plan: { configuration: "store-all-faults-5", size: { terms: [9, 9, 9, 9, 9] }, unit: "servers", depth: 120 },
   },
@@ -80,21 +80,18 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "lock/pessimistic-lock": {
     label: "Pessimistic lock",
     properties: ["exclusive", "becomesFree"],
-    isProvedInPart: true,
     share: { plus: ["all-faults-5"] },
     plan: { configuration: "all-faults-5", size: { clients: 5 }, depth: 100 },
   },
   "balance/round-robin": {
     label: "Round robin",
     properties: ["onlyHealthy", "evenly"],
-    isProvedInPart: true,
     share: { plus: ["anything-10"] },
     plan: { configuration: "anything", size: { backends: 10 }, depth: 60 },
   },
   "balance/uniform-random": {
     label: "Random balancing",
     properties: ["onlyHealthy", "asLikelyAsWeighted"],
-    isProvedInPart: true,
     share: { plus: ["anything-10"] },
     plan: { configuration: "anything", size: { backends: 10 }, depth: 60 },
   },
@@ -113,7 +110,6 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "service/idempotency-key": {
     label: "Idempotency key",
     properties: ["once", "ownResult"],
-    isProvedInPart: true,
     share: { plus: ["all-faults-5"] },
     // Keys do not expire here. If they do, a retry that waits out a long outage of the service takes effect again.
     plan: { configuration: "crashes", size: { clients: 4 }, depth: 100 },
@@ -121,14 +117,13 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "service/transactional-outbox": {
     label: "Transactional outbox",
     properties: ["onlyCommitted", "once"],
-    isProvedInPart: true,
     share: { plus: ["all-faults"] },
     plan: { configuration: "all-faults", size: { orders: 5 }, depth: 120 },
   },
   "service/saga": {
     label: "Saga",
     properties: ["whole", "once", "ends"],
-    isProvedInPart: true,
+    provedOnly: "three steps",
     share: { plus: ["all-faults-5"] },
     plan: { configuration: "all-faults-5", size: { steps: 3 }, depth: 100 },
   },
@@ -141,7 +136,6 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "service/retry-budget": {
     label: "Retry budget",
     properties: ["bounded", "callsEnd"],
-    isProvedInPart: true,
     share: { plus: ["all-features-5"] },
     plan: { configuration: "all-features-5", size: { callers: 2 }, depth: 100 },
   },

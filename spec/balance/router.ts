@@ -33,16 +33,18 @@ export const simpleBackendError: typeof backendError = (backends) => {
  * Declares the system, and returns its language with the claim `onlyHealthy`.
  *
  * @param route - the chosen backend and the next cursor, given a member that is drawn at random.
+ * @param start - the first cursor.
  */
 export const routing = (
   any: Unknowns,
   members: ReadonlyArray<string>,
   route: (cursor: number, request: RoutedRequest, drawn: string) => Chosen<number>,
+  start = 0,
 ) => {
   const adding = (some: ReadonlyArray<string>, one: string) =>
     members.filter((name) => name === one || some.includes(name))
   const router = process({
-    initial: { down: [], unsteady: [], served: {}, cursor: 0 },
+    initial: { down: [], unsteady: [], served: {}, cursor: start },
     inputs: {
       fail: input(
         { name: members },

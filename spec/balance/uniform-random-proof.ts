@@ -1,7 +1,7 @@
 /**
  * # Proof of uniform random
  *
- * Every backend that has a chance is healthy. The probabilities themselves are not proved.
+ * Every backend that has a chance is healthy. The probabilities have a proof of their own.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { routing } from "./router.ts"
 
 /**
- * The proof that uniform random chooses only healthy backends. It says nothing about the probabilities.
+ * The proof that uniform random chooses only healthy backends.
  *
  * @category Proofs
  */
@@ -20,5 +20,5 @@ export const uniformRandomProof: Proof = proof({ name: "balance/uniform-random",
     const isPossible = uniformRandom.chances({ members }, request).some(({ choice }) => choice === drawn)
     return { backend: isPossible ? uniformRandom.choose({ members }, request, drawn).backend : null, state: cursor }
   })
-  return { onlyHealthy: { ...onlyHealthy, description: `${onlyHealthy.description} Uniformity is not proved.` } }
+  return { onlyHealthy }
 })

@@ -3,8 +3,7 @@
  *
  * The guarantees of the lock that do not depend on time, for any number of clients. They are inductive without lemmas.
  *
- * Mutual exclusion is not among them. It holds only if a client's term ends before the server's lease, and a proof lets
- * timers fire in any order.
+ * Mutual exclusion holds only if a client's term ends before the server's lease, and has a proof of its own.
  *
  * @module
  */

@@ -10,7 +10,7 @@ import { plan } from "../../model-check/cli/load/selection.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { proofs } from "../../model-check/suites/proofs.ts"
+import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 
 const readme = readFileSync("README.md", "utf8")
 
@@ -34,7 +34,8 @@ describe("the README", () => {
   })
 
   it("counts the suites that have proofs", () => {
-    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proofs.length]).toEqual(["18", 18])
+    const proved = suites.filter(({ name }) => proofsOfSuite(name).length > 0)
+    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proved.length]).toEqual(["18", 18])
   })
 })
 
@@ -62,7 +63,7 @@ describe("the table of reference protocols", () => {
       .toEqual(["✓", "✓", "✓", "[✓](docs/conformance-clusters.md#atomic-commit)"])
     expect(cellsOf("service/circuit-breaker", "closes")[1]).toBe("–")
     expect(cellsOf("service/deadline", "notInVain").slice(2)).toEqual(["–", "–"])
-    expect(cellsOf("service/saga", "whole")[2]).toBe("[partly](docs/proofs.md#shipped-proofs)")
+    expect(cellsOf("service/saga", "whole")[2]).toBe("[three steps](docs/proofs.md#shipped-proofs)")
   })
 
   it("counts only the configurations that check a property and are large enough for it to fail", () => {

@@ -38,9 +38,13 @@ const proofsOfFile = Effect.fnUntraced(function*(path: string) {
   return found.length > 0 ? found : yield* new UsageError(`${path}: it exports no proof; export the result of proof(…)`)
 })
 
-const proofsOfSuite = Effect.fnUntraced(function*(target: string) {
+const proofsNamed = Effect.fnUntraced(function*(target: string) {
   const all = yield* shipped
-  const found = all.filter(({ name }) => name === target || name.slice(name.indexOf("/") + 1) === target)
+  // The family may be omitted, and the name of a suite also selects its further proofs.
+  const found = all.filter(({ name }) => {
+    const [family, suite] = name.split("/")
+    return [name, name.slice(family.length + 1), `${family}/${suite}`, suite].includes(target)
+  })
   if (found.length > 0) return found
   return yield* new UsageError(
     `there is no proof named ${target}; expected a file, or one of: ${all.map(({ name }) => name).join(", ")}`,
@@ -71,7 +75,7 @@ export const proveTargets = Effect.fnUntraced(function*(
     if (!json) console.log(`${proofText(result)}\n`)
   }
   const proving = Effect.gen(function*() {
-    const sources = targets.map((target) => isPathLike(target) ? proofsOfFile(target) : proofsOfSuite(target))
+    const sources = targets.map((target) => isPathLike(target) ? proofsOfFile(target) : proofsNamed(target))
     for (const proof of targets.length === 0 ? yield* shipped : (yield* Effect.all(sources)).flat()) proofs.add(proof)
     // After an error the solver may be unusable, so the remaining proofs get a new thread.
     while (results.length + errors.length < proofs.size) {

@@ -33,12 +33,12 @@ const omissionsOf = ({ duplication = true }: ProofSystem): string =>
 
 /** @param isRestricted - whether some claim is proved only without the faults that omit a message. */
 const faultsOf = (system: ProofSystem, isRestricted: boolean): string => {
-  const { clock = false, duplication = true, processes, recovery = true } = system
+  const { adapter, clock = false, duplication = true, processes, recovery = true } = system
   return listed([
-    (duplication || !isRestricted) && "message loss",
-    duplication && "duplication",
-    "reordering",
-    "any timer order",
+    ...adapter?.delivery === undefined
+      ? [(duplication || !isRestricted) && "message loss", duplication && "duplication", "reordering"]
+      : [],
+    adapter?.timing === undefined && "any timer order",
     clock && "unsynchronised clocks that tick one at a time",
     `${recovery ? "crash-recovery" : "crash-stop"}${isRestricted ? " between steps" : ""}`,
     recovery && processes.some(({ process }) => writesUnforced(process)) && "loss of unforced writes",
@@ -51,17 +51,20 @@ const restrictionOf = ({ statements, system }: ProofInstance, restricted: Readon
     `proved only without ${omissionsOf(system)}${hasOthers ? "; any other claim has no such restriction" : ""}.`
 }
 
+const assumed = (that: string): string => `It is assumed, and not proved, that ${that}.`
+
 const approximationOf = ({ assuming = [], fields, messages }: ProofFocus): ReadonlyArray<string> => [
   `Only the fields ${listed(fields)} and the messages ${listed(messages) || "(none)"} are tracked; ` +
   "all others are arbitrary.",
-  ...assuming.map(({ that }) => `It is assumed, and not proved, that ${that}.`),
+  ...assuming.map(({ that }) => assumed(that)),
 ]
 
 const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []): string => {
-  const { duplication = true, focus } = instance.system
+  const { adapter, duplication = true, focus } = instance.system
   const parameters = listed([...instance.unknowns, ...instance.fixed])
   return [
     `Safety${parameters && ` for ${parameters},`} under ${faultsOf(instance.system, restricted.length > 0)}.`,
+    ...[adapter?.timing, adapter?.delivery].filter((that) => that !== undefined).map(assumed),
     ...restricted.length === 0 ? [] : [restrictionOf(instance, restricted)],
     ...focus === undefined ? [] : approximationOf(focus),
     ...duplication ? [] : ["Claims see only the messages in flight, not all that were sent."],
@@ -76,22 +79,28 @@ const SKIPPED_CODE =
 /** `encode` is made by a factory, and so has no name of its own. */
 const nameOf = (code: Function): string => code === encode ? "encode" : code.name || "an anonymous function"
 
-const trustedBy = ({ focus, processes }: ProofSystem): string => {
+const trustedBy = ({ adapter, focus, processes }: ProofSystem): string => {
   const pure = focus?.functions?.map(nameOf) ?? []
   const defined = focus?.definitions?.map(({ call }) => nameOf(call)) ?? []
   // The prover stops computing a delay at the first construct that is outside the subset.
   if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
     (pure.length === 0 ? "" : ` Also that these do not throw, and have no side effects: ${listed(pure)}.`) +
-    (defined.length === 0 ? "" : ` Also that these are pure, and agree with their definitions: ${listed(defined)}.`) +
+    (defined.length === 0
+      ? ""
+      : ` Also that these are pure, and agree with their definitions within the focus: ${listed(defined)}.`) +
+    (adapter === undefined ? "" : " Also the adapter that wraps the deployed handlers.") +
     (focus === undefined ? "" : ` ${SKIPPED_CODE}`)
 }
 
 const notCoveredBy = (system: ProofSystem, restricted: ReadonlyArray<string> | undefined): string => {
-  const { clock = false, duplication = true, focus, recovery = true } = system
+  const { adapter, clock = false, duplication = true, focus, recovery = true } = system
+  const unmodelled = [adapter?.timing === undefined && "timing", adapter?.delivery === undefined && "FIFO order"]
+    .filter((phrase) => phrase !== false)
   const forAll = listed([
     "Liveness",
-    "guarantees that depend on timing or FIFO order",
+    ...adapter?.excludes ?? [],
+    unmodelled.length > 0 && `guarantees that depend on ${unmodelled.join(" or ")}`,
     !duplication && "duplicated messages",
     recovery ? "wiped disks" : "restarts",
     clock && "clocks that go back",

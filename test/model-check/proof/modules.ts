@@ -43,6 +43,7 @@ export const IMPORTS = [
   `import { Match, pipe, Predicate, Schema, Struct } from "${import.meta.resolve("effect")}"`,
   ...Object.entries({
     named: "blueprint",
+    overriding: "composition/overriding",
     machine: "process/machine",
     "defer, ignore": "process/process",
     backOff: "process/back-off",

@@ -3,7 +3,7 @@ import * as fc from "fast-check"
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
-import { proofs } from "../../../model-check/suites/proofs.ts"
+import { proofs, proofsOfSuite } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { reaching } from "../../support/reaching.ts"
@@ -18,6 +18,8 @@ const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
 const claimsOf = (proof: Proof) =>
   proof.summary().statements.filter(({ kind }) => kind !== "lemma").map(({ name }) => name)
 
+const suiteOf = ({ name }: Pick<Proof, "name">): string => name.split("/", 2).join("/")
+
 const MULTI_PAXOS = "consensus/multi-paxos"
 
 /** Multi-Paxos takes over a minute, and so runs only each night. */
@@ -25,26 +27,33 @@ const seedsOf = ({ name }: Proof): ReadonlyArray<number> =>
   name === MULTI_PAXOS ? all ? [0, 1, 2] : [] : all ? [0, 1, 2, 3, 4] : [0]
 
 /** The proofs that are tried on the seeded bugs of their suites, and on mutants. The others have bugs of their own. */
-const WITH_SUITE_BUGS = proofs.filter(({ name }) => /^commit|^lock|single-decree|raft/.test(name))
+const WITH_SUITE_BUGS = proofs.filter(({ name }) => /^commit|^lock\/[^/]*$|single-decree|raft-cluster$/.test(name))
 
-describe.each(proofs)("$name", (proof) => {
+describe.each(proofs.filter((proof) => seedsOf(proof).length > 0))("$name", (proof) => {
   it.each(seedsOf(proof))("is proved with the solver seed %i", async (seed) => {
     const scope = proof.name === "consensus/single-decree-paxos"
       ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
       : proof.summary().scope
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })
   })
-
-  it("has a row in the guide with exactly its claims", () => {
-    const row = sourceOf("docs/proofs.md").split("\n").find((line) => line.startsWith(`| \`${proof.name}\``))!
-    expect(new Set(row.split("|")[2].match(/(?<=`)\w+(?=`)/g))).toEqual(new Set(claimsOf(proof)))
-  })
 })
+
+it.each([...new Set(proofs.map(suiteOf))])(
+  "%s has a row in the guide with exactly the claims of its proofs",
+  (suite) => {
+    const row = sourceOf("docs/proofs.md").split("\n").find((line) => line.startsWith(`| \`${suite}\``))!
+    expect(new Set(row.split("|")[2].match(/(?<=`)\w+(?=`)/g))).toEqual(new Set(proofsOfSuite(suite).flatMap(claimsOf)))
+  },
+)
 
 it.each([
   ["lock/fenced-lease", `any requests ≥ 0 or unbounded and only fencing: "all"`],
   ["lock/optimistic-lock", `only compares: "version"`],
   ["consensus/single-decree-paxos", "any rounds ≥ 0 or unbounded for each and only sendsNacks: true"],
+  [
+    "lock/pessimistic-lock/exclusion",
+    "reordering and crash-recovery. It is assumed, and not proved, that lease = term + margin",
+  ],
 ])("the scope of %s names its budgets and fixed options", (name, words) => {
   expect(proofs.find((proof) => proof.name === name)!.summary().scope).toContain(words)
 })
@@ -128,7 +137,12 @@ describe("a seeded bug in the source", () => {
   const seeded = (name: string, path: string, right: string, wrong: string, others: ReadonlyArray<string> = []) => {
     expect(sourceOf(path)).toContain(right)
     const shipped = proofs.find((proof) => proof.name === name)!
-    return withText(shipped, [`src/${name}.ts`, path, ...others], path, sourceOf(path).replace(right, wrong))
+    return withText(
+      shipped,
+      [`src/${suiteOf(shipped)}.ts`, path, ...others],
+      path,
+      sourceOf(path).replace(right, wrong),
+    )
   }
 
   it.each([
@@ -154,6 +168,22 @@ describe("a seeded bug in the source", () => {
       expect(result).not.toHaveProperty("counterexample.contradictsSolver")
     },
   )
+
+  // dprint-ignore
+  it.each([
+      ["lock/pessimistic-lock/exclusion", "a retransmission restarts the term", "/client", "extension: asked }))", "extension: asked }), setTimer(timerOf(asked), term))"],
+      ["lock/pessimistic-lock/exclusion", "a client ignores its timers", "/client", "{ even: onTermEnd, odd: onTermEnd }", "{ even: () => ignore, odd: () => ignore }"],
+      ["balance/round-robin/windows", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
+      ["balance/round-robin/turn", "a leave moves no cursor", "", "next ? next - 1 : next", "next ? next : next"],
+      ["balance/uniform-random/chances", "the first candidate is always taken", "", "backend: choice })", "backend: _.candidates[0].name })"],
+      ["service/idempotency-key/requests", "a client's new key replaces its earlier ones", "", "[...unexpired(state, context), {", "[...state.done.filter((one) => one.client !== client), {"],
+    ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
+  ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
+    const path = `src/${suiteOf({ name })}${part}.ts`
+    const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
+    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
+    expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  })
 
   long("fails the proof of Multi-Paxos, if a candidate drops the reported votes", async () => {
     const roles = [`src/${MULTI_PAXOS}/server.ts`]

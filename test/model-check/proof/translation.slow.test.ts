@@ -111,6 +111,9 @@ describe("the translation agrees with plain evaluation", () => {
     "next({ ...s, r: { ...s.r, ...Object.fromEntries(s.xs.map((X) => [`k:${X}`, (s.r[`k:${X}`] ?? 0) + $int])) } })",
     "next({ ...s, b: isDue(`wake:${m.w}`) }, all.map((X) => setTimer(`wake:${X}`)), cancelTimer(`wake:${$name}`))",
     "next({ ...s, b: 'null' in Struct.omit({ null: 1 }, [m.c ? null : 'null']) })",
+    "next({ ...s, n: (({ n, receive: { a, b }, timers }) => n + 2 * a + 4 * b + (timers.t ?? 9))(" +
+    "overriding({ n: 1, receive: { a: $int, b: $int } }, s.b ? { n: $int } : {}, m.c ? { receive: { b: $int } } : { timers: { t: $int } })) })",
+    "next({ ...s, e: Struct.keys({ y: 1, z: 2 })[m.c ? 0 : 1] })",
     "next({ ...s, xs: distinctNames({}, all.filter((X) => X !== $name)) })",
   ])("for stored strings, timers, JSON and callbacks: %s", async (handler) => {
     expect((await comparing(handler, true)).steps).toBeGreaterThan(0)
@@ -234,6 +237,11 @@ describe("code outside the subset", () => {
     "+m.a > 0": "converting an unknown number",
     "s.xs.toSorted()[s.n] === from": "indexing on a list whose order is unknown",
     "(([first]) => first === from)(s.xs)": "iterating over a list of unknown length",
+    "(([, second]) => second === from)([self, ...s.xs])": "iterating over a list of unknown length",
+    "[self, ...s.xs].indexOf(from) > 1": "this use of indexOf",
+    "[self, ...s.xs].indexOf(from) === 1": "this use of indexOf",
+    "[self, ...s.xs].indexOf(from) < all.length": "this use of indexOf",
+    "[self, ...s.xs].indexOf(from) === s.n": "this use of a list's length",
     "s.xs.toSorted().length === 9": "this use of a list's length",
     "s.xs.toSorted().length >= k": "this use of a list's length",
     "3 * s.xs.length > 2 * all.length": "this use of a list's length",

@@ -579,6 +579,29 @@ describe("hints", () => {
   })
 })
 
+describe("an initial state that depends on a process's position", () => {
+  const firstOnly = (test: string, hints: string) => `
+export const first = proof({ name: "first", module: import.meta.url }, (any) => {
+  const all = any.names("p"), isFirst = ${test}
+  const { input, next, process } = machine({
+    durable: { epoch: Schema.Int, seen: Schema.Record(Schema.String, Schema.Int) }, messages: Schema.Never,
+  })
+  const node = (self) => process({
+    initial: isFirst(self) ? { epoch: 1, seen: Object.fromEntries(all.map((p) => [p, 0])) } : { epoch: 0, seen: {} },
+    inputs: { forget: input((s) => next({ ...s, seen: {} })) },
+  })
+  const { always } = any.system({ processes: all.map((p) => named(p, node(p))) })
+  return { claim: always("", (s) => all.every((p) => s.state(p).epoch === (isFirst(p) ? 1 : 0)), ${hints}) }
+})`
+
+  it.each([
+    ["if the definition takes the first name", "((first) => (p) => p === first)(all[0])", "undefined"],
+    ["with hints", "(p) => all.indexOf(p) === 0", "{ uses: [] }"],
+  ])("is proved %s", async (_, test, hints) => {
+    expect(await resultFor(firstOnly(test, hints))).toMatchObject({ verdict: "proved" })
+  })
+})
+
 describe("the definition of a function", () => {
   const defined = (simple: string, real = "Math.hypot(n) + 1"): string =>
     `const grow = (n) => ${real}` + single(
@@ -589,7 +612,10 @@ describe("the definition of a function", () => {
     )
 
   it.each([
-    [defined("(n) => { if (n < 0) throw 1; return n + 1 }"), /proved.*agree with their definitions: grow/],
+    [
+      defined("(n) => { if (n < 0) throw 1; return n + 1 }"),
+      /proved.*agree with their definitions\s+within\s+the\s+focus:\s+grow/,
+    ],
     [defined("(n) => { if (n > 900) throw 1; return n + 1 }"), /unknown.*no failure after "a input up"/],
     [defined("(n) => n + 1", "n === 900 ? -1 : n + 1"), /not-inductive.*n = 900.*the focus trusts/],
   ])("is trusted and tested, and its precondition is proved: %#", async (text, report) => {
