@@ -175,6 +175,10 @@ export class Execution implements Controller {
     return declaredIn.has(this)
   }
 
+  get isSetUp(): boolean {
+    return this.population.isSetUp
+  }
+
   get isTimed(): boolean {
     return this.periods.areGiven
   }

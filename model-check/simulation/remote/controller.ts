@@ -21,6 +21,8 @@ export interface Controller extends Network {
   readonly monitors: Monitors
   readonly periods: Periods
   readonly scenario: Actor
+  /** Whether the setup has ended. */
+  readonly isSetUp: boolean
   /** The first violation. */
   readonly violation: SimulatedViolation | undefined
   readonly trace: Trace | undefined

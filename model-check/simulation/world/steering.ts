@@ -69,7 +69,7 @@ export const steeringOf = (controller: Controller): Steering => {
       controller.stop()
     },
     runFor: (length, options = {}) => {
-      expect(!controller.isScheduling && controller.step === 0, "world.runFor is called too late; call it in the setup")
+      expect(!controller.isSetUp, "world.runFor is called too late; call it in the setup")
       const { after = 0, ...others } = Object(options)
       const hasOnlyAfter = Object(options) === options && Object.keys(others).length === 0
       expect(hasOnlyAfter, `the options of world.runFor are ${shown(options)}; give { after: milliseconds }`)

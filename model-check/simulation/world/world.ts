@@ -118,6 +118,7 @@ export class Population {
    */
   readonly shared = new SequenceHash()
   hasPrograms = false
+  isSetUp = false
   readonly scenario: Actor
   readonly cluster: Cluster
   readonly teardowns: Array<() => unknown> = []
@@ -128,7 +129,6 @@ export class Population {
   readonly #definitions: Array<ProcessDefinition> = []
   readonly applications: Array<StartedApplication> = []
   readonly #returned: (actor: Actor) => void
-  #isSetUp = false
 
   /** @param returned - is called when the body of a process has returned. */
   constructor(network: Controller, returned: (actor: Actor) => void) {
@@ -191,7 +191,7 @@ export class Population {
       this.#validated(() => {
         checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean", reset: "boolean" })
         // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
-        for (const owner of this.#isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
+        for (const owner of this.isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
           this.caveats.push(`The timers that ${owner} has set before world.server never fire.`)
         }
         declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
@@ -254,9 +254,13 @@ export class Population {
 
   /** Ends the setup, and schedules the start of every process. */
   start(): void {
-    this.#isSetUp = true
-    if (this.processes.length === 0) throw invalid("the scenario has no process; add some with world.process")
-    if (this.processes.every(({ isDaemon }) => isDaemon)) {
+    this.isSetUp = true
+    // Under `runFor`, the timers of the setup may be all that is tested.
+    const needsProcess = !this.#network.isTimed
+    if (needsProcess && this.processes.length === 0) {
+      throw invalid("the scenario has no process; add some with world.process")
+    }
+    if (needsProcess && this.processes.every(({ isDaemon }) => isDaemon)) {
       throw invalid("every process is a daemon, so the execution would wait for none; add one that is not")
     }
     for (const actor of this.processes) {
@@ -337,7 +341,7 @@ export class Population {
 
   #checkNew(what: "process" | "node", name: string): void {
     checkName(what, name)
-    if (this.#isSetUp) throw invalid(`${what} ${name} is added too late; add it before the scenario returns`)
+    if (this.isSetUp) throw invalid(`${what} ${name} is added too late; add it before the scenario returns`)
     if (this.cluster.hosts.has(name)) throw invalid(`a node is already named ${name}`)
     if (this.processes.some((other) => other.name === name)) throw invalid(`two processes are named ${name}`)
   }

@@ -112,3 +112,15 @@ it.each([true, false])("leaves the connection of the test's own pool open (conne
   await own.on("error", () => {}).end().catch(() => {})
   expect(report).toMatch(/^holds/)
 })
+
+it("starts an application between two choices of the setup", async () => {
+  const url = application(POOL, `await pool.query("table charges")`)
+  const { report } = await simulate(async (world) => {
+    world.server(urls.postgres)
+    world.runFor(world.choose("time", [0, 1]))
+    world.fetch(await world.start(url))
+    const path = world.choose("path", ["a", "b"])
+    world.process("ann", () => fetch(`http://shop.test/${path}`))
+  }, LIMITS)
+  expect(report).toMatch(/^holds in all schedules \(4 executions/)
+})

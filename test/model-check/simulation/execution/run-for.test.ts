@@ -100,6 +100,15 @@ describe("world.runFor", () => {
     await expect(simulate((world) => (call(world), world.process("ann", () => {})))).rejects.toThrow(message)
   })
 
+  it("may follow a choice, and needs no process", async () => {
+    const checked: Array<number> = []
+    const { verdict } = await simulate((world) => {
+      world.runFor(world.choose("time", [10, 20]))
+      return () => void checked.push(world.now)
+    })
+    expect([verdict, checked]).toEqual(["holds", [10, 20]])
+  })
+
   it("is the advice for an endless interval", async () => {
     const endless: Scenario = (world) => world.process("ann", () => void setInterval(() => {}, 1_000))
     expect((await simulate(endless, { maxSteps: 20 })).reason).toMatch(/still has a timer.*world\.runFor/)
