@@ -26,6 +26,7 @@ import { Incidents } from "./incidents.ts"
 import type { KitFault, KitSettings } from "./options.ts"
 import { ProgramExit } from "./program-dialogue.ts"
 import { ProgressLog } from "./progress-log.ts"
+import { WITHOUT_STORE } from "./remedies.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
@@ -109,6 +110,8 @@ export class KitRun<Case extends string> {
     const { connector } = this.#kit
     const logProgress = this.#progress.search(options.maxTotalSteps)
     const watched: Scenario = (world) => {
+      // Opening a store replaces this.
+      currentExecution().kit = WITHOUT_STORE
       logProgress(currentExecution())
       if (connector !== undefined) this.#incidents.started(currentExecution())
       return scenario(world, reach)

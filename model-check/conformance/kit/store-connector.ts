@@ -8,7 +8,7 @@ import type { EventEmitter } from "node:events"
 import { isRedisClient } from "../../simulation/adapters/redis-client.ts"
 import { outside } from "../../simulation/base/actor.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
-import { addressOf, declareOnDemand, socketAdviceIn } from "../../simulation/control/addresses.ts"
+import { addressOf, declareOnDemand } from "../../simulation/control/addresses.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import {
   type PostgresOptions,
@@ -22,6 +22,7 @@ import { Timeline } from "../../simulation/scheduling/timeline.ts"
 import { connectEffects } from "./effect-store.ts"
 import type { Async } from "./outcome.ts"
 import { PoolLeaks } from "./pool-leaks.ts"
+import { WITH_STORE } from "./remedies.ts"
 import { checkMethods } from "./validation.ts"
 
 const isAddress = (value: unknown): value is string | URL =>
@@ -37,9 +38,6 @@ const isRecordOfClients = (store: object | string): boolean => {
 
 /** A promise of any library or realm. A fake may have a method `then`, or be a proxy that has any method. */
 const isPromise = (value: unknown): boolean => "then" in Object(value) && "catch" in Object(value)
-
-const USE_THE_STORE = "Only store may use a client of the test. Return the server's URL from it, and connect to that " +
-  "URL inside each other function, committed and receipts included; or return a client, and use only that argument."
 
 const ignore = (): void => {}
 
@@ -98,7 +96,7 @@ export class StoreConnector {
     world: World,
     create: () => Async<Store>,
   ): Promise<{ readonly store: Store }> {
-    socketAdviceIn.set(currentExecution(), USE_THE_STORE)
+    currentExecution().kit = WITH_STORE
     let created: unknown = create()
     if (isPromise(created)) created = await created
     if (Effect.isEffect(created)) created = await Effect.runPromise(created as Effect.Effect<unknown, unknown>)

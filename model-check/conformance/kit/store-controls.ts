@@ -8,6 +8,7 @@ import { currentExecution, type Execution } from "../../simulation/execution/exe
 import { SimulationError, type SimulationResult } from "../../simulation/index.ts"
 import { explore } from "../../simulation/simulate.ts"
 import { type KitScenario, SEARCH_LIMITS } from "./kit.ts"
+import { RESET } from "./remedies.ts"
 import type { KitResult } from "./result.ts"
 import type { StoreConnector } from "./store-connector.ts"
 
@@ -19,9 +20,6 @@ interface Control {
   /** Whether it reached the case `success`: an operation had the result that a new store gives. */
   readonly hasSucceeded: boolean
 }
-
-const RESET = "store runs before each execution, and must return a store without data: create a new fake in it, or " +
-  "reset the server, as in async () => { await redis.flushDb(); return redis }. Keep no other state outside the factories."
 
 const OWN_CLOCK = "The store does real I/O, and a server's own clock does not follow virtual time, so its TTLs may " +
   "never expire. Return a Redis client, a pg Pool or the server's URL from store, or send Date.now() with each call."
@@ -75,7 +73,7 @@ export class StoreControls {
       connector.usesEffects = connector.hasReturnedEffect
       if (connector.usesEffects) first = withEffects
     }
-    if (first.error !== undefined) throw this.#explained(first.error)
+    if (first.error !== undefined) throw first.error
     const second = this.#baseline = await this.#run(this.#simplest)
     if (first.hasPassed && !second.hasPassed) throw this.#survives(second)
     // Only a real server or a reused object can have data from before the first execution.
@@ -99,7 +97,7 @@ export class StoreControls {
     liveness: ReadonlyArray<string>,
     expiry: { readonly control?: KitScenario<string> | undefined } | undefined,
   ): Promise<KitResult> {
-    const result = await search.catch((error: unknown) => Promise.reject(this.#explained(error)))
+    const result = await search
     if (result.verdict !== "violated") return this.#blamedForLeak(result)
     const isAboutProgress = liveness.some((property) => property === result.property)
     await this.#checkUnchanged(isAboutProgress)
@@ -142,14 +140,6 @@ export class StoreControls {
       "open transaction or a session advisory lock, which another caller inherits under load.\n" +
       "  Instead of pool.query, keep one client from pool.connect() until the transaction or lock has ended."
     return { verdict: "violated", property, executions, report, warnings }
-  }
-
-  /** Adds a kit's remedy to the error about an unrepeatable execution. */
-  #explained(error: unknown): unknown {
-    if (!(error instanceof SimulationError && error.reason === "unrepeatable")) return error
-    const message =
-      `${error.message}\nIn a kit, ${RESET} The option for generated values is remote: { volatile: true }.`
-    return new SimulationError({ reason: "unrepeatable", message })
   }
 
   #survives(control: Control): SimulationError {

@@ -167,6 +167,8 @@ const TYPES = ["invoke", "ok", "fail", "info"]
 /** The names of read-only functions, for which it does not matter whether they took effect. */
 const READS = new Set(["read", "get"])
 
+const IGNORE_NIL = `To ignore reads that return nil, pass --read-nil unknown, or { readNil: "unknown" } in code`
+
 /** The error for an operation without a process. */
 export const NO_PROCESS = "an operation needs a numeric :process"
 
@@ -321,8 +323,9 @@ export const jepsenEvents = (name: RecordableName, settings: JepsenSettings) => 
     if (READS.has(f) && value === null && readNil === "unknown") return { process, _tag: "Unknown" }
     const result = translation.result(value, keyName)
     const issue = isResult(result)
-    if (issue !== undefined) reject("value", `:${f} of a ${name} cannot return ${show(value)}. ${issue.message}`)
-    return { process, _tag: "Ok", result }
+    if (issue === undefined) return { process, _tag: "Ok", result }
+    const advice = READS.has(f) && value === null ? IGNORE_NIL : issue.message
+    return reject("value", `:${f} of a ${name} cannot return ${show(value)}. ${advice}`)
   }
   return (operation: JepsenOperation): HistoryEvent => {
     const { f, process, reject, type } = operation

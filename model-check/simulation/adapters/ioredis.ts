@@ -6,7 +6,7 @@
 import type { EventEmitter } from "node:events"
 import { type Actor, currentActor, outside } from "../base/actor.ts"
 import { VirtualTimer } from "../control/timers.ts"
-import { checkSameAddress, type Command, type Driver, USE_A_FAKE_CHANNEL, type Wire } from "../redis/driver.ts"
+import { checkSameAddress, type Command, type Driver, useAFakeChannel, type Wire } from "../redis/driver.ts"
 
 /** The parts of its `Command` that are needed. */
 interface Request {
@@ -120,7 +120,7 @@ export const ioredis: Driver<Client> = {
       if (reconnects) port.open(actor)
     })
     interception.substitute(client, "monitor", () => {
-      throw port.reject("MONITOR", USE_A_FAKE_CHANNEL)
+      throw port.reject("MONITOR", useAFakeChannel())
     })
     interception.substitute(client, "duplicate", (_, [overrides], original) => {
       checkSameAddress(port, options, overrides)

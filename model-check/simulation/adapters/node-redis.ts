@@ -7,14 +7,7 @@
 import type { EventEmitter } from "node:events"
 import { type Actor, currentActor, outside } from "../base/actor.ts"
 import { Interception } from "../control/interception.ts"
-import {
-  checkSameAddress,
-  type Command,
-  type Driver,
-  type Port,
-  USE_A_FAKE_CHANNEL,
-  type Wire,
-} from "../redis/driver.ts"
+import { checkSameAddress, type Command, type Driver, type Port, useAFakeChannel, type Wire } from "../redis/driver.ts"
 import { onAbort } from "../remote/abort.ts"
 
 interface CommandOptions {
@@ -96,7 +89,7 @@ const interceptConnection = (client: Client, interception: Interception, port: P
   })
   for (const key of [...SUBSCRIPTIONS, "MONITOR", "monitor", ...POOLS]) {
     interception.substitute(client, key, () => {
-      throw POOLS.includes(key) ? port.reject(key, USE_A_DUPLICATE) : port.reject(key.toUpperCase(), USE_A_FAKE_CHANNEL)
+      throw POOLS.includes(key) ? port.reject(key, USE_A_DUPLICATE) : port.reject(key.toUpperCase(), useAFakeChannel())
     })
   }
 }

@@ -125,7 +125,7 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
       const unsupported = "submit" in given ? "a cursor, stream or COPY" : listens(text ?? "") && "LISTEN"
       if (unsupported) {
         throw network.abort(invalid(
-          `world.postgres cannot simulate ${unsupported}${atPlace(captureStack())}; use plain queries in the scenario`,
+          `a pool cannot simulate ${unsupported}${atPlace(captureStack())}; use plain queries`,
         ))
       }
       if (name !== undefined && text !== undefined) this.#prepared.set(name, text)
@@ -191,7 +191,9 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
       const message =
         `A connection to ${remote.name} returned to its pool with ${leak}, which its next user inherits. ` +
         "Keep one client from pool.connect() until the transaction or lock has ended." +
-        (endpoint.shared ? "" : " With { shared: true }, world.postgres lets another process be that user.")
+        (endpoint.shared || network.kit
+          ? ""
+          : " With { shared: true }, world.postgres lets another process be that user.")
       // The pool may be about to discard the client.
       process.nextTick(() => {
         if (this.#failure === undefined) network.warn({ kind: "leakedSession", target: remote.name, message })

@@ -57,7 +57,7 @@ export const interceptRedis = (
   // Its teardown has stalled.
   owner?.interception.restore()
   const obstacle = driver.obstacle(client)
-  if (obstacle !== undefined) throw invalid(`world.redis: ${obstacle}`)
+  if (obstacle !== undefined) throw invalid(`Redis: ${obstacle}`)
 
   if (!connections.has(client)) {
     const wire = outside(() => driver.wireOf(client))

@@ -8,6 +8,7 @@ import { AsyncLocalStorage } from "node:async_hooks"
 import type { Delay } from "./delay.ts"
 import type { Granularity } from "./granularity.ts"
 import { mix, mixText, type SequenceHash } from "./hash.ts"
+import type { KitWording } from "./kit-wording.ts"
 import type { SimulationError } from "./simulation-error.ts"
 import type { SimulationWarning } from "./simulation-warning.ts"
 import type { PackageSite } from "./source-place.ts"
@@ -152,6 +153,8 @@ export interface Environment {
   readonly seed: number
   /** Whether the scenario has called `world.server`. */
   readonly hasServer: boolean
+  /** Present if a kit has written the scenario. */
+  readonly kit: KitWording | undefined
   /** The current stack, if the execution is traced. */
   stack(): string | undefined
   /** Whether the code of an actor is being explored, rather than being part of the setup, the check or a call. */

@@ -10,5 +10,5 @@ const isPglite = (value: unknown): boolean => Object(value) === value && "execPr
 /** The report's caveat for a remote that is PGlite, or has one as a field, as Drizzle does. */
 export const pgliteCaveats = (name: string, target: object): ReadonlyArray<string> =>
   isPglite(target) || Object.keys(target).some((key) => isPglite(Object.getOwnPropertyDescriptor(target, key)?.value))
-    ? [`${name} is PGlite, which serialises transactions; to interleave them, use world.postgres with a real server.`]
+    ? [`${name} is PGlite, which serialises transactions; to interleave them, use a real server.`]
     : []

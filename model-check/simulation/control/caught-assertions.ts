@@ -15,8 +15,8 @@ const failed = (): void => {
   actor.environment.warn({
     kind: "caughtAssertion",
     target: actor.name,
-    message: `an assertion of ${actor.name} fails${atPlace(captureStack())}, but the code catches the error; use ` +
-      "world.fail or the final check",
+    message: `an assertion of ${actor.name} fails${atPlace(captureStack())}, but the code catches the error` +
+      (actor.environment.kit ? "" : "; use world.fail or the final check"),
   })
 }
 

@@ -207,7 +207,7 @@ export const interceptFetch = (interception: Interception): void =>
     const error = refusalOf(actor, {
       what: "calls fetch",
       address: isHttp(url) ? url.host : undefined,
-      advice: "Give it a handler with world.fetch.",
+      advice: actor.environment.kit?.io ?? "Give it a handler with world.fetch.",
       ...isHttp(url) && { peer: { hosts: [url.hostname], port: portOf(url) } },
     })
     return error === undefined ? outside(() => original(input, init)) : new Promise(() => {})

@@ -142,7 +142,8 @@ const addRequest = (actor: Actor, agent: AnyAgent, request: Request, destination
   const error = refusalOf(actor, {
     what: `sends a real HTTP request to ${url?.origin ?? socketPath ?? origin}`,
     address: socketPath ?? `${host}:${port}`,
-    advice: "Give that origin a handler with world.fetch, or put the client behind world.remote.",
+    advice: actor.environment.kit?.io ??
+      "Give that origin a handler with world.fetch, or put the client behind world.remote.",
     ...url && { peer: { hosts: [url.hostname], port: portOf(url) } },
   })
   if (error === undefined) agent.addRequest(request, destination)

@@ -118,7 +118,7 @@ export class Assumptions {
         this.#ordered,
         (name) =>
           `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote, ` +
-          "or in a kit's option remote, lifts this.",
+          "or in the field remote of a kit's subject, lifts this.",
       ),
       ...each("punctual", this.#timing(), String),
       ...each(
@@ -133,7 +133,7 @@ export class Assumptions {
         this.#atomic,
         (name) =>
           `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
-          "that it uses behind world.remote.",
+          "that it uses behind world.remote, or return that client from a kit's store.",
       ),
       ...each(
         "uncalled",

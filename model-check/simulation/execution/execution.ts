@@ -11,6 +11,7 @@ import type { SimulatedViolation } from "../base/ending.ts"
 import type { EventLoop } from "../base/event-loop.ts"
 import type { Granularity } from "../base/granularity.ts"
 import { mix, type SequenceHash } from "../base/hash.ts"
+import type { KitWording } from "../base/kit-wording.ts"
 import type { Sharing } from "../base/sharing.ts"
 import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { SimulationError } from "../base/simulation-error.ts"
@@ -54,6 +55,8 @@ export interface Session {
   deadline: number
   /** Whether only the requests of an execution matter, so that its ending needs no review. */
   readonly ignoresEndings?: boolean
+  /** For each step of the first execution: the events before it, and its choice. They explain a later difference. */
+  firstSteps?: Array<{ readonly fresh: ReadonlyArray<PendingEvent>; readonly choice: number }>
   /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
   error?: SimulationError
 }
@@ -106,6 +109,7 @@ export class Execution implements Controller {
   readonly arrivals: Array<PendingEvent> = []
   /** The choice of the current step. */
   current: Choice | undefined
+  kit: KitWording | undefined
   /** The first violation. */
   violation: SimulatedViolation | undefined
   readonly teardowns: Array<() => unknown> = []
@@ -366,7 +370,7 @@ export class Execution implements Controller {
       this.watchdog.escaped(
         actor,
         what,
-        advice ?? "Put the client behind world.remote, so that its calls are scheduled.",
+        advice ?? this.kit?.io ?? "Put the client behind world.remote, so that its calls are scheduled.",
       )
     } else this.realTime.hasIo = true
   }

@@ -75,7 +75,7 @@ const reportDeadlock = async (execution: Execution, idleness: Idleness | undefin
       watchdog.escaped(
         woken.actor,
         "waits for something outside the simulation",
-        "Await it in the setup, or put it behind world.remote.",
+        execution.kit?.wait ?? "Await it in the setup, or put it behind world.remote.",
         woken.stack ?? "",
       )
     }

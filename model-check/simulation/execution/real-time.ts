@@ -183,7 +183,8 @@ export class RealTime {
     return own && new SimulationError({
       reason: "escaped",
       message: `${remote.name} ${remote.firstIo?.() ?? "does real I/O"}, and also calls ${own.remote.name}. ` +
-        "Put that I/O behind world.remote or world.postgres too, so that both are scheduled.",
+        (remote.environment.kit?.io ??
+          "Put that I/O behind world.remote or world.postgres too, so that both are scheduled."),
     })
   }
 
@@ -206,7 +207,8 @@ export class RealTime {
   #unanswered({ request: { actor, message } }: OpenCall): SimulationError {
     return this.#stalled(
       `${message.remote.name} has not answered ${message.label()} of ${actor.name}`,
-      " If the call waits for another process, give the remote the option `blocked`.",
+      " If the call waits for another process, give the remote the option `blocked`" +
+        `${actor.environment.kit?.remoteOption ?? ""}.`,
     )
   }
 

@@ -22,7 +22,7 @@ export const backendOf = (network: Network, remote: Actor): Backend => {
         kind: "alwaysFails",
         target: `${remote.name} EVALSHA`,
         message: `EVALSHA ${digest} fails with NOSCRIPT even if the server has the script, because virtual time ` +
-          "needs its source; load it in the scenario, after world.redis or world.server",
+          "needs its source; load it in each execution, through a simulated client",
       })
     }
     network.didIo(remote, "releases its keys")

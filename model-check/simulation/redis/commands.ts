@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Command, USE_A_FAKE_CHANNEL } from "./driver.ts"
+import { type Command, useAFakeChannel } from "./driver.ts"
 import { FIELD_TTL, IDLE_TIME, REAL_CLOCK } from "./lua.ts"
 
 /** The name of a command, in capitals. */
@@ -70,7 +70,7 @@ const TOPOLOGY = setOf("MIGRATE SWAPDB REPLICAOF SLAVEOF FAILOVER SHUTDOWN RESET
 
 /** What to do instead, if a command cannot be simulated. */
 export const remedyFor = (name: string): string | undefined => {
-  if (SUBSCRIPTIONS.has(name)) return USE_A_FAKE_CHANNEL
+  if (SUBSCRIPTIONS.has(name)) return useAFakeChannel()
   if (name === "SELECT") return "choose the database in the options of the client"
   return TOPOLOGY.has(name) ? "send it outside the simulation" : undefined
 }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { currentActor } from "../base/actor.ts"
 import type { Actor } from "../base/actor.ts"
 import type { Interception } from "../control/interception.ts"
 
@@ -59,7 +60,9 @@ export interface Driver<Client extends object = any> {
 }
 
 /** The remedy for a subscription. */
-export const USE_A_FAKE_CHANNEL = "subscribe under world.server, or put a fake channel behind world.remote"
+export const useAFakeChannel = (): string =>
+  currentActor()?.environment.kit?.connection ??
+    "subscribe under world.server, or put a fake channel behind world.remote"
 
 /** The options of `duplicate` that lead to another server or database. */
 const ADDRESS = ["host", "port", "path", "url", "socket", "sentinels", "db", "database"]
@@ -68,5 +71,7 @@ const ADDRESS = ["host", "port", "path", "url", "socket", "sentinels", "db", "da
 export const checkSameAddress = (port: Port, options: object, overrides: object = {}): void => {
   const changed = ADDRESS.find((key) => key in overrides && Reflect.get(overrides, key) !== Reflect.get(options, key))
   if (changed === undefined) return
-  throw port.reject(`duplicate({ ${changed} })`, "create that client outside the scenario, and pass it to world.redis")
+  const remedy = currentActor()?.environment.kit?.connection ??
+    "create that client outside the scenario, and pass it to world.redis"
+  throw port.reject(`duplicate({ ${changed} })`, remedy)
 }

@@ -188,8 +188,9 @@ export abstract class Call implements OpenCall {
   }
 
   get subject(): string {
-    if (this.#isBroken) return `${this.#text} (its call has failed)`
-    return this.#isAbandoned ? `${this.#text} (aborted)` : this.#text
+    const text = this.#text || this.summary
+    if (this.#isBroken) return `${text} (its call has failed)`
+    return this.#isAbandoned ? `${text} (aborted)` : text
   }
 
   /** Adds to the request's payload hash and description. */
@@ -360,7 +361,7 @@ export abstract class Call implements OpenCall {
       thread: request.thread,
       stack: request.stack,
       run: () => receive(deliver),
-      describe: (name = caller.name) => `${name} ← ${this.name}: ${text}`,
+      describe: (name = caller.name) => `${name} ← ${this.name}: ${network.isTraced ? text : describe()}`,
       message: {
         remote,
         ordinal: ++this.#replies,

@@ -262,7 +262,7 @@ export class Client implements ProxyConnection {
     if (caller !== undefined && caller.environment !== network) {
       throw caller.environment.abort(invalid(
         `${name} is called${atPlace(captureStack())} on the remote of an earlier execution; create every client ` +
-          "inside the scenario, and do not keep it in a module",
+          "anew in each execution, and do not keep it in a module",
       ))
     }
     const runDirectly = (): unknown => {
@@ -286,7 +286,7 @@ export class Client implements ProxyConnection {
     if (isThenable(result) || (hasFunction && !isLocal(key) && this.options.callbacks === true)) {
       throw network.abort(invalid(
         `${name} is asynchronous${atPlace(captureStack())}, but is not scheduled as a call; list it in the ` +
-          "`methods` of the remote",
+          `\`methods\` of the remote${network.kit?.remoteOption ?? ""}`,
       ))
     }
     const misspelled = this.options.methods?.find((listed) => leven(listed, key) === 1 && !(listed in target!))

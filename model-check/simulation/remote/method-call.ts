@@ -92,7 +92,8 @@ class MethodCall extends Call {
       if (options.callbacks === undefined) {
         throw this.#invalid(
           `${name} is given a function${atPlace(captureStack())}; create the remote with { callbacks: true } if it ` +
-            "is a callback for the result, or with { callbacks: false } if it is an argument",
+            "is a callback for the result, or with { callbacks: false } if it is an argument" +
+            (this.#client.network.kit?.remoteOption ?? ""),
         )
       }
       if (options.callbacks) this.#callback = given.pop() as Function
@@ -111,7 +112,7 @@ class MethodCall extends Call {
     const misused = (): never => {
       throw this.#invalid(
         `the result of ${name} is used without await${atPlace(captureStack())}; every call of a remote returns a ` +
-          "promise, so await it, or leave the method out of `methods`",
+          "promise, so await it, or leave the method out of `methods`" + (this.#client.network.kit?.remoteOption ?? ""),
       )
     }
     if (returnsPromise) return guarded(this.#subscribe(), misused)

@@ -143,7 +143,9 @@ export class Trace {
     const sender = client && event.message?.remote.isReal ? `${actor.service} (${client})` : this.nameOf(actor)
     const text = textOf(choice, sender)
     // The driver of a kit is not the user's code, so its steps explain nothing.
-    if (text === "" || (actor.isReliable && event?.message === undefined && place === undefined)) return
+    const isTimerOfKit = action === "run" && event.kind === "timer" && this.#environment.kit?.hasOwnTimers
+    const isOfDriver = (actor.isReliable && event?.message === undefined) || isTimerOfKit
+    if (text === "" || (isOfDriver && place === undefined)) return
     const isFault = action !== "run" || (event.fate !== undefined && event.fate !== "partitioned")
     this.steps.push({ time, text, place, role: isFault ? "fault" : "step", choice, sender, isUnsent: isUnsent(event) })
     const isReply = client !== undefined && event?.kind === "reply" && event.message.remote.isReal

@@ -39,7 +39,7 @@ const remedyFor = ({ code, message, syscall }: NodeJS.ErrnoException, product: s
   if (isUnreachable) return "Start the server, or correct the address"
   const isUnauthenticated = code === "28P01" || /^(?:NOAUTH|WRONGPASS) /.test(message)
   if (isUnauthenticated) {
-    return "Put the user and the password in the URL of world.server"
+    return "Put the user and the password in the server's URL"
   }
   if (/no encryption|\b(?:SSL|TLS)\b/.test(message)) return `Let the server ${ALLOW_PLAIN}`
   if (/^[\dA-Z]{2}\w\d\d$/.test(code ?? "")) return "Correct the client's user, database or settings"
@@ -50,5 +50,5 @@ const remedyFor = ({ code, message, syscall }: NodeJS.ErrnoException, product: s
 export const cannotConnect = ({ host }: URL, product: string, error: Error): SimulationError => {
   const cause: Error = Object(error).errors?.[0] ?? error
   const reason = cause.message.replace(/\.$/, "")
-  return invalid(`world.server cannot connect to ${host}: ${reason}. ${remedyFor(cause, product)}.`)
+  return invalid(`the simulation cannot connect to ${host}: ${reason}. ${remedyFor(cause, product)}.`)
 }

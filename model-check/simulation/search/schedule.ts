@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { PendingEvent } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
 import { COARSE, type Granularity } from "../base/granularity.ts"
 import { SimulationError } from "../base/simulation-error.ts"
@@ -63,6 +64,7 @@ export const execute = async (
   const signatures: Array<number> = []
   const widths: Array<number> = []
   const losses = new Losses()
+  const firstSteps: Session["firstSteps"] = session.firstSteps || sample ? undefined : session.firstSteps = []
   const execution: Execution = new Execution(
     session,
     (choices) => {
@@ -72,6 +74,7 @@ export const execute = async (
       if (session.packageTimers.plan.leaps.length > 0) losses.note(choices[choice])
       signatures.push(execution.signature)
       widths.push(choices.length)
+      firstSteps?.push({ fresh: execution.fresh, choice })
       return choice
     },
     isTraced,
@@ -109,33 +112,45 @@ export const following = (schedule: Schedule, expected: ReadonlyArray<number>, s
 const DRIFT = "The data has real times, so each execution starts at another time of day, which shifts cron jobs. " +
   "Seed such rows with a client that the scenario creates after world.server.\n"
 
+const listOf = (events: ReadonlyArray<PendingEvent>, hasPlaces = true): string =>
+  events.map((event) => `\n  ${event.describe()}${hasPlaces ? atPlace(event.stack) : ""}`).join("")
+
 /** The error for an execution that departed from an earlier one. It is run again, traced, to name the place. */
 export const unrepeatable = async (
   session: Session,
   { granularity, sample, schedule, signatures }: Run,
 ): Promise<SimulationError> => {
-  const follow = following(schedule, [])
-  const { execution } = await execute(
-    session,
-    (choices, execution) => execution.step < signatures.length ? follow(choices, execution) : undefined,
-    true,
-    sample?.rewound(),
-    granularity,
-  )
+  const steps = signatures.length
+  const rerun = async (): Promise<Execution> => {
+    const follow = following(schedule, [])
+    const strategy: Strategy = (choices, execution) => execution.step < steps ? follow(choices, execution) : undefined
+    return (await execute(session, strategy, true, sample?.rewound(), granularity)).execution
+  }
+  const execution = await rerun()
+  // Only the first execution has kept its events. Elsewhere, whatever varies may vary again.
+  const first = sample === undefined ? session.firstSteps ?? [] : []
+  const deviations = new Map(schedule)
+  const isAsFirst = steps < first.length &&
+    first.slice(0, steps).every(({ choice }, step) => choice === (deviations.get(step) ?? 0))
+  const other = isAsFirst ? first[steps].fresh : (await rerun()).fresh
+  const differs = listOf(other, false) !== listOf(execution.fresh, false)
   const last = execution.trace!.steps.at(-1)
   const after = last === undefined ? "the setup" : `"${last.text}"${last.place ? ` at ${last.place}` : ""}`
-  const next = execution.fresh.map((event) => `\n  ${event.describe()}${atPlace(event.stack)}`).join("")
+  const next = listOf(execution.fresh)
   // The usual cause in a handler, and one whose effects the user must know of.
   const realIo = session.warnings.list(false).filter(({ kind }) => kind === "realIo")
   // The test's own pool would have a virtual timer in the first execution only.
   const when = execution.hasServer ? ", before world.server" : ""
   const drift = execution.isTimed && session.timeline.isMoving ? DRIFT : ""
+  const remedy =
+    `Create all state inside the scenario, and reset real servers there${when}. If only generated values ` +
+    "differ, such as ids, give the remote { volatile: true }."
   return new SimulationError({
     reason: "unrepeatable",
     message: `the same choices led to a different execution than before. It differs after ${after}` +
       `${next === "" ? "." : `, which now leads to:${next}`}\n` +
+      (differs ? `In another execution, it led to:${listOf(other) || " nothing"}\n` : "") +
       realIo.map(({ message }) => `${message}\n`).join("") + drift +
-      `Create all state inside the scenario, and reset real servers there${when}. If only generated values differ, ` +
-      "such as ids, give the remote { volatile: true }.",
+      (execution.kit?.state ?? remedy),
   })
 }

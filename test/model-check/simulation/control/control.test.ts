@@ -313,7 +313,10 @@ describe("an execution that does not repeat is an error", () => {
     await expect(simulate((world) => {
       const load = world.remote("db", async () => true)
       for (const name of "ab") world.process(name, async () => isCached ||= await load())
-    })).rejects.toMatchObject({ reason: "unrepeatable" })
+    })).rejects.toMatchObject({
+      reason: "unrepeatable",
+      message: expect.stringContaining("\nIn another execution, it led to:\n  a → db()\n"),
+    })
   })
 
   it("if a violation does not recur", async () => {
