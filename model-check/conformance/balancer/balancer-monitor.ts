@@ -85,9 +85,9 @@ export class MonitoredBalancer {
     return !this.#down.has(backend)
   }
 
-  setHealth(backend: string, healthy: boolean): Promise<void> {
+  setHealth(backend: string, healthy: boolean, isShown = true): Promise<void> {
     const text = `setHealth('${backend}', ${healthy})`
-    this.#world.note(healthy === this.isUp(backend) ? `${text}, which repeats its status` : text)
+    if (isShown) this.#world.note(healthy === this.isUp(backend) ? `${text}, which repeats its status` : text)
     if (healthy) this.#down.delete(backend)
     else this.#down.add(backend)
     return this.#update(text, () => this.instance.setHealth!(backend, healthy))
@@ -101,9 +101,9 @@ export class MonitoredBalancer {
     }
   }
 
-  setWeight(backend: string, weight: number): Promise<void> {
+  setWeight(backend: string, weight: number, isShown = true): Promise<void> {
     const text = `setWeight('${backend}', ${weight})`
-    this.#world.note(text)
+    if (isShown) this.#world.note(text)
     this.#weights.set(backend, weight)
     return this.#update(text, () => this.instance.setWeight!(backend, weight))
   }

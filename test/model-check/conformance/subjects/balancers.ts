@@ -63,6 +63,26 @@ export const balancers = [
         }
       },
     }, options)),
+  family("a cycle that restarts at a random position", {
+    "restarts at the first backend": "fairShare",
+    "keeps its counter while its list shifts": "fairShare",
+  }, (bug, options) =>
+    checkBalancer({
+      policy: "weightedRoundRobin",
+      dynamicWeights: true,
+      create: (backends) => {
+        const slotsOf = () => backends.flatMap(({ name, weight }) => Array<string>(weight).fill(name))
+        let [slots, next] = [slotsOf(), 0]
+        return {
+          setWeight(name, weight) {
+            backends.find((other) => other.name === name)!.weight = weight
+            slots = slotsOf()
+            if (bug !== "keeps its counter while its list shifts") next = bug ? 0 : randomInt(slots.length || 1)
+          },
+          pick: () => slots[next++ % slots.length],
+        }
+      },
+    }, options)),
   family("earliest deadline first", {
     "floods a backend that has recovered": "fairShare",
     "inverts the weights": "fairShare",
