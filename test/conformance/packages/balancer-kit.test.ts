@@ -81,9 +81,20 @@ describe("the balancer kit", () => {
     })],
     ["weighted-round-robin", "weightedRoundRobin", peers],
     ["wrr", "weightedRandom", (backends) => ({ pick: wrr(entriesOf(backends)) })],
-    ["wrr-pool", "weightedRoundRobin", pool("weight 0")],
   ])("passes %s as %s", async (_, policy, create) => {
     expect((await checkBalancer({ policy, create })).report).toMatch(/^checkBalancer passed/)
+  })
+
+  it("finds that wrr-pool restarts its cycle at each update", async () => {
+    const { report } = await checkBalancer({ policy: "weightedRoundRobin", create: pool("weight 0") })
+    expect(report).toMatch(/fairShare is violated[^]*a gets 48 picks, and b gets 0/)
+    const servers = new Pool()
+    for (const name of "abc") servers.add(name, 1)
+    const picks = Array.from({ length: 600 }, (_, at) => {
+      servers.update((name: string) => name === "c", "c", at % 2)
+      return servers.next()
+    })
+    expect(new Set(picks)).toEqual(new Set(["a"]))
   })
 
   it("finds that wrr-pool cannot remove its last server", async () => {
