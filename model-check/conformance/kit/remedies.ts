@@ -16,7 +16,7 @@ export const WITHOUT_STORE: KitWording = {
   remoteOption: "",
   connection: "use a fake in memory",
   // The nodes of `hostProcess` and `withProgram` set their timers through the kit.
-  hasOwnTimers: false,
+  hidesOwnTimers: false,
 }
 
 /** The remedy for a store whose data survives an execution. */
@@ -36,5 +36,5 @@ export const WITH_STORE: KitWording = {
   state: `${RESET} If only generated values differ, such as ids, add remote: { volatile: true } beside store.`,
   remoteOption: " (in a kit, add remote: { … } beside store)",
   connection: "return the server's URL from store, and connect to it inside the other functions",
-  hasOwnTimers: true,
+  hidesOwnTimers: true,
 }

@@ -96,7 +96,8 @@ export class StoreConnector {
     world: World,
     create: () => Async<Store>,
   ): Promise<{ readonly store: Store }> {
-    currentExecution().kit = WITH_STORE
+    // A token of 0.7.0 gives the schedule that it gave then, line by line.
+    currentExecution().kit = { ...WITH_STORE, hidesOwnTimers: !this.#isLegacy }
     let created: unknown = create()
     if (isPromise(created)) created = await created
     if (Effect.isEffect(created)) created = await Effect.runPromise(created as Effect.Effect<unknown, unknown>)

@@ -19,5 +19,5 @@ export interface KitWording {
   /** For a feature that a client supports only on a connection of its own. */
   readonly connection: string
   /** Whether a timer that neither the user's code nor a package has set is the kit's own, and is not reported. */
-  readonly hasOwnTimers: boolean
+  readonly hidesOwnTimers: boolean
 }

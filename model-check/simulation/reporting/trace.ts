@@ -143,7 +143,7 @@ export class Trace {
     const sender = client && event.message?.remote.isReal ? `${actor.service} (${client})` : this.nameOf(actor)
     const text = textOf(choice, sender)
     // The driver of a kit is not the user's code, so its steps explain nothing.
-    const isTimerOfKit = action === "run" && event.kind === "timer" && this.#environment.kit?.hasOwnTimers
+    const isTimerOfKit = action === "run" && event.kind === "timer" && this.#environment.kit?.hidesOwnTimers
     const isOfDriver = (actor.isReliable && event?.message === undefined) || isTimerOfKit
     if (text === "" || (isOfDriver && place === undefined)) return
     const isFault = action !== "run" || (event.fate !== undefined && event.fate !== "partitioned")
