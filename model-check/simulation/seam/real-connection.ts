@@ -39,7 +39,7 @@ const remedyFor = ({ code, message, syscall }: NodeJS.ErrnoException, product: s
   if (isUnreachable) return "Start the server, or correct the address"
   const isUnauthenticated = code === "28P01" || /^(?:NOAUTH|WRONGPASS) /.test(message)
   if (isUnauthenticated) {
-    return "Put the user and the password in the server's URL"
+    return "Put the user and the password in the URL of the server"
   }
   if (/no encryption|\b(?:SSL|TLS)\b/.test(message)) return `Let the server ${ALLOW_PLAIN}`
   if (/^[\dA-Z]{2}\w\d\d$/.test(code ?? "")) return "Correct the client's user, database or settings"

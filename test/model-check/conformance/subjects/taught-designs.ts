@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { randomUUID } from "node:crypto"
+import { randomInt, randomUUID } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
 import {
   checkAtomicCommit,
@@ -32,9 +32,10 @@ const roundRobin = family("tutorials/round-robin", {
         setHealth: (name, isUp) => isUp ? down.delete(name) : down.add(name),
         pick() {
           const healthy = servers.filter((name) => !down.has(name))
-          if (bug === "throws-dice") return healthy[Math.floor(Math.random() * healthy.length)]
+          if (bug === "throws-dice") return healthy[randomInt(healthy.length || 1)]
           if (bug === "counts-the-living") return healthy[i++ % healthy.length]
-          while (bug !== "no-health-check" && healthy.length > 0 && down.has(servers[i % servers.length])) i++
+          if (bug === "no-health-check" || healthy.length === 0) return servers[i++ % servers.length]
+          while (down.has(servers[i % servers.length])) i++
           return servers[i++ % servers.length]
         },
       }
