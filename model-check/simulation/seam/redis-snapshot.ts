@@ -124,6 +124,29 @@ const indexesOf = async (wire: RedisWire, database: string): Promise<ReadonlyArr
   return Array.isArray(names) ? names.map(String) : []
 }
 
+/** Writes all keys to a new hash table, atomically. Without the right to run FLUSHDB, it changes nothing. */
+const REHASH = `
+local keys, values, deadlines = redis.call("keys", "*"), {}, {}
+table.sort(keys)
+for index, key in ipairs(keys) do
+  values[index] = redis.call("dump", key)
+  deadlines[index] = string.format("%.0f", math.max(0, redis.call("pexpiretime", key)))
+end
+redis.call("flushdb")
+for index, key in ipairs(keys) do
+  if values[index] then redis.call("restore", key, deadlines[index], values[index], "ABSTTL") end
+end`
+
+/**
+ * The pages of `SCAN` depend on how large the hash table has once been, and only `FLUSHDB` starts a new one. That may drop
+ * the search indexes of any database, so the server must be known to have none.
+ */
+const rehash = async (wire: RedisWire): Promise<void> => {
+  const [names] = await wire.send([{ args: ["FT._LIST"] }])
+  const hasNoIndex = isError(names) ? names.message.includes("unknown command") : String(names) === ""
+  if (hasNoIndex) await wire.send([{ args: ["EVAL", REHASH, "0"] }])
+}
+
 /** Waits until no other simulation resets the database, and copies it. */
 export const snapshotOfRedis = async (
   url: URL,
@@ -190,7 +213,7 @@ export const snapshotOfRedis = async (
       if (created.length > 0) await send(created.map((index) => ["FT.DROPINDEX", index]))
     }
     return {
-      restore: () => restore(withRemainingTime),
+      restore: () => restore(withRemainingTime).then(() => rehash(wire)),
       finish: async () => {
         try {
           await restore(withDeadline)

@@ -211,3 +211,19 @@ it("lists the keys in the same order in every execution, however many an earlier
   expect((await simulate(increments(true, setup), OPTIONS)).verdict).toBe("holds")
   expect(orders.size).toBe(1)
 })
+
+it("gives SCAN the same pages in every execution, however many keys an earlier one has written", async () => {
+  const pairs = (prefix: string, length: number) =>
+    Array.from({ length }, (_, index): [string, string] => [`${prefix}${index}`, ""])
+  await admin.mSet(pairs("cache", 20))
+  const { verdict } = await simulate(async (world) => {
+    world.server(url, { reset: true })
+    const client = await connect()
+    world.process("a", async () => {
+      await Array.fromAsync(client.scanIterator())
+      await client.mSet(pairs("key", 1_000))
+    })
+    world.process("b", async () => (await connect()).get("key0"))
+  }, OPTIONS)
+  expect(verdict).toBe("holds")
+})
