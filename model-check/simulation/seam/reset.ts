@@ -9,6 +9,7 @@ import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { addressOf } from "../control/addresses.ts"
 import { OtherPrograms } from "../control/other-programs.ts"
+import { type OlderDatabases, olderDatabases } from "../postgres/databases.ts"
 import { mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
 import { message } from "./postgres-messages.ts"
@@ -29,6 +30,9 @@ interface Database {
 
 /** The databases of each simulation. */
 const known = new WeakMap<Timeline, Map<string, Database>>()
+
+/** For each simulation, by the address of a PostgreSQL server. */
+const older = new WeakMap<Timeline, Map<string, OlderDatabases>>()
 
 const release = async (database: Database): Promise<void> => {
   const { snapshot } = database
@@ -101,7 +105,10 @@ const POSTGRES: Protocol = {
   databaseOf,
   copy: async ({ database, url, user }, timeline, isDeclared) => {
     const pool = poolOf(url, database, user)
-    if (!isDeclared && !await mayWrite(pool)) return UNCHANGED
+    const servers = getOrInsert(older, timeline, () => new Map<string, OlderDatabases>())
+    const address = addressOf(url.hostname, url.port)
+    if (!servers.has(address)) servers.set(address, await olderDatabases(pool))
+    if (!isDeclared && (await servers.get(address)!.wasDropped(database) || !await mayWrite(pool))) return UNCHANGED
     return snapshotOfPostgres(pool, timeline, new OtherPrograms(url, database))
   },
 }
@@ -129,7 +136,8 @@ export const resetDeclared = (timeline: Timeline, url: URL): void => {
 
 /**
  * Resets a database that a client is about to use, if another one of its server is reset. A database that the test has
- * declared follows its own option. If this returns an error, the client must send nothing.
+ * declared follows its own option, and one that it has created is its own to drop. If this returns an error, the client
+ * must send nothing.
  *
  * @param declared - the URLs of the server.
  */
@@ -144,7 +152,8 @@ export const resetUsed = (
   const named = declared.map((url) => ({ database: protocol.databaseOf(url), url }))
   // PostgreSQL's default is the database with the name of the user.
   const isNamed = named.some(({ database }) => (database || login.user) === login.database)
-  if (isNamed || !named.some((one) => databases.has(keyOf(one)))) return undefined
+  const isNew = older.get(timeline)?.get(addressOf(login.url.hostname, login.url.port))?.has(login.database) === false
+  if (isNamed || isNew || !named.some((one) => databases.has(keyOf(one)))) return undefined
   return resetEachTime(timeline, keyOf(login), () =>
     protocol.copy(login, timeline, false).catch((error: Error) => {
       throw invalid(

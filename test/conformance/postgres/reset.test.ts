@@ -383,6 +383,24 @@ describe("if a client uses another database of the server", () => {
     expect(await run(used, "table wallet")).toEqual([])
   })
 
+  it.each([
+    ["under a new name", (setups: number) => `scratch${setups}`],
+    ["in place of an older one", () => "scratch"],
+  ])("leaves one alone that each setup creates %s", async (_, nameOf) => {
+    const declared = await newDatabase("postgres", WALLET)
+    await run(declared, `create database ${nameOf(0)}`)
+    let setups = 0
+    const { verdict } = await simulate(async (world) => {
+      world.server(declared, { reset: true })
+      const name = nameOf(++setups)
+      await run(declared, `drop database if exists ${name}`)
+      await run(declared, `create database ${name}`)
+      await run(urlOf("postgres", name), WALLET)
+      world.process("a", () => run(urlOf("postgres", name), "delete from wallet"))
+    }, OPTIONS)
+    expect(verdict).toBe("holds")
+  })
+
   it("accepts a role that only reads it, and rejects one that could write but not restore", async () => {
     const declared = await newDatabase("owner", WALLET)
     const used = await newDatabase("postgres", `${WALLET}; grant select on wallet to owner`)
