@@ -79,11 +79,16 @@ const ADD_DEFINITIONS = `
       join pg_attribute on attrelid = pg_class.oid
     where relkind = 'r' and attnum > 0 and atttypid <> 'text'::regtype;`
 
-/** Changes whenever an object is created or dropped, or a column or a type is altered. */
+/**
+ * Changes whenever an object is created or dropped, or one of the {@link DEFINITIONS} is altered. Every restoration
+ * changes the `xmin` of a table, so its flags count instead.
+ */
 const CATALOG_VERSION = `(select concat(count(*), ' ', sum(xmin::text::bigint)) from (
   select xmin from pg_depend where objid >= 16384 union all select xmin from pg_namespace
   union all select xmin from pg_attribute where attrelid >= 16384 and attnum > 0
-  union all select xmin from pg_type where oid >= 16384 union all select xmin from pg_enum) as rows)`
+  union all select xmin from pg_type where oid >= 16384 union all select xmin from pg_enum
+  union all select oid::text::xid from pg_class, unnest(array[relrowsecurity, relforcerowsecurity, relpersistence = 'u']) as flag
+    where oid >= 16384 and flag) as rows)`
 
 /** The SQLSTATE of a restoration that has found the work of a migration. */
 export const MIGRATED = "TS001"

@@ -334,6 +334,7 @@ describe("if the application runs a migration", () => {
       "constraint positive on public.item has changed",
     ],
     ["alter type size rename value 'small' to 'tiny'", "type public.size has changed"],
+    ["alter table item enable row level security", "table public.item has changed"],
     ["drop table unused", "table public.unused is gone"],
   ])("restores nothing, and keeps the copy, after %s", async (migration, change) => {
     const url = await newDatabase("owner", SHOP)
