@@ -91,6 +91,12 @@ export class StoreConnector {
     this.#options = options
   }
 
+  /** Undoes the changes of the servers. The kit has its result by then, so a warning about data is emitted. */
+  async close(): Promise<void> {
+    await this.timeline.close()
+    for (const { message } of this.timeline.warnings) process.emitWarning(message, "SimulationWarning")
+  }
+
   /** Calls a factory in the setup, and returns the store as clients see it. Each element of an array is a server. */
   async open<Store extends object | string>(
     world: World,

@@ -146,4 +146,4 @@ const runWithControls = async <Case extends string, Plan extends ServicePlan>(
 
 /** Runs a kit for services. */
 export const runServiceKit: typeof runWithControls = (kit, settings) =>
-  runWithControls(kit, settings).finally(() => kit.connector.timeline.close())
+  runWithControls(kit, settings).finally(() => kit.connector.close())

@@ -8,7 +8,7 @@
  * - A row is *old* if the test has not written it since the first guess. Once a guess has changed an old row, the copy is
  *   put back after each execution.
  * - A row that the setup merely updates is not old, but no setup brings it back. So the copy is also put back at the end,
- *   if a guess has made a table smaller and no later execution has refilled it.
+ *   if a guess has made a table smaller and no later execution has refilled it. A job's update of such a row stays.
  *
  * @module
  */
@@ -30,8 +30,10 @@ interface Horizon {
   readonly databases: string
 }
 
-/** Those of each simulation, by the address of the server. */
-const horizons = new WeakMap<Timeline, Map<string, Horizon>>()
+/** For each simulation, the horizons of its servers and the copies of its databases, by their addresses. */
+const known = new WeakMap<Timeline, { horizons: Map<string, Horizon>; copies: Map<string, SafetyCopy> }>()
+
+const knownIn = (timeline: Timeline) => getOrInsert(known, timeline, () => ({ horizons: new Map(), copies: new Map() }))
 
 const HORIZON = `select (txid_snapshot_xmax(txid_current_snapshot()) % 4294967296)::text as transaction,
   string_agg(oid::text, ' ') as databases from pg_database`
@@ -51,11 +53,15 @@ const LEDGER = `
 const count = (horizon: string, replaced: string, isStart: boolean): string => `
   declare item record; total bigint; old bigint;
   begin ${SETTINGS}
-    for item in select * from ${COPY}.ledger where to_regclass(name) is not null loop
+    for item in select * from ${COPY}.ledger loop
       exit when to_regnamespace('${replaced}') is not null;
       continue when not ${isStart} and item.rows is null and item.missing is null;
-      execute format($$select count(*), count(*) filter (where age(xmin) > age('${horizon}'::xid)) from only %s$$, item.name)
-        into total, old;
+      -- A retention job may drop a whole partition.
+      total := 0; old := 0;
+      if to_regclass(item.name) is not null then
+        execute format($$select count(*), count(*) filter (where age(xmin) > age('${horizon}'::xid)) from only %s$$,
+          item.name) into total, old;
+      end if;
       if old < item.old_rows then create schema ${replaced}; end if;
       if total >= item.missing then item.is_seeded := true; end if;
       update ${COPY}.ledger set is_seeded = item.is_seeded,
@@ -85,7 +91,7 @@ const settleAfterDeath = (horizon: string, replaced: string): string => `
 /** It fails on the server, which gives each kind of client the response that it expects. */
 const WITHHOLD: Detour = (own, send) => send(own, "touchstone has withheld this statement")
 
-/** The protection of one database, as one role sees it during a simulation. */
+/** The protection of one database during a simulation, through the first role that a guess uses. */
 export class SafetyCopy {
   readonly #pool: RealPool
   readonly #timeline: Timeline
@@ -97,39 +103,50 @@ export class SafetyCopy {
   /** Once there is a copy, what runs at the start of a guess, and after each execution. */
   #scripts: { readonly start: string; readonly end: string } | undefined
   /** Present once the current execution has started to guess. */
-  #guess: Promise<void> | undefined
+  #guess: Promise<string | undefined> | undefined
 
-  /** @param login - `user@host:port/database`. */
-  constructor(pool: RealPool, timeline: Timeline, login: string) {
+  private constructor(pool: RealPool, timeline: Timeline, address: string) {
     this.#pool = pool
     this.#timeline = timeline
-    this.#address = /@[^@]*?\//.exec(login)![0]
+    this.#address = address
+  }
+
+  /** @param login - `user@host:port/database`. */
+  static of(timeline: Timeline, pool: RealPool, login: string): SafetyCopy {
+    const [database, address] = /@([^@]*?)\/.*/.exec(login)!
+    return getOrInsert(knownIn(timeline).copies, database, () => new SafetyCopy(pool, timeline, address))
+  }
+
+  /** Is called after each execution, so that the next finds the same rows. The last attempt reports any error. */
+  static async repair(timeline: Timeline): Promise<void> {
+    for (const copy of known.get(timeline)?.copies.values() ?? []) {
+      copy.#guess = undefined
+      await copy.#run("end")
+    }
   }
 
   /** Keeps a guessed statement from running, unless the rows are safe. */
   async detourIn(network: Network, server: string): Promise<Detour | undefined> {
-    const known = getOrInsert(horizons, this.#timeline, () => new Map<string, Horizon>())
-    const horizon = known.get(this.#address)
+    const { horizons } = knownIn(this.#timeline)
+    const horizon = horizons.get(this.#address)
     if (horizon === undefined) {
-      network.repeatAfter(async () => void known.set(this.#address, (await rowsOf<Horizon>(this.#pool, HORIZON))[0]))
+      network.repeatAfter(async () => void horizons.set(this.#address, (await rowsOf<Horizon>(this.#pool, HORIZON))[0]))
     } else if (await (this.#isSafe ??= this.#needsNoCopy(horizon))) {
-      return void await (this.#guess ??= this.#run("start"))
+      const error = await (this.#guess ??= this.#run("start"))
+      if (error === undefined) return undefined
+      network.withhold(`${server}, whose rows cannot be counted (${error})`)
     } else if (this.#obstacle === undefined) network.repeatAfter(() => this.#copy(horizon.transaction))
     else network.withhold(`${server}, whose data cannot be copied (${this.#obstacle})`)
     return WITHHOLD
   }
 
-  /** Is called after each execution, so that the next finds the same rows. The last attempt reports any error. */
-  repair(): Promise<void> {
-    this.#guess = undefined
-    return this.#run("end")
+  /** Returns the message of its error, if it fails. */
+  async #run(script: "start" | "end"): Promise<string | undefined> {
+    return this.#scripts &&
+      run(this.#pool, block(this.#scripts[script])).then(() => undefined, ({ message }) => message)
   }
 
-  async #run(script: "start" | "end"): Promise<void> {
-    if (this.#scripts !== undefined) await run(this.#pool, block(this.#scripts[script])).catch(() => {})
-  }
-
-  /** `reset` or another role may have made one already. */
+  /** `reset` may have made one already. */
   async #needsNoCopy({ databases }: Horizon): Promise<boolean> {
     const guardians = `select from pg_stat_activity
       where datname = current_database() and application_name = '${sessionName(this.#timeline, "resets")}'`

@@ -109,6 +109,8 @@ const REJECT_MIGRATION = `
     select name || what into change from (
       select concat(type, ' ', identity), ' is gone', 1
         from (table ${COPY}.objects except select type, identity from (${OBJECTS}) as now) as missing
+        -- Rows do not depend on an index or a view, unless it was renamed.
+        where type !~ 'index|view|function|procedure|trigger|statistics' or exists (${NEW_OBJECTS})
       union all select name, ' has changed', 2 from (table ${COPY}.definitions except (${DEFINITIONS})) as changed
     ) as changes(name, what, rank) order by rank, length(name), name;
     if found then raise 'the %, so a migration has run', change using errcode = '${MIGRATED}'; end if;

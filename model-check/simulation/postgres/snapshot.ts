@@ -86,7 +86,9 @@ const failure = (what: string, { code, message }: NodeJS.ErrnoException, remedy:
 export const remedyForRestoring = ({ code }: NodeJS.ErrnoException): string => {
   if (code === LOCK_NOT_AVAILABLE) return `End it. ${KEPT}`
   if (code === DEADLOCK) return `Stop the other programs that use the database. ${KEPT}`
-  return `${code === MIGRATED ? "Nothing more was restored. " : ""}Run migrations before the simulation. ${KEPT}`
+  if (code !== MIGRATED) return `Run migrations before the simulation. ${KEPT}`
+  return "Nothing more was restored. Run migrations before the simulation. To get the rows back, first undo that " +
+    `change, for example by creating a dropped partition again. ${KEPT}`
 }
 
 const remedyForCopying = async (pool: RealPool, { code }: NodeJS.ErrnoException): Promise<string> => {

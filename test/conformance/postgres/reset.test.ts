@@ -349,6 +349,13 @@ describe("if the application runs a migration", () => {
     expect(await run(url, "table migration")).toHaveLength(1)
   })
 
+  it("restores the rows if it only drops an index", async () => {
+    const url = await newDatabase("owner", `${SHOP}; create index by_price on item (price)`)
+    const scenario = changing(url, "delete from item", () => run(url, "drop index if exists by_price"))
+    expect((await simulate(scenario, OPTIONS)).verdict).toBe("holds")
+    expect(await run(url, "table item")).toHaveLength(2)
+  })
+
   it("accepts one that defines everything as it was, on virtual time", async () => {
     const schema = `drop table if exists jobs; drop type if exists state; create type state as enum ('new');
       create table jobs (id serial primary key, state state, at timestamptz not null default now() check (at > '2000-01-01'))`

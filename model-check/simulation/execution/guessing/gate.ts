@@ -1,8 +1,9 @@
 /**
  * Keeps time that nobody has asked for from destroying data. Without `world.runFor`, a scenario asks for the time of its
- * setup, of its processes' own timeouts, and of its faults. All other time passes only because of background timers: in
- * a leap or the look-ahead, behind an endless interval, or while a process hangs. In the first minute of that, a program
- * does only what it would do in a real test. Each later request passes this gate:
+ * setup and of its processes' own timeouts. The time of a fault is asked for too, but not for background jobs. All other
+ * time passes only because of such jobs: in a leap or the look-ahead, behind an endless interval, or while a process
+ * hangs. In the first minute of that, a program does only what it would do in a real test. Each later request passes this
+ * gate:
  *
  * - Redis undoes its writes after the execution (`redis/undo-log.ts`), unless the program is killed first.
  * - PostgreSQL runs it in a dry run, or once the old rows have a copy (`postgres/safety-copy.ts`). Sequences advance.
@@ -16,7 +17,7 @@ import { type Actor, type Environment, keepsAlive, outside, type PendingEvent } 
 import { LONGEST_LEASE } from "../../base/delay.ts"
 import type { DryRun } from "../../base/dry-run.ts"
 import { invalid, type SimulationError } from "../../base/simulation-error.ts"
-import type { Agenda } from "../../scheduling/agenda.ts"
+import type { Agenda, Choice } from "../../scheduling/agenda.ts"
 import { type PackageTimers, Restart } from "./package-timers.ts"
 
 /** In milliseconds. */
@@ -28,14 +29,18 @@ export class Repetition extends Restart {}
 interface Guessing extends Environment {
   readonly scenario: Actor
   readonly agenda: Agenda
+  readonly current: Choice | undefined
+  readonly settledAt: number | undefined
   readonly population: { readonly haveEnded: boolean }
   readonly session: { readonly packageTimers: PackageTimers }
 }
 
-/** Whether a process, a node or a fake waits for a timer. Those of the setup belong to background jobs. */
+const isBackground = ({ hasEnded, kind }: Actor): boolean => kind === "scenario" || hasEnded
+
+/** Whether a process, a node or a fake waits for a timer. */
 const isTimeout = (event: PendingEvent): boolean =>
-  event.timer !== undefined && !event.timer.repeats && event.actor.kind !== "scenario" &&
-  (keepsAlive(event) || (event.actor.kind === "process" && !event.actor.hasEnded))
+  event.timer !== undefined && !event.timer.repeats && !isBackground(event.actor) &&
+  (keepsAlive(event) || event.actor.kind === "process")
 
 /** The gate of one execution. */
 export class Gate {
@@ -47,9 +52,8 @@ export class Gate {
   #undo: DryRun | undefined
   /** The milliseconds that the scenario has asked for. Until the setup has ended, those are all. */
   #asked = Infinity
-  /** When the last timeout is due. Those that are set after the processes have ended may belong to an endless loop. */
-  #lastTimeout = 0
-  #haveEnded = false
+  /** The further milliseconds for which faults have lasted. */
+  #delayed = 0
 
   constructor(execution: Guessing) {
     this.#execution = execution
@@ -57,8 +61,9 @@ export class Gate {
 
   /** The final check and the teardown are the test's own code. */
   get isGuessing(): boolean {
-    const { isScheduling, now } = this.#execution
-    return isScheduling && now > this.#asked + UNGUARDED
+    const { current, isScheduling, now } = this.#execution
+    const isOfJob = current?.actor === undefined || (isBackground(current.actor) && current.event?.held === undefined)
+    return isScheduling && now > this.#asked + (isOfJob ? 0 : this.#delayed) + UNGUARDED
   }
 
   /** Is called at the end of a setup that has not called `world.runFor`. */
@@ -68,13 +73,14 @@ export class Gate {
 
   /** Is called before the clock advances in a step. */
   advance(time: number): void {
-    const { agenda: { budgets, events, now }, population: { haveEnded } } = this.#execution
-    if (!this.#haveEnded) this.#lastTimeout = Math.max(...events.filter(isTimeout).map(({ timer }) => timer!.due))
-    this.#haveEnded = haveEnded
+    const { agenda: { budgets, events, now }, kit, population: { haveEnded }, settledAt } = this.#execution
+    // A kit chooses its own times, up to the end of its workload.
+    const isAsked = kit !== undefined ? settledAt === undefined : !haveEnded && events.some(isTimeout)
+    if (isAsked) return void (this.#asked += time - now)
     // A delay may be prolonged until any timer is due, even a daily one.
     const longest = Math.max(budgets.maxDelay, LONGEST_LEASE + 1)
-    const faults = events.flatMap(({ held }) => held === undefined ? [] : held.since + longest)
-    this.#asked += Math.max(0, Math.min(time, Math.max(this.#lastTimeout, ...faults)) - now)
+    const end = Math.max(now, ...events.flatMap(({ held }) => held === undefined ? [] : held.since + longest))
+    this.#delayed += Math.min(time, end) - now
   }
 
   /** Collects the guessed writes to Redis, which the teardown undoes. */
@@ -102,7 +108,7 @@ export class Gate {
     const execution = this.#execution
     const error = invalid(
       `a background job would reach ${target}, at a time that the scenario has not asked for. That could destroy ` +
-        "data, so say how long time runs with world.runFor",
+        `data, so ${execution.kit ? "leave that job out of the subject" : "say how long time runs with world.runFor"}`,
     )
     this.withheld.push(target)
     if (!execution.isLookingAhead) return execution.abort(error)

@@ -39,6 +39,7 @@ const LEAPS =
 /** Says how a violation depends on the guess, if it does. */
 export const adviceOnGuess = (execution: Execution, { kind }: SimulatedViolation): ReadonlyArray<string> => {
   const { now, session: { packageTimers }, settledAt = now, unfired } = execution
+  if (execution.kit !== undefined) return []
   if (now > settledAt) {
     return [
       "A delayed job ran first, because the simulator guessed that it should. To check before it, call " +

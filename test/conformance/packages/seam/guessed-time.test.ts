@@ -150,6 +150,14 @@ describe("a retention job", () => {
       "beside a process that hangs",
       (world, purge) => (every(DAY, purge), world.process("bob", () => new Promise(ignore))),
     ],
+    [
+      "in a loop that a process has started",
+      (world, purge) => {
+        const loop = (): void => void setTimeout(() => (purge(), loop()), DAY)
+        world.process("worker", loop)
+      },
+    ],
+    ["that is due during a fault", (_, purge) => setInterval(purge, HOUR).unref(), { faults: { late: 1 } }],
     ["for which a late message waits", (_, purge) => every(DAY, purge), { faults: { late: 1 } }],
   ])("%s has its rows restored", async (_, setup, options) => {
     // If the search ends with an error, its warning is emitted.
@@ -157,7 +165,7 @@ describe("a retention job", () => {
     onTestFinished(() => warn.mockRestore())
     const outcome = await outcomeOf(async (world) => {
       world.server(real.postgresUrl)
-      await setup(world, JOBS.deletes(world, 12 * HOUR))
+      await setup(world, JOBS.deletes(world, HOUR / 2))
       world.process("ann", () => newPool().query("select"))
       return () => options !== undefined
     }, { maxSteps: 30, maxExecutions: 10, ...options })
@@ -174,6 +182,19 @@ describe("a retention job", () => {
       world.process("ann", () => redis.ping())
     })
     expect(outcome).toMatch(/^invalid.*RESTORE.*world\.runFor/)
+  })
+
+  it("leaves the copy in place if it drops a table", async () => {
+    await real.sql.query("create table last_year as select 1 as n")
+    const { report } = await simulate((world) => {
+      world.server(real.postgresUrl)
+      const pool = newPool()
+      setInterval(() => pool.query("drop table if exists last_year"), DAY)
+      world.process("ann", () => {})
+    }, { ...LIMITS, maxSteps: 10, maxExecutions: 1 }).catch(({ message }) => ({ report: message }))
+    const { rows } = await real.sql.query("select refill from touchstone_reset.relations where name ~ 'last_year'")
+    await dropOwnSchemas()
+    expect([report, rows]).toEqual([expect.stringContaining("last_year is gone"), [{ refill: expect.any(String) }]])
   })
 
   it("has its keys restored", async () => {
