@@ -155,6 +155,7 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
   const scheduler = new Scheduler(execution)
   let stop: Stop
   while ((stop = await loop.repeat(() => scheduler.next())) === "server") await realTime.servers(openCalls)
+  realTime.suspended = execution.gate.unguardedTimers
   const isStuck = stop === "deadlock" || stop === "idle"
   const staleness = isStuck ? whyStale(execution) ?? whyStarved(execution, true) : undefined
   if (isStuck && staleness === undefined) {

@@ -55,6 +55,8 @@ export class RealTime {
   hasIo = false
   /** Whether the current step has waited for a real server. */
   hasWaited = false
+  /** The timers that it does not fire. */
+  suspended: ReadonlyArray<PendingEvent> = []
   readonly #loop: EventLoop
   readonly #agenda: Agenda
   readonly #limit: number
@@ -128,7 +130,9 @@ export class RealTime {
       await this.#drained()
       if (outcome !== undefined || this.#hasFailed()) return outcome
       const timer = this.#nextTimer()
-      if (mayHang && !this.hasIo && !this.#agenda.events.some(isOwnTimer)) return undefined
+      if (
+        mayHang && !this.hasIo && !this.#agenda.events.some((one) => isOwnTimer(one) && !this.suspended.includes(one))
+      ) return undefined
       const isOverdue = waited >= this.#limit
       if (mayHang && (isOverdue || timers >= POLLS) && this.#agenda.events.some(isOwnMessage)) return undefined
       if (isOverdue) throw this.#stalled(`${what} has not finished`)
@@ -221,7 +225,9 @@ export class RealTime {
   }
 
   #nextTimer(): PendingTimer | undefined {
-    const timers = this.#agenda.events.filter((event) => event.kind === "timer")
+    const timers = this.#agenda.events.filter((event) => event.kind === "timer").filter((event) =>
+      !this.suspended.includes(event)
+    )
     return timers.filter(({ actor }) => actor.kind !== "process").toSorted((one, other) =>
       one.timer.due - other.timer.due
     )[0]

@@ -66,6 +66,12 @@ export class Gate {
     return isScheduling && now > this.#asked + (isOfJob ? 0 : this.#delayed) + UNGUARDED
   }
 
+  /** The timers that must not fire during the final check or the teardown, whose requests pass no gate. */
+  get unguardedTimers(): ReadonlyArray<PendingEvent> {
+    const { agenda: { events }, now } = this.#execution
+    return now > this.#asked + UNGUARDED ? events.filter((event) => event.isBackground || event.timer?.repeats) : []
+  }
+
   /** Is called at the end of a setup that has not called `world.runFor`. */
   start(): void {
     this.#asked = this.#execution.now
