@@ -5,8 +5,11 @@
  */
 import { posix } from "node:path"
 
-/** A message for each link to a missing file or anchor, given the site's files by path. */
-export const deadLinks = (files: ReadonlyMap<string, string>): ReadonlyArray<string> => {
+/** A message for each link to a missing file or anchor, given the site's text files by path, and its other paths. */
+export const deadLinks = (
+  files: ReadonlyMap<string, string>,
+  others: ReadonlySet<string> = new Set(),
+): ReadonlyArray<string> => {
   const pages = [...files].filter(([path]) => path.endsWith(".html"))
     .map(([path, html]) => [path, html.replaceAll(/(<script[^>]*>)[^]*?<\/script>/g, "$1")] as const)
   const anchors = new Map(
@@ -18,7 +21,7 @@ export const deadLinks = (files: ReadonlyMap<string, string>): ReadonlyArray<str
         (url) => {
           const [file = "", anchor = ""] = url.replace(/\?[^#]*/, "").split("#")
           const target = file === "" ? path : posix.join(posix.dirname(path), decodeURIComponent(file))
-          if (!files.has(target)) return [`${path} links to ${url}, which does not exist`]
+          if (!files.has(target) && !others.has(target)) return [`${path} links to ${url}, which does not exist`]
           // A fragment that starts with a slash is a path of the explorer.
           const isFound = anchor === "" || anchor.startsWith("/") ||
             anchors.get(target)?.has(decodeURIComponent(anchor))

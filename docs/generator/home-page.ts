@@ -18,8 +18,8 @@ import { pathOf, type Subject } from "./subject.ts"
 /** The counterexample in the diagram: short, and common in production. */
 export const SHOWN = { suite: "lock/replicated-lock", configuration: "lost-in-failover-2" } as const
 
-/** The diagram of that counterexample. It is also the README's picture. */
-export const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
+/** The diagram of that counterexample. */
+const shownDiagram = (subjects: ReadonlyArray<Subject>): SpaceTime => {
   const { checked = [], suite } = subjects.find(({ name }) => name === SHOWN.suite) ?? {}
   const { model, report } = checked.find(({ outcome }) => outcome.configuration === SHOWN.configuration)?.outcome ?? {}
   const trace = report?.properties.find(({ verdict }) => verdict === "violated")?.trace

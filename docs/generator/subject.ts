@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Report } from "../../model-check/engine/report.ts"
 import type { Outcome, Suite } from "../../model-check/index.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import type { AnyModel } from "../../src/index.ts"
@@ -25,6 +26,8 @@ export interface Subject {
   /** The file of the suite: its functions say how the variants are broken. */
   readonly suiteFile: DocumentedFile | undefined
   readonly checked: ReadonlyArray<Checked>
+  /** The search or replay that has reached its page's normal case. */
+  readonly normalCase?: { readonly model: AnyModel; readonly report: Report }
   /** The roles of its algorithm. One that it borrows names the suite whose page shows it. */
   readonly roles?: ReadonlyArray<Role & { readonly definedBy: string | undefined }>
   /** The summaries of its proofs for any size. */
@@ -54,6 +57,15 @@ const models = new Map<Configuration, AnyModel>()
 export const modelOf = (configuration: Configuration): AnyModel => {
   if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
   return models.get(configuration)!
+}
+
+/** A configuration of a suite, with its report. */
+export const checkedWith = (suite: Suite, configuration: Configuration, report: Report): Checked => {
+  const { constants, expected, model, name } = configuration
+  return {
+    outcome: { suite: suite.name, configuration: name, constants, expected, model: modelOf(configuration), report },
+    model,
+  }
 }
 
 /** Title suffixes for third-party suites, which may share a name with one of our protocols. */

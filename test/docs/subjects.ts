@@ -4,20 +4,24 @@
  * @module
  */
 import { readDocumented } from "../../docs/generator/doc-comment.ts"
-import { type Links, type Subject, titleOf } from "../../docs/generator/subject.ts"
-import { checkedOf } from "../../docs/generator/subjects.ts"
+import { checkedWith, type Links, type Subject, titleOf } from "../../docs/generator/subject.ts"
+import { checked } from "../../docs/generator/suite-results.ts"
 import { suites } from "../../model-check/suites/index.ts"
 
 /** A suite as the subject of a page, with the results of these configurations. */
 export const subjectOf = async (name: string, configurations: ReadonlyArray<string>): Promise<Subject> => {
   const suite = suites.find((suite) => suite.name === name)
   if (suite === undefined) throw new Error(`unknown suite ${name}`)
+  const results = []
+  for (const one of suite.configurations.filter(({ name }) => configurations.includes(name))) {
+    results.push(checkedWith(suite, one, await checked(suite, one)))
+  }
   return {
     name,
     files: [],
     suite,
     suiteFile: readDocumented(`model-check/suites/${name}.ts`),
-    checked: await checkedOf(suite, suite.configurations.filter(({ name }) => configurations.includes(name))),
+    checked: results,
   }
 }
 

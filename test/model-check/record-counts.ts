@@ -1,12 +1,13 @@
 /**
  * `npm run counts -- [--missing] [--all] [SUITE[/CONFIGURATION]…]`: checks configurations, and records their counts in
- * `measured-counts.ts`. A configuration marked `long` needs `--all`, or its full name. An unexpected verdict is never
+ * `measured-counts.ts`, and the traces that the site draws in `replays.json`. A configuration marked `long` needs `--all`, or its full name. An unexpected verdict is never
  * recorded.
  *
  * @module
  */
 import { writeFileSync } from "node:fs"
 import { parseArgs } from "node:util"
+import { recordReplays } from "../../docs/generator/story-replays.ts"
 import { checked } from "../../docs/generator/suite-results.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { measuredCounts } from "../../model-check/suites/measured-counts.ts"
@@ -49,11 +50,14 @@ const write = (): void => {
 const unknown = targets.find((target) => !rows.some(({ path }) => path.includes(`/${target}/`)))
 if (unknown !== undefined) throw new Error(`${unknown} names no suite or configuration that has counts`)
 
+const isTarget = (path: string): boolean =>
+  targets.length === 0 || targets.some((target) => path.includes(`/${target}/`))
+
 write()
 for (const row of rows) {
   const { configuration, counts: before, path, suite } = row
   const { expected, long = false } = configuration
-  if (targets.length > 0 && !targets.some((target) => path.includes(`/${target}/`))) continue
+  if (!isTarget(path)) continue
   if (long && !all && !targets.some((target) => path.endsWith(`/${target}/`))) continue
   if (missing && before !== undefined) continue
 
@@ -75,3 +79,4 @@ for (const row of rows) {
     process.exitCode = 1
   }
 }
+await recordReplays(suites, (name) => isTarget(`/${name}/`), missing === true)

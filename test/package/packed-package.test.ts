@@ -106,12 +106,12 @@ beforeAll(async () => {
 describe("the packed package", () => {
   it("contains only the build, its types, the sources and the documentation", () => {
     const superfluous = files.filter((file) =>
-      !/^(LICENSE|README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json)$/.test(file) &&
-      !/^docs\/(internals\/)?[\w-]+\.(md|svg|schema\.json)$/.test(file) &&
+      !/^(LICENSE|(model-check\/)?README\.md|CHANGELOG\.md|CONTRIBUTING\.md|package\.json)$/.test(file) &&
+      !/^docs\/(internals\/)?[\w-]+\.(md|png|schema\.json)$/.test(file) &&
       !/^(dist\/)?(src|spec|model-check)\/.*\.(ts|js)$/.test(file)
     )
     expect(superfluous).toEqual([])
-    const sources = files.filter((file) => /^(src|spec|model-check)\//.test(file))
+    const sources = files.filter((file) => /^(src|spec|model-check)\/.*\.ts$/.test(file))
     const made = (extension: string) => sources.map((source) => `dist/${source.replace(/\.ts$/, extension)}`)
     expect(sources).toContain("src/commit/two-phase-commit.ts")
     // A module of types alone has no script.

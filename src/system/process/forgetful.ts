@@ -16,7 +16,6 @@ import {
   type Fields,
   fieldsOf,
   ignore,
-  type Input,
   type Process,
   type Reaction,
   recovered,
@@ -95,7 +94,7 @@ export const forgetful = <
   R,
   T,
   U,
-  unknown extends I ? unknown : I & { readonly [input in "open" | "forget"]: Input<S, {}> }
+  unknown extends I ? unknown : I & { readonly open: {}; readonly forget: {} }
 > => {
   const { blank, isDone } = withKnownKeys("the options of forgetful", definition, ["blank", "isDone"])
   const taken = Object.hasOwn(fieldsOf(process), "life")

@@ -1,16 +1,11 @@
-import { readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
-import { homePage, quotedGuides, SHOWN, shownDiagram } from "../../docs/generator/home-page.ts"
-import { traceSvg } from "../../model-check/report/diagram/space-time-drawing.ts"
-import { slow } from "../support/slow.ts"
+import { homePage, quotedGuides, SHOWN } from "../../docs/generator/home-page.ts"
 import { subjectOf } from "./subjects.ts"
-
-const readme = readFileSync("README.md", "utf8")
 
 describe("the home page", async () => {
   const subject = await subjectOf(SHOWN.suite, [SHOWN.configuration])
 
-  slow("offers the three paths, with the table, a counterexample and the guides' examples", () => {
+  it("offers the three paths, with the table, a counterexample and the guides' examples", () => {
     const [, read, test, check] = homePage([subject], quotedGuides()).body.split("<h2 ")
     expect(read).toMatch(/^id="read"[^]*<td><a href="specifications\/commit-two-phase-commit.html">/)
     expect(read).toMatch(/class="says">c1 [^]*class="says">c2 /)
@@ -18,12 +13,7 @@ describe("the home page", async () => {
     expect(check).toMatch(/^id="check"[^]*variables\([^]*\$ npx touchstone check/)
   })
 
-  it("shares its diagram with the README; -u redraws that picture", async () => {
-    expect(readme).toContain("](docs/counterexample.svg)")
-    await expect(traceSvg(shownDiagram([subject]))).toMatchFileSnapshot("../../docs/counterexample.svg")
-  })
-
-  slow("fails to build without its diagram or its code", () => {
+  it("fails to build without its diagram or its code", () => {
     expect(() => homePage([{ ...subject, checked: [] }], quotedGuides())).toThrow(
       `needs the counterexample of ${SHOWN.suite}/`,
     )
