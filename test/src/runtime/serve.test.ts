@@ -194,6 +194,23 @@ export const types = (name: string, body: string): void => {
   const needsNoService = <A, E>(effect: Effect.Effect<A, E, Transport | Scope.Scope>): void => void effect
   needsNoService(serve(transfer, options))
   needsNoService(serve(transfer, { ...options, inputs: { vote: (_, { asked }) => Effect.succeed({ yes: asked }) } }))
+  interface Vote {
+    readonly yes: boolean
+  }
+  void serve(transfer, { ...options, inputs: { vote: (): Effect.Effect<Vote> => yes() } })
+  // A literal needs no `as const`, however the callback is written.
+  void serve(forgetful, { ...options, inputs: { vote: () => Effect.succeed({ vote: "yes" }) } })
+  void serve(forgetful, { ...options, inputs: { vote: (id) => Effect.succeed({ vote: id === "" ? "no" : "yes" }) } })
+  void serve(forgetful, { ...options, inputs: { vote: () => Stock.useSync(() => ({ vote: "yes" })) } })
+  void serve(forgetful, {
+    ...options,
+    inputs: {
+      vote: () =>
+        Effect.gen(function*() {
+          return { vote: (yield* Ledger).size > 0 ? "yes" : "no" }
+        }),
+    },
+  })
   // @ts-expect-error The vote has the wrong field.
   void serve(transfer, { ...options, inputs: { vote: () => Effect.succeed({ vote: "yes" }) } })
   // @ts-expect-error This protocol has other votes.
@@ -215,7 +232,7 @@ export const types = (name: string, body: string): void => {
   const size = due(input({ size: [1, 2] }, (state) => next(state)))
   let own = process({ initial: {}, inputs: { size } })
   const mine = system({ name: "mine", processes: [named("p1", own)], network })
-  void serve(mine, { ...options, inputs: { size: () => Effect.succeed({ size: 1 as const }) } })
+  void serve(mine, { ...options, inputs: { size: () => Effect.succeed({ size: 1 }) } })
   // @ts-expect-error The argument is outside its domain.
   void serve(mine, { ...options, inputs: { size: () => Effect.succeed({ size: 3 }) } })
 
