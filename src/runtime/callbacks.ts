@@ -16,15 +16,18 @@ const MAX_BACKLOG = 100_000
 
 type Call = Effect.Effect<unknown, unknown>
 
-/** How the callbacks of one instance are ordered. */
-export interface CallbackOrder {
-  /** Whether its notifications wait while one of its requests runs. Those of other instances do not wait. */
+/** What waits for the callbacks. */
+interface Waiting {
+  /** Whether an instance's notifications wait while one of its requests runs. Those of other instances do not wait. */
   readonly awaitsInputs: boolean
+  /** Whether the node waits for a backlog of notifications, which also delays its timers. */
+  readonly slowsNode: boolean
 }
 
 /** The ways in which a node calls its application. */
 export interface Callbacks {
-  readonly request: (instance: string, call: Call) => Effect.Effect<unknown>
+  /** @param first - runs once, before the first attempt. */
+  readonly request: (instance: string, call: Call, first?: Effect.Effect<void>) => Effect.Effect<unknown>
   readonly notify: (instance: string, call: Call) => Effect.Effect<void>
   /**
    * Waits while the application works off a backlog, and dies if that overflows.
@@ -36,7 +39,7 @@ export interface Callbacks {
 
 /** Runs the callbacks of one process, until the scope closes. */
 export const callbacksOf = Effect.fnUntraced(
-  function*(process: string, { awaitsInputs }: CallbackOrder): Effect.fn.Return<Callbacks, never, Scope.Scope> {
+  function*(process: string, { awaitsInputs, slowsNode }: Waiting): Effect.fn.Return<Callbacks, never, Scope.Scope> {
     const requests = yield* FiberSet.make()
     const notifications = yield* Queue.unbounded<Call>()
     const progress = Latch.makeUnsafe()
@@ -82,7 +85,7 @@ export const callbacksOf = Effect.fnUntraced(
 
     const backpressure: Callbacks["backpressure"] = (instances) => {
       if (backlog <= HIGH_WATER_MARK) return Effect.void
-      if (hasStalled) {
+      if (hasStalled || !slowsNode) {
         return backlog <= MAX_BACKLOG + instances
           ? Effect.void
           : Effect.die(`${backlog} calls of changed and reply are pending; these callbacks fail, hang or are too slow`)
@@ -95,8 +98,11 @@ export const callbacksOf = Effect.fnUntraced(
     }
 
     return {
-      request: (instance, call) =>
-        FiberSet.run(requests, retry(awaitsInputs ? holdingNotifications(instance, call) : call)),
+      request: (instance, call, first = Effect.void) =>
+        FiberSet.run(
+          requests,
+          Effect.andThen(first, retry(awaitsInputs ? holdingNotifications(instance, call) : call)),
+        ),
       notify: (instance, call) =>
         // An absent callback needs no place in the queue.
         call === Effect.void ? Effect.void : Effect.sync(() => {

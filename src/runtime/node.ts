@@ -15,7 +15,7 @@ import type { Processes, ProcessNamed } from "../system/blueprint.ts"
 import type { AnyProcess, ReplyOf, StateOf } from "../system/process/process.ts"
 import { rulesOf } from "../system/rebuild/system-rules.ts"
 import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
-import { type CallbackOrder, type Callbacks, callbacksOf } from "./callbacks.ts"
+import { type Callbacks, callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
 import { monitoredBy } from "./detector.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
@@ -81,7 +81,7 @@ const runUntilFailure = (
 export const startNode = Effect.fnUntraced(function*(
   { definition }: RunnableSystem,
   options: NodeOptions,
-  order: CallbackOrder,
+  { isServed }: { readonly isServed: boolean },
 ): Effect.fn.Return<
   { readonly methods: ProcessNode; readonly node: StartedNode },
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
@@ -131,10 +131,12 @@ export const startNode = Effect.fnUntraced(function*(
     watchers: new Watchers(),
     queue: yield* EventQueue.make,
   }
-  const callbacks = yield* callbacksOf(name, order)
+  // The timer of a lease interrupts a critical section, and so must not wait for the application.
+  const slowsNode = !isServed || definition.clock === undefined
+  const callbacks = yield* callbacksOf(name, { awaitsInputs: isServed, slowsNode })
   const alarms = yield* FiberMap.make<string>()
   const monitored = monitoredBy(definition, runnable, peers)
-  const world = worldOf(parts, () => instances, { alarms, callbacks, clock, environment, monitored, timing })
+  const world = worldOf(parts, () => instances, { alarms, callbacks, clock, environment, isServed, monitored, timing })
   const instances: Instances = yield* attempt<InvalidDefinition>()(() =>
     new Instances(definition, name, environment.inputs, world)
   )
@@ -194,4 +196,4 @@ export const start = <const L extends Processes, const N extends L[number]["name
   ProcessNode<StateOf<ProcessNamed<L, N>>, ReplyOf<ProcessNamed<L, N>>>,
   InvalidDefinition | ListenFailed | StoreFailed | StoreMismatch,
   Transport | Store | Environment | Scope.Scope
-> => Effect.map(startNode(system, options, { awaitsInputs: false }), ({ methods }) => methods)
+> => Effect.map(startNode(system, options, { isServed: false }), ({ methods }) => methods)

@@ -45,7 +45,7 @@ export interface NodeOptions<N extends string = string> {
    * The process may then contradict what it did before. Set it for one start only: while it is set, no loss is detected.
    * The exception is a client of a replicated service, which may leave this option set unless it records a trace.
    *
-   * Unreadable files are renamed to `NAME.sqlite.lost-*`. With `start`, pass this option to `sqliteStore` too.
+   * Unreadable files are renamed to `NAME.sqlite.lost-*`. With `serve` or `start`, pass this option to `sqliteStore` too.
    */
   readonly acceptDataLoss?: boolean | undefined
 }

@@ -67,7 +67,7 @@ export interface ProcessNode<S = any, R = any> {
    * Supplies an input as `choose` does, and waits for the next reply. If the process labels its replies, it waits for
    * the one whose label is the argument `request`.
    *
-   * Fails with InvalidDefinition, and takes no step, if the process has no replies.
+   * Fails with InvalidDefinition, and takes no step, if the process has no replies and is not forgetful.
    */
   readonly request: (
     input: string,
@@ -165,7 +165,8 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
         }),
       ),
     choose,
-    request: instances.hasReplies
+    // Forgetting an instance ends the calls that wait for it.
+    request: instances.hasReplies || instances.isForgetful
       ? request
       : () => invalid(`${name} has no replies, so request would wait forever; use choose, or withLock for a lock`),
     state: (instance = MAIN) => Effect.sync(() => deepCopy(instances.stateOf(instance))),

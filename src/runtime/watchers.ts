@@ -19,7 +19,7 @@ export class InstanceEnded extends Data.TaggedError("InstanceEnded")<{
   }
 }
 
-/** The watchers of each instance. They do not wait behind the application's callbacks, which may be slow. */
+/** The watchers of each instance. They are woken by the node itself, not through the queue of its callbacks. */
 export class Watchers {
   readonly #of = new Map<string, Set<() => void>>()
 

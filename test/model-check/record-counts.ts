@@ -1,7 +1,7 @@
 /**
  * `npm run counts -- [--missing] [--all] [SUITE[/CONFIGURATION]…]`: checks configurations, and records their counts in
- * `measured-counts.ts`, and the traces that the site draws in `replays.json`. A configuration marked `long` needs `--all`, or its full name. An unexpected verdict is never
- * recorded.
+ * `measured-counts.ts`, and the traces that the site draws in `replays.json`. A configuration marked `long` needs
+ * `--all`, or its full name. An unexpected verdict is never recorded.
  *
  * @module
  */

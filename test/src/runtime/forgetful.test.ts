@@ -1,8 +1,8 @@
-import { Effect, Schema } from "effect"
+import { Effect, Fiber } from "effect"
 import { describe, expect, it } from "vitest"
 import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { forgetfulPresumedAbort } from "../../../src/commit/index.ts"
-import { forgetful, machine, named, system, unordered } from "../../../src/index.ts"
+import { unordered } from "../../../src/index.ts"
 import { models } from "../../support/replay.ts"
 import { slow } from "../../support/slow.ts"
 import { seededRandom } from "../balance/seeded-random.ts"
@@ -124,14 +124,10 @@ describe("forgetful processes", () => {
     await simulated(Effect.gen(function*() {
       const { run } = running(commit)
       expect((yield* Effect.flip(run("p2"))).message).toContain("p2 is forgetful; give it inputs.forget")
-      const { next, process } = machine({ messages: Schema.TaggedStruct("Ping", {}), replies: Schema.Int })
-      const silent = forgetful(process({ initial: {}, start: (state) => next(state) }), {
-        blank: {},
-        isDone: () => true,
-      })
-      const p1 = yield* running(system({ name: "silent", processes: [named("p1", silent)], network: unordered() }))
-        .run("p1", { inputs: { forget } })
-      expect(yield* Effect.flip(p1.request("open", {}, "t1"))).toMatchObject({ _tag: "InputIgnored" })
+      const p1 = yield* run("p1", yes)
+      const pending = yield* Effect.forkChild(Effect.flip(p1.request("open", {}, "t1")))
+      yield* pass(10)
+      expect(yield* Fiber.join(pending)).toMatchObject({ _tag: "InputIgnored" })
       expect(yield* Effect.flip(p1.begin("\ud83d"))).toMatchObject({ _tag: "InvalidDefinition" })
     }))
   })

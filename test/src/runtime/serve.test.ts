@@ -100,6 +100,20 @@ describe("serve", () => {
       expect(calls).toEqual(["prepare fast", "abort fast", "prepare slow", "abort slow"])
     })))
 
+  it("forgets an instance only after changed has applied its outcome", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const calls: Array<string> = []
+      const node = yield* serve(forgetful, {
+        name: "p1",
+        milliseconds: 500,
+        store: storeOf("p1"),
+        inputs: { forget: () => Effect.as(Effect.sync(() => calls.push("forget")), {}) },
+        changed: (_, { phase }) => Effect.delay(Effect.sync(() => calls.push(phase)), 1_000),
+      })
+      yield* Effect.andThen(node.begin("t1"), Effect.sleep(4_000))
+      expect(calls.slice(-2)).toEqual(["forgotten", "forget"])
+    })))
+
   it("releases its log if it fails to start", () =>
     onTcp(
       transfer,
