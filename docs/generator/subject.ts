@@ -45,7 +45,7 @@ export const pageOf = ({ name }: Pick<Subject, "name">): string => name.replaceA
 /** The path of a subject's page in the site. */
 export const pathOf = (subject: Pick<Subject, "name">): string => `specifications/${pageOf(subject)}.html`
 
-/** The claims that a subject's proofs establish. Of two with one name, the later proof has the stronger. */
+/** The claims that a subject's proofs establish. Of two with one name, it is that of the later proof. */
 export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
   const claims = proofs.flatMap(({ statements }) => statements).filter(({ kind }) => kind !== "lemma")
   return [...new Map(claims.map((claim) => [claim.name, claim])).values()]

@@ -11,7 +11,19 @@ import { caller, type CallMessage, callTimer, fallibleService } from "../../../s
 import { type BreakerState, circuitBreaker } from "../../../src/service/circuit-breaker.ts"
 import { named } from "../../../src/system/blueprint.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
+import type { AnyProcess, MessageContext } from "../../../src/system/process/process.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
+
+/** A ghost sees only steps, so an ignored message becomes a step that changes nothing. Otherwise it could hide a failure. */
+const observed = <P extends AnyProcess>(process: P): P => ({
+  ...process,
+  receive: Object.fromEntries(
+    Object.keys(process.receive).map((tag) => [tag, (state: unknown, message: unknown, context: MessageContext) => {
+      const reaction = process.receive[tag](state, message, context)
+      return reaction._tag === "Ignored" ? { _tag: "Next", state, commands: [] } : reaction
+    }]),
+  ),
+})
 
 /** The id of each caller's outstanding call, and the consecutive failures, since the breaker last closed. */
 const streak = (callers: ReadonlyArray<string>) =>
@@ -46,7 +58,7 @@ export const circuitBreakerThresholdProof: Proof = proof(
     const failures = any.integer("failures", 1)
     const { always, lemma, step } = any.system({
       processes: [
-        named("breaker", circuitBreaker({ callers, service: "service", failures })),
+        named("breaker", observed(circuitBreaker({ callers, service: "service", failures }))),
         named("service", fallibleService({ outages: "unbounded" })),
         ...callers.map((self) => named(self, caller({ self, to: "breaker", calls }))),
       ],

@@ -3,6 +3,7 @@ import * as fc from "fast-check"
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import type { Obligation } from "../../../model-check/proof/solving/obligation.ts"
 import { proofs, proofsOfSuite } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
@@ -22,9 +23,13 @@ const suiteOf = ({ name }: Pick<Proof, "name">): string => name.split("/", 2).jo
 
 const MULTI_PAXOS = "consensus/multi-paxos"
 
-/** Multi-Paxos takes over a minute, and so runs only each night. */
-const seedsOf = ({ name }: Proof): ReadonlyArray<number> =>
-  name === MULTI_PAXOS ? all ? [0, 1, 2] : [] : all ? [0, 1, 2, 3, 4] : [0]
+const FAILOVER = "replication/failover"
+
+/** Two proofs take minutes, and get fewer seeds. Multi-Paxos runs only each night. */
+const seedsOf = ({ name }: Proof): ReadonlyArray<number> => {
+  if (all) return [MULTI_PAXOS, FAILOVER].includes(name) ? [0, 1, 2] : [0, 1, 2, 3, 4]
+  return name === MULTI_PAXOS ? [] : [0]
+}
 
 /** The proofs that are tried on the seeded bugs of their suites, and on mutants. The others have bugs of their own. */
 const WITH_SUITE_BUGS = proofs.filter(({ name }) => /^commit|^lock\/[^/]*$|single-decree|raft-cluster$/.test(name))
@@ -35,7 +40,7 @@ describe.each(proofs.filter((proof) => seedsOf(proof).length > 0))("$name", (pro
       ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
       : proof.summary().scope
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })
-  })
+  }, 1_800_000)
 })
 
 it.each([...new Set(proofs.map(suiteOf))])(
@@ -177,6 +182,9 @@ describe("a seeded bug in the source", () => {
       ["balance/round-robin/turn", "a leave moves no cursor", "", "next ? next - 1 : next", "next ? next : next"],
       ["balance/uniform-random/chances", "the first candidate is always taken", "", "backend: choice })", "backend: _.candidates[0].name })"],
       ["service/idempotency-key/requests", "a client's new key replaces its earlier ones", "", "[...unexpired(state, context), {", "[...state.done.filter((one) => one.client !== client), {"],
+    ["service/idempotency-key/requests", "a completed request is not compared", "", "if (!isSameValue(known.request", `if (!("result" in known) && !isSameValue(known.request`],
+    ["service/idempotency-key/requests", "a reused key is forgotten", "", `next(state, send(from, { _tag: "KeyReused"`, `next({ ...state, done: state.done.filter((one) => one.key !== key) }, send(from, { _tag: "KeyReused"`],
+    ["service/circuit-breaker/threshold", "it ignores reported failures", "", "Failed: end,", "Failed: () => ignore,"],
     ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
@@ -184,6 +192,16 @@ describe("a seeded bug in the source", () => {
     expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
   })
+
+  it("is rejected by the solver: failover, if a replica copies the sessions but not the object", async () => {
+    const users = ["spec/replication/failover/adapter.ts", "src/replication/failover/server.ts"]
+    const right = "applyOnce(object, sessions, request), count"
+    const wrong = "{ ...applyOnce(object, sessions, request), object: sessions.object }, count"
+    const proof = await seeded(FAILOVER, "src/replication/primary-backup/server.ts", right, wrong, users)
+    const outcome = await outcomeOfHandler(proof, "s receives Copy")
+    const failed = outcome.kind === "refuted" ? [outcome.counterexample.obligation] : Reflect.get(outcome, "open")
+    expect(failed?.map(({ goal }: Obligation) => goal?.name)).toEqual(["objectsRecord"])
+  }, 1_800_000)
 
   long("fails the proof of Multi-Paxos, if a candidate drops the reported votes", async () => {
     const roles = [`src/${MULTI_PAXOS}/server.ts`]
