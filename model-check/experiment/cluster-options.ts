@@ -51,7 +51,7 @@ export interface RealClusterOptions<Port extends string = "client" | "peer"> {
   readonly setup?: (nodes: ReadonlyArray<ClusterNode<Port>>) => Promise<unknown>
   /** Whether a node believes that it is the leader. It may throw or hang while the node is down. */
   readonly isLeader?: (node: ClusterNode<Port>) => Promise<boolean>
-  /** The number of nodes; 3 by default. */
+  /** The number of nodes; 3 by default. {@link checkRealStore} needs two; for one, use {@link startCluster}. */
   readonly nodes?: number
   /** The milliseconds within which the cluster must start, or recover from a fault; 60,000 by default. */
   readonly timeout?: number

@@ -50,7 +50,7 @@ export interface RealStoreResult {
 const faultLine = ({ awaited, kind, leader, nodes }: StoreFault): string => {
   const fault = `  ${kind} of ${nodes.join(", ")}`
   if (awaited !== undefined) {
-    return `${fault}: no failover within seconds; the store recovered once ${awaited} had restarted`
+    return `${fault}: no prompt failover; the store recovered once ${awaited} had restarted`
   }
   if (leader === undefined) return fault
   const { after, before } = leader

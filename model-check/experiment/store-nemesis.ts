@@ -91,6 +91,9 @@ export const ATTACKS: ReadonlyArray<Attack> = [
 /** Resolves when a call has succeeded or failed, or after a time. Its outcome is in the history. */
 const tried = (milliseconds: number, call: Promise<void>): Promise<void> => within(milliseconds, call.catch(() => {}))
 
+/** The latency of a link in milliseconds, and the number of writes, with which stale reads are provoked. */
+const [LAG, LAGGING_WRITES] = [100, 20]
+
 /** The milliseconds for each step of a takeover, in a store that need not have failover. */
 const OPTIONAL_TAKEOVER = 10_000
 
@@ -200,6 +203,21 @@ export class StoreNemesis {
     const names = (kind === "outage" ? nodes : victims).map(({ name }) => name)
     const leader = successor && { before: target.name, after: successor.name }
     return { kind, nodes: names, ...leader && { leader }, ...awaited && { awaited } }
+  }
+
+  /** Reads each write immediately at every node, while slow links keep an asynchronous replica behind. */
+  async exposeLag(): Promise<void> {
+    const { network, nodes } = this.#cluster
+    const speedUp = network.slowDown(LAG)
+    try {
+      for (let writes = 0; writes < LAGGING_WRITES; writes++) {
+        await this.#served(nodes, "write", this.#key)
+        await Promise.all(nodes.map((node) => tried(LAG, this.#history.read(node, this.#key))))
+        await sleep(LAG)
+      }
+    } finally {
+      speedUp()
+    }
   }
 
   /** Waits until the cluster is whole again, and reads every key. */

@@ -38,6 +38,8 @@ export const FLAPPING: ReadonlyArray<Flapping> = [[1, 1], [1, 2], [2, 1], [2, 2]
  */
 export const MAX_RATIO = 2
 
+const REMEDY = "; keep one position among all backends, and skip those that are down"
+
 /** The counts are compared after this many cycles of failure and recovery. */
 const CYCLES = 24
 
@@ -65,6 +67,9 @@ export const flappingScenario =
         if (most.hits <= MAX_RATIO * least.hits) return world.stop()
         if (isPlausible(least.hits, least.hits + most.hits, 1 / 2)) continue
         const counts = `${most.name} gets ${most.hits} picks, and ${least.name} gets ${least.hits}`
-        return world.fail("fairShare", `while ${backend} fails ${cycle} times, ${counts}, although both stay healthy`)
+        return world.fail(
+          "fairShare",
+          `while ${backend} fails ${cycle} times, ${counts}, although both stay healthy${REMEDY}`,
+        )
       }
     }, { reliable: true })

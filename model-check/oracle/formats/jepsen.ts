@@ -282,9 +282,10 @@ export const dequeues = ({ invoked, outcome, process }: RecordedOperation<unknow
 const translationOf = (name: RecordableName, { f, reject }: JepsenOperation): Translation => {
   const own = translations[name] ??
     reject("f", `Jepsen histories of a ${name} are not supported; use JSON Lines, or check it as another object`)
-  return Object.hasOwn(own, f)
-    ? own[f]
-    : reject("f", `a ${name} has no :${f}; expected one of: ${keywords(Object.keys(own))}`)
+  if (Object.hasOwn(own, f)) return own[f]
+  const others = Object.entries(translations).filter(([, functions]) => Object.hasOwn(functions, f))
+  const hint = others.length === 1 ? `, or check it as a ${others[0][0]}` : ""
+  return reject("f", `a ${name} has no :${f}; expected one of: ${keywords(Object.keys(own))}${hint}`)
 }
 
 /** Splits a `:value` into the independent object, the key of a store, and the value itself. */

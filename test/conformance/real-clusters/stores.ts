@@ -16,6 +16,7 @@ import { etcd } from "./etcd.ts"
 import { httpStore } from "./http-store.ts"
 import { jsonRequest } from "./json-request.ts"
 import { postgres } from "./postgres.ts"
+import { redisWithReplica } from "./redis-replica.ts"
 import { sentinel } from "./sentinel.ts"
 
 /** The argument of `own-node.ts`. */
@@ -88,6 +89,7 @@ export const STORES: ReadonlyArray<StoreCase> = [
   storeCase("etcd", "passed", () => etcd()),
   storeCase("etcd, serializable reads", "violated", () => etcd({ serializable: true })),
   storeCase("Redis with Sentinel", "violated", () => sentinel()),
+  storeCase("Redis, replica reads", "violated", redisWithReplica, ONLY_OUTAGES),
   storeCase("hashicorp/raft, 5 nodes", "passed", (folder) => hashicorp(folder, "get"), { nodes: 5 }),
   storeCase("hashicorp/raft, local reads", "violated", (folder) => hashicorp(folder, "local")),
   storeCase("PostgreSQL", "passed", () => postgres(), ONLY_OUTAGES),

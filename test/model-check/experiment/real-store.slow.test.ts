@@ -89,7 +89,7 @@ describe("a store without failover", () => {
 
   it("passes an outage only if it keeps its data, and does not wait for the timeout", async () => {
     const { report } = await check({ ...primary(true), command, timeout: 1e9 }, only("outage"))
-    expect(report).toMatch(/^passed.*\n {2}outage of n0, n1, n2: no failover within seconds; .* once n0 had restarted/)
+    expect(report).toMatch(/^passed.*\n {2}outage of n0, n1, n2: no prompt failover; .* once n0 had restarted/)
     expect((await check({ ...primary(false), command }, only("outage"))).verdict).toBe("violated")
   })
 })

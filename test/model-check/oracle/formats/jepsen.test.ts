@@ -179,6 +179,7 @@ describe("Jepsen's objects", () => {
         ":many",
         "line 2, column 35: :read of a counter cannot return :many. Expected number",
       ],
+      ["register", "cas", "[1 2]", "[1 2]", ":read, :write, or check it as a compare-and-set-register"],
       ["counter", "read", "nil", "nil", "To ignore reads that return nil, pass --read-nil unknown"],
       ["bank", "read", "nil", "{0 :much}", ":read of a bank cannot return Map([[0,:much]]). Expected number"],
       ["counter", "add", "\"1\"", "nil", "line 1, column 38: invalid value for :add. Expected number"],
