@@ -50,7 +50,8 @@ export interface RealStoreResult {
 const faultLine = ({ awaited, kind, leader, nodes }: StoreFault): string => {
   const fault = `  ${kind} of ${nodes.join(", ")}`
   if (awaited !== undefined) {
-    return `${fault}: no prompt failover; the store recovered once ${awaited} had restarted`
+    return `${fault}: no prompt failover; the store recovered once ${awaited} had restarted` +
+      " (to wait for one, allow crash)"
   }
   if (leader === undefined) return fault
   const { after, before } = leader

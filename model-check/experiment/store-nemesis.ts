@@ -97,6 +97,9 @@ const [LAG, LAGGING_WRITES] = [100, 20]
 /** The milliseconds for each step of a takeover, in a store that need not have failover. */
 const OPTIONAL_TAKEOVER = 10_000
 
+const isTimeout = (error: unknown): error is RealClusterFailed =>
+  error instanceof RealClusterFailed && error.reason === "timeout"
+
 const NO_FAILOVER =
   "If the store has no failover, check only outages: { without: [\"partition\", \"pause\", \"crash\"] }."
 
@@ -186,7 +189,7 @@ export class StoreNemesis {
       // A paused node finds these reads waiting when it resumes, before it can learn of its successor.
       await Promise.all(victims.flatMap((node) => [1, 2, 3].map(() => tried(300, history.read(node, key)))))
     } catch (error) {
-      if (!(error instanceof RealClusterFailed && error.reason === "timeout")) throw error
+      if (!isTimeout(error)) throw error
       if (needsFailover) {
         const message = `the store was unavailable without ${namesOf(victims)} (${kind}): ${error.message}`
         throw new RealClusterFailed({ reason: "timeout", message: `${message}\n${NO_FAILOVER}` })
@@ -211,10 +214,13 @@ export class StoreNemesis {
     const speedUp = network.slowDown(LAG)
     try {
       for (let writes = 0; writes < LAGGING_WRITES; writes++) {
-        await this.#served(nodes, "write", this.#key)
+        await this.#served(nodes, "write", this.#key, { limit: OPTIONAL_TAKEOVER })
         await Promise.all(nodes.map((node) => tried(LAG, this.#history.read(node, this.#key))))
         await sleep(LAG)
       }
+    } catch (error) {
+      // A store with short timeouts need not be available over such links.
+      if (!isTimeout(error)) throw error
     } finally {
       speedUp()
     }

@@ -10,7 +10,7 @@ import { type KitOptions, settingsOf } from "../kit/options.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { checkOneOf, checkShape } from "../kit/validation.ts"
 import { detectableBias, longRunOf, longRuns, longRunScenario, type Picks, resolutionOf } from "./balancer-bias.ts"
-import { FLAPPING, flappingScenario, MAX_RATIO } from "./balancer-flapping.ts"
+import { flappingOf, flappingScenario, MAX_RATIO } from "./balancer-flapping.ts"
 import { loadScenario } from "./balancer-load.ts"
 import { type BalancerCheck, type BalancerUnderTest, NAMES } from "./balancer-monitor.ts"
 import { LOW_TRAFFIC, lowTrafficScenario, RANDOM_PICKS, sharesScenario } from "./balancer-shares.ts"
@@ -26,8 +26,8 @@ type CreatedBalancer = BalancerUnderTest | Pick<BalancerUnderTest, "pick" | "set
  */
 export interface BalancerSubject {
   /**
-   * Round robin must be exact after each cycle, in any order, and roughly even while a backend flaps. A random policy must pass a statistical test. Least
-   * connections must pick a backend with the fewest active requests for its weight.
+   * Round robin must be exact after each cycle, in any order, and roughly even while a backend flaps. A random policy
+   * must pass a statistical test. Least connections must pick a backend with the fewest active requests for its weight.
    */
   readonly policy:
     | "roundRobin"
@@ -70,7 +70,6 @@ const LIMITS = {
   load: ["Ties may be broken in any way."],
 }
 
-const WHILE_FLAPPING = `While a backend flaps, one of the others may get ${MAX_RATIO} times the picks of another.`
 const FIXED_WEIGHTS = "The weights never change; if the balancer has setWeight, add dynamicWeights: true."
 const ALWAYS_HEALTHY = "No backend fails a health check, because the balancer has no method setHealth."
 
@@ -144,7 +143,7 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
   if (replay !== undefined) {
     return run.replay(replay, (id) => {
       if (id === LOW_TRAFFIC.id) return { scenario: lowTraffic, label: LOW_TRAFFIC }
-      const flapping = FLAPPING.find((one) => one.id === id)
+      const flapping = flappingOf(isWeighted).find((one) => one.id === id)
       if (flapping !== undefined) return { scenario: flappingScenario(check, flapping), label: flapping }
       const longRun = longRunOf(id)
       return id === "" ? { scenario } : longRun && { scenario: longRunScenario(check, longRun), label: longRun }
@@ -166,12 +165,13 @@ export const checkBalancer = async (subject: BalancerSubject, options?: KitOptio
     if (result.violation !== undefined) return run.violated(result, LOW_TRAFFIC)
   }
   if (rule === "cycle" && (tracksHealth || dynamicWeights)) {
-    for (const flapping of FLAPPING) {
+    for (const flapping of flappingOf(isWeighted)) {
       const options = { search: "swarm", seed, maxExecutions: 1 } as const
       const result = await run.search(flappingScenario(check, flapping), options, flapping.id)
       if (result.violation !== undefined) return run.violated(result, flapping)
     }
-    limits.push(WHILE_FLAPPING)
+    const ratio = MAX_RATIO[isWeighted ? "unequal" : "equal"]
+    limits.push(`While a backend flaps, one of the others may get ${ratio} times the picks of another, for its weight.`)
   }
   const workloads = `1 to ${NAMES.length} backends${tracksHealth ? ", which fail and recover" : ""}` +
     (dynamicWeights ? ", with changing weights" : "")

@@ -63,7 +63,8 @@ export const checkIdempotency = async <Store extends object | string>(
   const { recovers, retention = settings.timeout } = subject
   if (retention < settings.timeout) {
     throw invalid(
-      `retention in the subject of ${name} is ${retention}; it must be at least timeout, ${settings.timeout}`,
+      `retention in the subject of ${name} is ${retention}; it must be at least timeout, ${settings.timeout}` +
+        ", so raise it, or lower the option timeout",
     )
   }
   const connector = new StoreConnector(subject.remote, settings.isLegacy)

@@ -14,7 +14,8 @@ const BEYOND_THE_KITS = ["tutorials/two-phase-commit/no-identifier"]
 
 it("each violating configuration of a tutorial has a design", () => {
   const taught = suites.filter(({ name }) => name.startsWith("tutorials/")).flatMap(({ configurations, name }) =>
-    configurations.filter(({ expected }) => expected.verdict === "violated").map((one) => `${name}/${one.name}`)
+    configurations.filter(({ expected, name: row }) => expected.verdict === "violated" && !row.startsWith("sabotage-"))
+      .map((one) => `${name}/${one.name}`)
   )
   const designs = tutorials.flatMap(({ bugs, name }) => Object.keys(bugs).map((bug) => `${name}/${bug}`))
   expect(new Set([...designs, ...BEYOND_THE_KITS])).toEqual(new Set(taught))

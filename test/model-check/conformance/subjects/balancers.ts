@@ -83,6 +83,34 @@ export const balancers = [
         }
       },
     }, options)),
+  family(
+    "interleaved rounds, as in LVS",
+    { "restarts its weights at each change": "fairShare" },
+    (bug, options) =>
+      checkBalancer({
+        policy: "weightedRoundRobin",
+        create: (backends) => {
+          const down = new Set<string>()
+          const highest = Math.max(...backends.map(({ weight }) => weight))
+          let [index, level] = [-1, 0]
+          return {
+            setHealth(name, healthy) {
+              if (bug !== undefined && healthy === down.has(name)) level = 0
+              return healthy ? down.delete(name) : down.add(name)
+            },
+            pick() {
+              while (down.size < backends.length) {
+                index = (index + 1) % backends.length
+                if (index === 0) level--
+                if (level <= 0) level = highest
+                if (backends[index].weight >= level && !down.has(backends[index].name)) return backends[index].name
+              }
+              return null
+            },
+          }
+        },
+      }, options),
+  ),
   family("earliest deadline first", {
     "floods a backend that has recovered": "fairShare",
     "inverts the weights": "fairShare",

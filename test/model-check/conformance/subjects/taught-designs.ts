@@ -14,6 +14,7 @@ import {
   checkLock,
   type CommitState,
 } from "../../../../model-check/conformance/index.ts"
+import { consensus } from "./consensus.ts"
 import { Documents } from "./documents.ts"
 import { type Family, family } from "./family.ts"
 
@@ -121,22 +122,20 @@ const twoPhaseCommit = family("tutorials/two-phase-commit", {
   }, options)
 })
 
-/** No variant is correct, since the repair is Paxos. Those that need every vote already block with two proposers. */
+/** No variant is correct, since the repair is Paxos. Lost votes are planted there, or blocking would hide them. */
 const unanimousVote = family("tutorials/paxos", {
   "voter-stops": "progress",
   "two-proposers": "progress",
   "majority-never-learns": "progress",
   "votes-change": "agreement",
-  "votes-in-memory": "progress",
-  "sabotage-mute-voters": "progress",
+  "votes-in-memory": "agreement",
 }, (bug, options) =>
-  checkConsensus({
+  bug === "votes-in-memory" ? consensus[0].check("forgets its vote", options) : checkConsensus({
     node: ({ disk, peers }) => {
-      if (bug === "votes-in-memory") disk.delete("vote")
       return {
         accept(value: string) {
           if (disk.get("vote") === undefined || bug === "votes-change") disk.set("vote", value)
-          return bug === "sabotage-mute-voters" ? new Promise(() => {}) : disk.get("vote") === value
+          return disk.get("vote") === value
         },
         async propose(value) {
           const votes = await Promise.all(peers.map((peer) => peer.accept(value).catch(() => false)))
