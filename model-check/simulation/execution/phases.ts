@@ -194,6 +194,7 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
   // A real pool's `end` waits for the connections that crashed or unfinished processes hold.
   // Under `runFor`, a worker's `stop` may wait for a timer that was dropped.
   const mayHang = execution.hasServer || execution.isTimed
+  if (mayHang) realTime.suspended = [...realTime.suspended, ...execution.gate.distantTimers]
   for (let next; (next = teardowns.pop() ?? population.teardowns.pop());) {
     const cleanup = next
     const outcome = await realTime

@@ -19,7 +19,17 @@ import { type RealPool, rowsOf } from "./driver.ts"
 import { guard } from "./guardian.ts"
 import { leaveAll, Presence, sessionName } from "./presence.ts"
 import type { Detour } from "./session.ts"
-import { COPY, lastRestoration, LOCK_TABLES, REHEARSE, REPLACED, restoration, SAVE, SETTINGS } from "./snapshot-sql.ts"
+import {
+  COPY,
+  lastRestoration,
+  LOCK_TABLES,
+  REHEARSE,
+  RELATIONS,
+  REPLACED,
+  restoration,
+  SAVE,
+  SETTINGS,
+} from "./snapshot-sql.ts"
 import { block, hasSchema, recover, remedyForRestoring, run } from "./snapshot.ts"
 
 /** What a server had at the first guess. */
@@ -37,6 +47,8 @@ const knownIn = (timeline: Timeline) => getOrInsert(known, timeline, () => ({ ho
 
 const HORIZON = `select (txid_snapshot_xmax(txid_current_snapshot()) % 4294967296)::text as transaction,
   string_agg(oid::text, ' ') as databases from pg_database`
+
+const TABLES = `select name from (${RELATIONS}) as relations where kind = 'r'`
 
 const THIS_DATABASE = "select oid::text as id from pg_database where datname = current_database()"
 
@@ -95,6 +107,7 @@ const WITHHOLD: Detour = (own, send) => send(own, "touchstone has withheld this 
 export class SafetyCopy {
   readonly #pool: RealPool
   readonly #timeline: Timeline
+  readonly #login: string
   readonly #address: string
   /** Whether guesses may commit without a further copy. It is known once there is a horizon. */
   #isSafe: Promise<boolean> | undefined
@@ -102,19 +115,22 @@ export class SafetyCopy {
   #obstacle: string | undefined
   /** Once there is a copy, what runs at the start of a guess, and after each execution. */
   #scripts: { readonly start: string; readonly end: string } | undefined
+  /** For each login, the tables that it can change. */
+  readonly #tables = new Map<string, Promise<ReadonlySet<string>>>()
   /** Present once the current execution has started to guess. */
   #guess: Promise<string | undefined> | undefined
 
-  private constructor(pool: RealPool, timeline: Timeline, address: string) {
+  private constructor(pool: RealPool, timeline: Timeline, login: string, address: string) {
     this.#pool = pool
     this.#timeline = timeline
+    this.#login = login
     this.#address = address
   }
 
   /** @param login - `user@host:port/database`. */
   static of(timeline: Timeline, pool: RealPool, login: string): SafetyCopy {
     const [database, address] = /@([^@]*?)\/.*/.exec(login)!
-    return getOrInsert(knownIn(timeline).copies, database, () => new SafetyCopy(pool, timeline, address))
+    return getOrInsert(knownIn(timeline).copies, database, () => new SafetyCopy(pool, timeline, login, address))
   }
 
   /** Is called after each execution, so that the next finds the same rows. The last attempt reports any error. */
@@ -126,18 +142,31 @@ export class SafetyCopy {
   }
 
   /** Keeps a guessed statement from running, unless the rows are safe. */
-  async detourIn(network: Network, server: string): Promise<Detour | undefined> {
+  async detourIn(network: Network, server: string, pool: RealPool, login: string): Promise<Detour | undefined> {
     const { horizons } = knownIn(this.#timeline)
     const horizon = horizons.get(this.#address)
     if (horizon === undefined) {
       network.repeatAfter(async () => void horizons.set(this.#address, (await rowsOf<Horizon>(this.#pool, HORIZON))[0]))
     } else if (await (this.#isSafe ??= this.#needsNoCopy(horizon))) {
-      const error = await (this.#guess ??= this.#run("start"))
-      if (error === undefined) return undefined
-      network.withhold(`${server}, whose rows cannot be counted (${error})`)
+      const problem = await (this.#guess ??= this.#run("start")) ?? await this.#gapFor(pool, login)
+      if (problem === undefined) return undefined
+      network.withhold(`${server}, whose data cannot be protected (${problem})`)
     } else if (this.#obstacle === undefined) network.repeatAfter(() => this.#copy(horizon.transaction))
     else network.withhold(`${server}, whose data cannot be copied (${this.#obstacle})`)
     return WITHHOLD
+  }
+
+  /** The copy has only the tables that the first role can change. */
+  async #gapFor(pool: RealPool, login: string): Promise<string | undefined> {
+    if (this.#scripts === undefined || login === this.#login) return undefined
+    const tablesOf = (key: string, of: RealPool): Promise<ReadonlySet<string>> =>
+      getOrInsert(
+        this.#tables,
+        key,
+        () => rowsOf<{ name: string }>(of, TABLES).then((rows) => new Set(rows.map(({ name }) => name))),
+      )
+    const [missing] = (await tablesOf(login, pool)).difference(await tablesOf(this.#login, this.#pool))
+    return missing && `another role has copied the database, without ${missing}`
   }
 
   /** Returns the message of its error, if it fails. */

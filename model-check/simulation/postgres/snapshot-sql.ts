@@ -24,7 +24,7 @@ export const SETTINGS = `
   set local synchronize_seqscans = off; set local max_parallel_workers_per_gather = 0;`
 
 /** The tables, sequences and materialised views that the role can change. Those of extensions are left alone. */
-const RELATIONS = `
+export const RELATIONS = `
   select pg_class.oid as id, format('%I.%I', nspname, relname) as name, relname, relkind as kind
   from pg_class join pg_namespace on pg_namespace.oid = relnamespace
   where pg_class.oid >= 16384 and relkind in ('r', 'S', 'm') and relispopulated and nspname !~ ${NOT_THE_USERS}

@@ -62,7 +62,9 @@ export class Gate {
   /** The final check and the teardown are the test's own code. */
   get isGuessing(): boolean {
     const { current, isScheduling, now } = this.#execution
-    const isOfJob = current?.actor === undefined || (isBackground(current.actor) && current.event?.held === undefined)
+    // A process may have given up its own request, which is late.
+    const isOfJob = current?.actor === undefined || current.actor.kind === "scenario" ||
+      (current.actor.hasEnded && current.event?.held === undefined)
     return isScheduling && now > this.#asked + (isOfJob ? 0 : this.#delayed) + UNGUARDED
   }
 
@@ -70,6 +72,12 @@ export class Gate {
   get unguardedTimers(): ReadonlyArray<PendingEvent> {
     const { agenda: { events }, now } = this.#execution
     return now > this.#asked + UNGUARDED ? events.filter((event) => event.isBackground || event.timer?.repeats) : []
+  }
+
+  /** Nor must these in a teardown, which lets the clock jump to the next timer whenever it waits. */
+  get distantTimers(): ReadonlyArray<PendingEvent> {
+    const { agenda: { events }, now } = this.#execution
+    return events.filter(({ timer }) => timer !== undefined && timer.due > now + UNGUARDED)
   }
 
   /** Is called at the end of a setup that has not called `world.runFor`. */

@@ -184,6 +184,31 @@ describe("a retention job", () => {
     expect(outcome).toMatch(/^invalid.*RESTORE.*world\.runFor/)
   })
 
+  it("does not run in a teardown that waits", async () => {
+    const outcome = await outcomeOf((world) => {
+      world.server(real.postgresUrl)
+      const purge = JOBS.deletes(world, HOUR)
+      world.teardown(() => new Promise((resolve) => worker.done = resolve))
+      const worker = { done: (_: unknown): void => {} }
+      setInterval(() => purge().then(worker.done), DAY)
+      world.process("ann", () => Promise.reject(new Error("a bug")))
+    })
+    expect(outcome).toMatch(/^violated/)
+  })
+
+  it("does not run under a second role whose tables the first has not copied", async () => {
+    await real.sql.query("create role mailer login; grant create on database postgres to mailer")
+    const outcome = await outcomeOf((world) => {
+      const connectionString = real.postgresUrl.replace("postgres@", "mailer@")
+      for (const url of [connectionString, real.postgresUrl]) world.server(url)
+      const mails = newPool({ connectionString })
+      setInterval(() => mails.query("select"), HOUR)
+      setInterval(JOBS.deletes(world, HOUR), 2 * HOUR)
+      world.process("ann", () => {})
+    }, { maxSteps: 30, maxExecutions: 1 })
+    expect(outcome).toMatch(/^invalid.*another role has copied the database, without public\./)
+  })
+
   it("leaves the copy in place if it drops a table", async () => {
     await real.sql.query("create table last_year as select 1 as n")
     const { report } = await simulate((world) => {
