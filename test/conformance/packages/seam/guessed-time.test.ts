@@ -14,6 +14,7 @@ import { runInThisContext } from "node:vm"
 import { Client, Pool } from "pg"
 import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { type Scenario, simulate, type SimulationOptions } from "../../../../model-check/simulation/index.ts"
+import { project } from "../../../model-check/simulation/project.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { LIMITS } from "../../postgres/database.ts"
 import { ignore, increment, readAndWrite, useServers } from "./servers.ts"
@@ -287,6 +288,18 @@ describe("a retention job", () => {
     })
     expect([outcome, existsSync(join(folder, "old"))]).toEqual([expect.stringMatching(/^invalid[^]*old.*runFor/), true])
   })
+})
+
+it("does not take the execution that the gate has abandoned for one with a cache", async () => {
+  const url = project({ "main.js": "" })
+  const outcome = await outcomeOf(async (world) => {
+    world.server(real.postgresUrl, { reset: true })
+    await world.load(url)
+    const pool = newPool()
+    setTimeout(() => pool.query("table orders").then(() => increment(pool)), HOUR)
+    for (const name of "ab") world.process(name, () => increment(newPool()))
+  })
+  expect(outcome).toMatch(/^holds/)
 })
 
 describe("a sweeper that changes only the test's own rows", () => {
