@@ -189,9 +189,9 @@ describe("a retention job", () => {
     const outcome = await outcomeOf((world) => {
       world.server(real.postgresUrl)
       const purge = JOBS.deletes(world, HOUR)
-      world.teardown(() => new Promise((resolve) => worker.done = resolve))
-      const worker = { done: (_: unknown): void => {} }
-      setInterval(() => purge().then(worker.done), DAY)
+      const { promise: hasRun, resolve } = Promise.withResolvers()
+      world.teardown(() => hasRun)
+      setInterval(() => purge().then(resolve), DAY)
       world.process("ann", () => Promise.reject(new Error("a bug")))
     })
     expect(outcome).toMatch(/^violated/)
