@@ -147,7 +147,7 @@ const scenarioOf = (
   })
 
   world.process("kit", async () => {
-    hasTurns = turnsIn(world, nodes, settings, [false, true, true], true) !== undefined
+    hasTurns = turnsIn(world, settings, [false, true, true], true) !== undefined
     if (!hasTurns) world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
     let active = nodes.length
     const proposers = starts.map(async (start, id) => {

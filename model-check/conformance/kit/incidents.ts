@@ -10,7 +10,6 @@ import { shown } from "../../simulation/base/payload.ts"
 import { isError } from "../../simulation/base/reflection.ts"
 import type { Execution } from "../../simulation/execution/execution.ts"
 import type { SimulationWarning } from "../../simulation/index.ts"
-import { deadlocked } from "../../simulation/postgres/statement.ts"
 import { count } from "../../simulation/reporting/report.ts"
 import type { KitResult } from "./result.ts"
 
@@ -72,7 +71,7 @@ export class Incidents {
     const { errors, hasDuplicate, isDisturbed } = logs.get(execution)!
     if (isDisturbed) return
     if (hasDuplicate) this.#counts.duplicateEvent++
-    if (deadlocked.has(execution)) this.#counts.deadlock++
+    if (execution.hasDeadlockVictim) this.#counts.deadlock++
     // Messages that differ only in ids or numbers count as one.
     for (const [key, [message]] of Map.groupBy(errors.map(messageOf), (text) => text.replaceAll(/\S*\d\S*/g, ""))) {
       getOrInsert(this.#errors, key, () => ({ message, executions: 0 })).executions++

@@ -8,7 +8,6 @@ import type { EventEmitter } from "node:events"
 import { isRedisClient } from "../../simulation/adapters/redis-client.ts"
 import { outside } from "../../simulation/base/actor.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
-import { addressOf, declareOnDemand } from "../../simulation/control/addresses.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import {
   type PostgresOptions,
@@ -18,6 +17,7 @@ import {
   type World,
 } from "../../simulation/index.ts"
 import { isPool, type Pool, urlOf } from "../../simulation/postgres/driver.ts"
+import { addressOf } from "../../simulation/remote/addresses.ts"
 import { Timeline } from "../../simulation/scheduling/timeline.ts"
 import { connectEffects } from "./effect-store.ts"
 import type { Async } from "./outcome.ts"
@@ -165,7 +165,9 @@ export class StoreConnector {
     const options = { name, virtualTime, volatile }
     // The code may open connections of its own, as an ORM does.
     const url = outside(() => urlOf(server))
-    if (url) declareOnDemand(currentExecution(), addressOf(url.hostname, url.port), () => world.server(url, options))
+    if (url) {
+      currentExecution().addresses.onDemand.set(addressOf(url.hostname, url.port), () => world.server(url, options))
+    }
     return world.postgres(server as never, options)
   }
 }

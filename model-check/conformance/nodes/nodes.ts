@@ -5,7 +5,7 @@
  */
 import type * as FastCheck from "fast-check"
 import { shown } from "../../simulation/base/payload.ts"
-import { type KitTurns, takeTurns } from "../../simulation/cluster/cluster.ts"
+import type { KitTurns } from "../../simulation/cluster/cluster.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { FaultProfile, SimulatedNode, World } from "../../simulation/index.ts"
 import { loadFastCheck } from "../../simulation/search/fast-check.ts"
@@ -75,7 +75,6 @@ export const tolerated = (profile: FaultProfile, { duplicates, without }: NodeSe
  */
 export const turnsIn = (
   world: World,
-  nodes: ReadonlyArray<SimulatedNode<unknown>>,
   settings: NodeSettings,
   odds: ReadonlyArray<boolean>,
   isOneShot = false,
@@ -85,7 +84,7 @@ export const turnsIn = (
   if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined
   // Turns restart nodes at rates of their own. This one is for a write after a send.
   world.setFaults(tolerated({ crash: [0.1, 0.3, 0.6], maxDelay: 1 }, settings))
-  return takeTurns(nodes[0], isOneShot)
+  return currentExecution().population.cluster.takeTurns(isOneShot)
 }
 
 /** The limits that name the faults which a kit leaves out, although `without` does not list them. */

@@ -144,7 +144,7 @@ export const runFaults = async (
   turnOdds: ReadonlyArray<boolean>,
 ): Promise<unknown> => {
   const { clients: { election }, nodes, world } = store
-  const turns = turnsIn(world, nodes, settings, turnOdds)
+  const turns = turnsIn(world, settings, turnOdds)
   if (turns !== undefined) {
     const phase: TurnPhase = { isOver: false }
     void afterSteps(world, TURN_STEPS * nodes.length).then(() => phase.isOver = true)

@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { makeReliable } from "../../simulation/cluster/cluster.ts"
+import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { FaultProfile, NodeContext } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
 import type { NodeKitOptions } from "../kit/options.ts"
@@ -84,7 +84,8 @@ const scenarioOf = (
     size,
     (context) => checkMethods("node of checkReplicatedStore", subject.node(context), ["read", "write"]),
   )
-  for (const id of tolerance?.reliable ?? []) makeReliable(nodes[id])
+  const { hosts } = currentExecution().population.cluster
+  for (const id of tolerance?.reliable ?? []) hosts.get(nodes[id].name)!.isReliable = true
   const clients = new Clients(world, nodes)
   const store = { world, nodes, clients }
   // Turns are made for quorums. They seldom change the primary of another design.

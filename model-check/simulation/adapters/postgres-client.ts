@@ -14,7 +14,7 @@ import { statementsOf, syntaxAt } from "../postgres/sql.ts"
 import type { Query } from "../postgres/statement.ts"
 
 /** The operations of a simulated client for its pool. */
-export interface Handle {
+interface Handle {
   /** The call stack of the `pool.query` that it serves. The pool calls the client from a later tick. */
   origin?: string | undefined
   /** Is called when the pool hands the client out, and when it gets it back. */
@@ -24,8 +24,8 @@ export interface Handle {
   abandon(actor: Actor): void
 }
 
-/** The handle of each simulated client, which has only the properties of a real one. */
-export const handles: WeakMap<object, Handle> = new WeakMap()
+/** The class of simulated clients. An instance has only the properties of a real one, so its handle is private. */
+export type SimulatedClient = Pool["Client"] & { readonly handleOf: (client: any) => Handle }
 
 const UNHANDLED = `ends the program, because pg emits "error" on a checked-out client that has no listener. ` +
   `Add pool.on("connect", (client) => client.on("error", …)). The event's error`
@@ -34,9 +34,10 @@ const listens = (text: string): boolean =>
   /listen/i.test(text) && statementsOf(text).some((tokens) => syntaxAt(tokens, 0) === "listen")
 
 /** Extends the pool's own class, which keeps its type parsers, its escaping and `instanceof`. */
-export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): Pool["Client"] => {
+export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): SimulatedClient => {
   const { network, remote } = endpoint.connection
-  return class extends Client {
+  return class Simulated extends Client {
+    static readonly handleOf = (client: Simulated): Handle => client.#handle
     readonly #link = new Link(endpoint, {
       onOutcome: (outcome) => this.#receive(outcome),
       onLoss: (error) => this.#lose(error),
@@ -50,21 +51,21 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
     #failure: string | undefined
     #isEnding = false
     #isPooled = false
+    readonly #handle: Handle = {
+      setPooled: (isPooled) => {
+        this.#isPooled = isPooled
+        this.#checkForLeak()
+      },
+      handTo: (actor) => this.#link.handTo(actor),
+      abandon: (actor) => {
+        this.#queue.length = 0
+        this.#onConnect = undefined
+        this.#link.close(actor)
+      },
+    }
 
     constructor(config: object) {
       super(config)
-      handles.set(this, {
-        setPooled: (isPooled) => {
-          this.#isPooled = isPooled
-          this.#checkForLeak()
-        },
-        handTo: (actor) => this.#link.handTo(actor),
-        abandon: (actor) => {
-          this.#queue.length = 0
-          this.#onConnect = undefined
-          this.#link.close(actor)
-        },
-      })
       // The pool does this when `connectionTimeoutMillis` has passed.
       const destroy = (): void => process.nextTick(() => this.#lose(new Error("Connection terminated unexpectedly")))
       Object.assign(this.connection?.stream ?? {}, { destroy })
@@ -87,9 +88,8 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
 
     query(statement: QueryConfig | string, ...rest: Array<unknown>): unknown {
       const { callback, query_timeout: timeout, ...config } = this.#configOf(statement, rest)
-      const handle = handles.get(this)!
-      const stack = handle.origin ?? network.stack()
-      handle.origin = undefined
+      const stack = this.#handle.origin ?? network.stack()
+      this.#handle.origin = undefined
       return withCallback(callback, (done) => {
         if (this.#failure !== undefined) return process.nextTick(done, new Error(this.#failure))
         let isSettled = false

@@ -7,16 +7,16 @@
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Actor, currentActor, outside } from "../base/actor.ts"
 import { invalid } from "../base/simulation-error.ts"
-import { addressOf } from "../control/addresses.ts"
 import { Interception } from "../control/interception.ts"
 import { VirtualTimer } from "../control/timers.ts"
 import { isPool, loginOf, type Pool, poolLike, type PostgresPool, urlOf } from "../postgres/driver.ts"
 import { realPoolOf, Server } from "../postgres/server.ts"
 import { Statement } from "../postgres/statement.ts"
+import { addressOf } from "../remote/addresses.ts"
 import type { Connection, Network } from "../remote/connection.ts"
 import { checkNotIsolated, type Controller } from "../remote/controller.ts"
 import type { PostgresOptions } from "./options.ts"
-import { handles, simulatedClient } from "./postgres-client.ts"
+import { type SimulatedClient, simulatedClient } from "./postgres-client.ts"
 import { share } from "./shared-pool.ts"
 
 const COUNTS = ["totalCount", "idleCount", "waitingCount", "expiredCount"]
@@ -31,7 +31,7 @@ const owners = new WeakMap<Pool, Network>()
  * The pools of simulated clients that stand in for the user's. By default each process stands for a program, with
  * connections of its own that end when it crashes. The owner of a shared pool is `undefined`.
  */
-const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: string, shared: boolean) => {
+const poolsOf = (pool: Pool, Client: SimulatedClient, network: Controller, name: string, shared: boolean) => {
   const pools = new Map<Actor | undefined, Pool>()
   const noteSeparatePools = (): void => {
     const users = [...pools.keys().filter((owner) => owner !== undefined && owner.kind !== "scenario")]
@@ -50,7 +50,7 @@ const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: 
       Object.defineProperty(own.options, key, { get: () => network.isScheduling ? Reflect.get(pool.options, key) : 0 })
     }
     own.emit = (event: string, ...args: Array<any>): boolean => {
-      if (event === "acquire" || event === "release") handles.get(args.at(-1))!.setPooled(event === "release")
+      if (event === "acquire" || event === "release") Client.handleOf(args.at(-1)).setPooled(event === "release")
       if (event === "connect") noteSeparatePools()
       if (event !== "error" || pool.listenerCount("error") > 0) return pool.emit(event, ...args)
       network.threw(currentActor()!, args[0], UNHANDLED)
@@ -61,7 +61,7 @@ const poolsOf = (pool: Pool, Client: Pool["Client"], network: Controller, name: 
   const ownerOf = (actor: Actor): Actor | undefined => shared && actor.kind !== "scenario" ? undefined : actor
   const poolOf = (actor: Actor): Pool => {
     const owner = ownerOf(actor)
-    return getOrInsert(pools, owner, () => owner === undefined ? share(newPool()) : newPool())
+    return getOrInsert(pools, owner, () => owner === undefined ? share(newPool(), Client) : newPool())
   }
   /** A count of the reader's own pool. The scenario sees the sum of all. */
   const countOf = (reader: Actor, count: string): number =>
@@ -124,7 +124,7 @@ export const interceptPool = (
     if (callback === undefined) return poolOf(actor).connect()
     const stack = network.stack()
     return poolOf(actor).connect((error, client, release) => {
-      if (!error) handles.get(client)!.origin = stack
+      if (!error) Client.handleOf(client).origin = stack
       callback(error, client, release)
     })
   })

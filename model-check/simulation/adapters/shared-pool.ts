@@ -6,7 +6,7 @@
  */
 import { type Actor, currentActor } from "../base/actor.ts"
 import { type Callback, type Pool, withCallback } from "../postgres/driver.ts"
-import { handles } from "./postgres-client.ts"
+import type { SimulatedClient } from "./postgres-client.ts"
 
 /** The internals of `pg-pool` that assign connections to callers. */
 interface Internals {
@@ -18,7 +18,7 @@ interface Internals {
 }
 
 /** Changes a pool of simulated clients in place. */
-export const share = (own: Pool): Pool => {
+export const share = (own: Pool, { handleOf }: SimulatedClient): Pool => {
   const pool = own as Pool & Internals
   const [connect, newClient] = [pool.connect.bind(pool), pool.newClient.bind(pool)]
   /** The actor of each waiting request, and the one that has used each client last. */
@@ -28,7 +28,7 @@ export const share = (own: Pool): Pool => {
   const crashed = (actor: Actor): void => {
     pool["_pendingQueue"] = pool["_pendingQueue"].filter((request) => owners.get(request) !== actor)
     for (const client of pool["_clients"].filter((other) => owners.get(other) === actor)) {
-      handles.get(client)!.abandon(actor)
+      handleOf(client).abandon(actor)
       pool["_remove"](client)
     }
     for (let left = pool["_pendingQueue"].length; left > 0; left--) pool["_pulseQueue"]()
@@ -41,7 +41,7 @@ export const share = (own: Pool): Pool => {
       actor.dispatch(() => {
         if (!error) {
           owners.set(client, actor)
-          handles.get(client)!.handTo(actor)
+          handleOf(client).handTo(actor)
         }
         callback(error, client, release)
       })

@@ -234,6 +234,12 @@ export class Actor {
   isReal = false
   /** Describes the first real I/O of a remote. */
   firstIo: (() => string) | undefined
+  /** Whether it is a process that is known to belong to a loaded program. */
+  isInProgram = false
+  /** Whether it is a node that has crashed at a disk write, so that its code is being unwound. */
+  hasCrashedInStep = false
+  /** How many of its real operations were refused. */
+  refusals = 0
   readonly #crashListeners: Array<() => void> = []
   #serial = 0
   #draws = 0

@@ -44,11 +44,6 @@ const ATOMIC_STEPS = "A node never crashes between two disk writes of one step, 
 
 const listedKeys = (keys: ReadonlyArray<string>): string => keys.map(shown).join(", ")
 
-const crashedInStep = new WeakSet<Actor>()
-
-/** Whether an actor is a node that has crashed at a disk write, so that its code is being unwound. */
-export const hasCrashedInStep = (actor: Actor | undefined): boolean => actor !== undefined && crashedInStep.has(actor)
-
 /** Runs one node. */
 export class Host {
   readonly name: string
@@ -218,7 +213,7 @@ export class Host {
     let unwindings = 0
     const write = (key: string, apply: () => unknown): void => {
       if (this.#writes(actor, [key])) apply()
-      else if (hasCrashedInStep(currentActor()) && unwindings++ < MAX_UNWINDINGS) throw this.unreachable()
+      else if (currentActor()?.hasCrashedInStep && unwindings++ < MAX_UNWINDINGS) throw this.unreachable()
     }
     return {
       get: <Value>(key: string) => this.copy(stored.get(key) as Value | undefined, "disk.get"),
@@ -229,7 +224,7 @@ export class Host {
 
   /** Records a write and returns `true`, unless the incarnation has crashed or does so now. */
   #writes(actor: Actor, keys: ReadonlyArray<string>): boolean {
-    if (!actor.hasEnded && this.#crashesBeforeWrite(actor, keys)) crashedInStep.add(actor)
+    if (!actor.hasEnded && this.#crashesBeforeWrite(actor, keys)) actor.hasCrashedInStep = true
     if (actor.hasEnded) return false
     if (this.lastEffect === "write" && this.writeModel.atomicWrites) {
       for (const key of [...this.#lastKeys, ...keys]) this.#joinedKeys.add(key)

@@ -9,16 +9,16 @@ import { invalid, SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
 import { type Connection, fetchFailed } from "../remote/connection.ts"
 import { acceptedEncodings } from "../remote/content-encoding.ts"
-import type { Controller } from "../remote/controller.ts"
+import { type Controller, controllerOf } from "../remote/controller.ts"
 import { fetchOnce } from "../remote/fetch-response.ts"
 import { applicationOf, type FetchHandler } from "../remote/http-handler.ts"
 import { END, type HttpRequest } from "../remote/http-message.ts"
-import { isApplication, Origins, portOf } from "../remote/origins.ts"
+import { isApplication, portOf } from "../remote/origins.ts"
 import type { Service, ServiceTraits } from "../remote/service.ts"
-import { startedApplications } from "../remote/started-application.ts"
+import type { StartedApplication } from "../remote/started-application.ts"
 import type { Interception } from "./interception.ts"
+import { expectOrphans } from "./orphans.ts"
 import { refusalOf } from "./refusal.ts"
-import { expectStragglers } from "./stragglers.ts"
 
 /**
  * Which requests a handler receives, and how faults affect it.
@@ -128,11 +128,11 @@ const simulatedFetch: typeof fetch = async (input, init) => {
   }
   const fetcher = { actor: caller, stack, sources: [source, input] } as const
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-    const server = Origins.of(caller)?.serverFor(request.url)
+    const server = controllerOf(caller).origins.serverFor(request.url)
     if (server === undefined) {
       const message = `${caller.name} fetches ${request.url.href}${atPlace(captureStack())}, which has no handler. ` +
         `Add one with world.fetch(handler, { origin: "${request.url.origin}" }).`
-      expectStragglers()
+      expectOrphans()
       caller.environment.abort(new SimulationError({ reason: "escaped", message }))
       // A retry loop would never end if this rejected.
       return new Promise(() => {})
@@ -148,11 +148,16 @@ const simulatedFetch: typeof fetch = async (input, init) => {
   throw fetchFailed(new Error("redirect count exceeded"))
 }
 
-/** Adds a handler to an execution, and returns the simulated `fetch`. */
+/**
+ * Adds a handler to an execution, and returns the simulated `fetch`.
+ *
+ * @param started - present if `world.start` has returned the handler.
+ */
 export const serve = (
   network: Controller,
   serviceNamed: (name: string, traits: ServiceTraits) => Service,
   handler: FetchHandler,
+  started: StartedApplication | undefined,
   { name, origin, reliable = false, restart, stateless = false, volatile = false }: FetchOptions,
 ): typeof fetch => {
   if (restart !== undefined && (reliable || stateless)) {
@@ -164,7 +169,6 @@ export const serve = (
   }
   // Node loads its HTTP client on first use, which must not be the work of an actor.
   outside(() => Response)
-  const started = startedApplications.get(handler)
   const losesMemory = started !== undefined && !stateless && !reliable && network.agenda.budgets.crash > 0
   const restarts = restart !== undefined || losesMemory
   const service = serviceNamed(name ?? url?.host ?? "http", { reliable, stateless, restarts })
@@ -180,7 +184,7 @@ export const serve = (
   }
   let application = applicationOf(handler, network)
   application = started?.behind(service, application) ?? application
-  Origins.add(url, { connection, handle: (request, responder) => application(request, responder) })
+  network.origins.add(url, { connection, handle: (request, responder) => application(request, responder) })
   service.onRestart(() => {
     const next = restart?.()
     try {
@@ -195,15 +199,15 @@ export const serve = (
 /** Routes the global `fetch` of actors to the handlers of their execution. */
 export const interceptFetch = (interception: Interception): void =>
   interception.guard(globalThis, "fetch", (actor, [input, init], original) => {
-    const origins = Origins.of(actor)
+    const { origins } = controllerOf(actor)
     const url = URL.parse(input instanceof Request ? input.url : String(input))
-    const isStraggler = actor !== currentActor()
-    if (origins !== undefined && isHttp(url)) {
+    const isOrphan = actor !== currentActor()
+    if (!origins.isEmpty && isHttp(url)) {
       // The setup, and a real client behind `world.remote`, may use the real network.
-      if (isApplication(actor) || (isStraggler ? origins.serverForClient(actor, url) : origins.serverFor(url))) {
-        return isStraggler ? new Promise(() => {}) : simulatedFetch(input, init)
+      if (isApplication(actor) || (isOrphan ? origins.serverForClient(actor, url) : origins.serverFor(url))) {
+        return isOrphan ? new Promise(() => {}) : simulatedFetch(input, init)
       }
-    } else if (origins !== undefined && url === null && !isStraggler) return simulatedFetch(input, init)
+    } else if (!origins.isEmpty && url === null && !isOrphan) return simulatedFetch(input, init)
     const error = refusalOf(actor, {
       what: "calls fetch",
       address: isHttp(url) ? url.host : undefined,

@@ -11,7 +11,7 @@ import { ChildProcess } from "node:child_process"
 import fs from "node:fs"
 import { types } from "node:util"
 import type { Actor } from "../base/actor.ts"
-import type { Network } from "../remote/connection.ts"
+import { controllerOf } from "../remote/controller.ts"
 import { isUnderTest } from "./background-work.ts"
 import { bindingOf, type Interception } from "./interception.ts"
 import { isLogFile, noteDescriptor, noteLogging, opensLog, readsLog } from "./log-files.ts"
@@ -97,7 +97,7 @@ export const guardFiles = (interception: Interception): void => {
         const address = typeof file === "number" ? "an open file" : String(file)
         const deletes = isSynchronous && actor.kind !== "process" && DELETIONS.has(name)
         // The look-ahead skips a deletion that would be permitted, since its date is years ahead.
-        if (deletes && (actor.environment as Network).dryRun !== undefined) return undefined
+        if (deletes && controllerOf(actor).dryRun !== undefined) return undefined
         const error = refusalOf(actor, { what, address, isSynchronous, deletes })
         if (error === undefined) return perform()
         if (!failsAloud(actor)) return isSynchronous ? undefined : new Promise(() => {})

@@ -9,11 +9,12 @@
 import { type Agent, ClientRequest, createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import { isIPv6, type Socket } from "node:net"
 import type { Actor } from "../base/actor.ts"
+import { controllerOf } from "../remote/controller.ts"
 import { assumeWholeBody, exchange, type HttpServer, type Upload } from "../remote/http-call.ts"
 import { bytesIn, fieldsOf, type Frame, type Head, headersOf, headIn, isFinal, Outbox } from "../remote/http-message.ts"
 import { MemorySocket } from "../remote/http-socket.ts"
 import { MAX_HEADER_SIZE, readFrames, writeFrame } from "../remote/node-http.ts"
-import { Origins, portOf } from "../remote/origins.ts"
+import { portOf } from "../remote/origins.ts"
 import type { Interception } from "./interception.ts"
 import { failsAloud, refusalOf } from "./refusal.ts"
 import { inCurrentContext } from "./tasks.ts"
@@ -132,10 +133,10 @@ const addRequest = (actor: Actor, agent: AnyAgent, request: Request, destination
   // A request for a proxy has the whole URL as its path.
   const proxied = /^https?:\/\//.test(path) ? URL.parse(path) : null
   const url = socketPath ? null : proxied ?? URL.parse(origin + (path.startsWith("/") ? path : ""))
-  const server = url && Origins.of(actor)?.serverForClient(actor, url)
+  const server = url && controllerOf(actor).origins.serverForClient(actor, url)
   if (server) {
     const target = proxied ? url.href.slice(url.origin.length) : path
-    // A straggler's request is never answered.
+    // An orphan's request is never answered.
     if (actor.environment.isOver && actor.kind !== "process") return
     return enqueue({ actor, server, url, target, stack: actor.environment.stack() }, request, agent)
   }

@@ -20,18 +20,14 @@ const MONTH = 31 * DAY
 /** The periods on whose multiples a job may be due, the commonest first, and how far back each is tried. */
 const GRIDS = [[HOUR, DAY], [5 * MINUTE, DAY], [MINUTE, DAY], [HOUR, MONTH]] as const
 
-/** When each chain has last run its job. Trying that time of day first saves the search. */
-const lastRuns = new WeakMap<TimerChain, number>()
-
 /** How long ago each date was that is worth trying. */
-const agesOf = (chain: TimerChain, date: number, skipped: number): Set<number> => {
+const agesOf = ({ lastRun }: TimerChain, date: number, skipped: number): Set<number> => {
   const grid = (origin: number, period: number, span: number): Array<number> =>
     Array.from({ length: span / period }, (_, index) => ((date - origin) % period + period) % period + index * period)
-  const last = lastRuns.get(chain)
   // Some time zones are not a whole number of hours from UTC.
   const midnight = new Date(date).getTimezoneOffset() * MINUTE
   const ages = [
-    last === undefined ? [] : grid(last, DAY, MONTH),
+    lastRun === undefined ? [] : grid(lastRun, DAY, MONTH),
     ...GRIDS.map(([period, span]) => grid(midnight, period, span)),
   ]
   return new Set(ages.flat().filter((age) => age <= skipped))
@@ -52,7 +48,7 @@ export const tickLate = (chain: TimerChain, date: number, skipped: number, tick:
   }
   try {
     const age = isSilent(0) ? agesOf(chain, date, skipped).values().find((one) => !isSilent(one)) : undefined
-    if (age !== undefined) lastRuns.set(chain, date - age)
+    if (age !== undefined) chain.lastRun = date - age
   } finally {
     chain.view = undefined
     hook.disable()

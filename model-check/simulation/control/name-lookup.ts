@@ -8,8 +8,8 @@ import { isIP } from "node:net"
 import { hostname } from "node:os"
 import type { Actor } from "../base/actor.ts"
 import { captureStack } from "../base/source-place.ts"
-import { Origins } from "../remote/origins.ts"
-import { addressOf, declaredIn } from "./addresses.ts"
+import { addressOf } from "../remote/addresses.ts"
+import { controllerOf } from "../remote/controller.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import type { Interception } from "./interception.ts"
 
@@ -18,11 +18,11 @@ const SIMULATED_ADDRESS = "203.0.113.1"
 
 const resolved = (actor: Actor, host: string): string | undefined => {
   if (isIP(host) !== 0) return host
+  const { addresses: { servers }, origins } = controllerOf(actor)
   // The client connects to the result, which must lead to the same server.
-  const servers = [...declaredIn.get(actor.environment)?.keys() ?? []]
-  if (host !== "localhost" && servers.some((address) => address.startsWith(addressOf(host, "")))) return host
+  if (host !== "localhost" && servers.keys().some((address) => address.startsWith(addressOf(host, "")))) return host
   if (host === "localhost" || host === hostname()) return "127.0.0.1"
-  return actor.kind !== "scenario" && Origins.of(actor)?.hasHost(host) ? SIMULATED_ADDRESS : undefined
+  return actor.kind !== "scenario" && origins.hasHost(host) ? SIMULATED_ADDRESS : undefined
 }
 
 const answerTo = (actor: Actor, host: unknown): dns.LookupAddress | undefined => {

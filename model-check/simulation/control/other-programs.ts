@@ -8,7 +8,7 @@
 import type { Socket } from "node:net"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
-import { addressOf } from "./addresses.ts"
+import { addressOf } from "../remote/addresses.ts"
 
 /** A connection to any database of a server, as the server lists it. */
 export interface ListedSession {

@@ -6,8 +6,8 @@
 import type { Actor } from "../base/actor.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
-import { Origins } from "../remote/origins.ts"
-import { expectStragglers } from "./stragglers.ts"
+import { controllerOf } from "../remote/controller.ts"
+import { expectOrphans } from "./orphans.ts"
 
 /** An operation that affects the world outside the process. */
 export interface Operation {
@@ -26,14 +26,11 @@ export interface Operation {
 /** After this many errors, refused operations do nothing. A retry loop without a sleep would otherwise never end. */
 const MAX_ERRORS = 100
 
-const errors = new WeakMap<Actor, number>()
-
 const bypassedOrigin = (actor: Actor, { peer }: Operation): SimulationError | undefined => {
-  const origins = Origins.of(actor)
-  if (origins === undefined || peer === undefined) return undefined
-  const origin = peer.hosts.map((host) => typeof host === "string" && origins.at(host, peer.port)).find(Boolean)
+  const { origins } = controllerOf(actor)
+  const origin = peer?.hosts.map((host) => typeof host === "string" && origins.at(host, peer.port)).find(Boolean)
   if (!origin) return undefined
-  expectStragglers()
+  expectOrphans()
   const message = `${actor.name} bypasses the handler of ${origin}${atPlace(captureStack())}. Send the request to ` +
     "exactly that origin, with node:http, node:https, the global fetch, or the fetch that world.fetch returns. " +
     "The client of a real server belongs behind world.remote."
@@ -57,7 +54,4 @@ export const refusalOf = (actor: Actor, operation: Operation): SimulationError |
 }
 
 /** Whether a refused operation fails with its error. Otherwise it does nothing, and never completes. */
-export const failsAloud = (actor: Actor): boolean => {
-  errors.set(actor, (errors.get(actor) ?? 0) + 1)
-  return errors.get(actor)! <= MAX_ERRORS
-}
+export const failsAloud = (actor: Actor): boolean => ++actor.refusals <= MAX_ERRORS

@@ -22,6 +22,8 @@ export interface TimerChain {
   readonly job: number | undefined
   /** The milliseconds that were skipped. */
   lag: number
+  /** When it has last made up for a missed run. Trying that time of day first saves the search. */
+  lastRun?: number
   /** Present while it is shown the date of `age` milliseconds ago. See `missed-runs.ts`. */
   view?: { readonly age: number; isRead: boolean } | undefined
 }

@@ -7,22 +7,11 @@ import { type Actor, keepsAlive } from "../base/actor.ts"
 import { shown } from "../base/payload.ts"
 import { isError } from "../base/reflection.ts"
 import { atPlace, isInProject } from "../base/source-place.ts"
-import { linesIn, timedOutIn } from "../control/addresses.ts"
-import type { OpenCall } from "../remote/connection.ts"
-import { isInProgram } from "../remote/program.ts"
-import type { Trace } from "../reporting/trace.ts"
-import type { Agenda } from "../scheduling/agenda.ts"
+import type { Controller } from "../remote/controller.ts"
 import type { Population } from "../world/world.ts"
 
-interface Stopped {
-  readonly agenda: Agenda
+interface Stopped extends Controller {
   readonly population: Population
-  readonly openCalls: ReadonlySet<OpenCall>
-  readonly trace: Trace | undefined
-  readonly step: number
-  readonly isIsolated: boolean
-  readonly isTimed: boolean
-  readonly hasServer: boolean
 }
 
 interface Waiting {
@@ -68,10 +57,10 @@ export const whyStale = ({ openCalls, population }: Stopped): string | undefined
  * @param isStuck - whether it still waits. Otherwise the pool's timeout has ended the wait.
  */
 export const whyStarved = (execution: Stopped, isStuck: boolean): string | undefined => {
-  const lines = linesIn(execution)
-  const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !isInProgram(holder))?.holder
+  const { lines } = execution.addresses
+  const crashed = lines.find(({ holder, isFrozen }) => isFrozen && !holder.isInProgram)?.holder
   if (crashed === undefined) return undefined
-  const suspects = isStuck ? waitingIn(execution).map(({ actor }) => actor) : [...timedOutIn(execution)]
+  const suspects = isStuck ? waitingIn(execution).map(({ actor }) => actor) : [...execution.timedOut]
   const starved = suspects.find((actor) =>
     actor !== crashed &&
     (!execution.isIsolated || actor.history === crashed.history) &&

@@ -17,10 +17,11 @@ import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { SimulationError } from "../base/simulation-error.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import { atPlace, captureLazily, captureStack, isInProject, type PackageSite } from "../base/source-place.ts"
-import { declaredIn } from "../control/addresses.ts"
-import { expectStragglers } from "../control/stragglers.ts"
+import { expectOrphans } from "../control/orphans.ts"
+import { Addresses } from "../remote/addresses.ts"
 import type { OpenCall, OpenConnection } from "../remote/connection.ts"
 import type { Controller } from "../remote/controller.ts"
+import { Origins } from "../remote/origins.ts"
 import { Trace } from "../reporting/trace.ts"
 import type { Failure, Warnings } from "../reporting/warnings.ts"
 import { Agenda, type Choice, type Hazard } from "../scheduling/agenda.ts"
@@ -81,6 +82,10 @@ export class Execution implements Controller {
   readonly agenda: Agenda
   readonly population: Population
   readonly openCalls = new Set<OpenCall>()
+  readonly addresses = new Addresses()
+  readonly origins = new Origins()
+  readonly timedOut = new Set<Actor>()
+  hasDeadlockVictim = false
   readonly trace: Trace | undefined
   readonly monitors = new Monitors()
   readonly periods: Periods
@@ -176,7 +181,7 @@ export class Execution implements Controller {
   }
 
   get hasServer(): boolean {
-    return declaredIn.has(this)
+    return this.addresses.servers.size > 0
   }
 
   get isSetUp(): boolean {
@@ -355,7 +360,7 @@ export class Execution implements Controller {
   didIo(actor: Actor, what: string, advice?: string): void {
     if (actor.kind === "scenario" && this.step > 0 && !this.isTearingDown) this.timeline.usage.checksOutside = true
     // A handler may respond before its I/O completes.
-    if (actor.service !== undefined) expectStragglers()
+    if (actor.service !== undefined) expectOrphans()
     if (actor.kind === "remote") {
       if (!actor.isReal) {
         const origin = captureLazily()

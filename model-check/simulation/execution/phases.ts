@@ -9,8 +9,7 @@ import { realTime as realNow } from "../base/event-loop.ts"
 import { shown } from "../base/payload.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
-import { linesIn } from "../control/addresses.ts"
-import { expectStragglers } from "../control/stragglers.ts"
+import { expectOrphans } from "../control/orphans.ts"
 import { performed } from "../world/world.ts"
 import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
@@ -62,7 +61,7 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
 const reportDeadlock = async (execution: Execution, idleness: Idleness | undefined): Promise<void> => {
   const { agenda, arrivals, openCalls, session, watchdog } = execution
   const waiting = waitingIn(execution)
-  expectStragglers()
+  expectOrphans()
   // A real server may break a deadlock after a timeout, but it was one all the same.
   if (execution.isTraced && ![...openCalls].some(({ connection }) => connection.remote.isReal)) {
     for (let waited = 0; waited < GRACE;) waited += await session.loop.sleep(GRACE)
@@ -166,7 +165,7 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
   if (execution.isTimed) dropTimers(execution)
   else if (hasFinished) execution.unfired = agenda.events.filter(isPackageTimer)
   else if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
-  if (hasFinished) { for (const line of linesIn(execution)) line.checkForLeak() }
+  if (hasFinished) { for (const line of execution.addresses.lines) line.checkForLeak() }
   if (execution.settledAt !== undefined && !execution.isStopped) assumptions.guessed()
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false

@@ -7,7 +7,7 @@
 import { type Actor, receiverOf } from "../base/actor.ts"
 import { invalid, SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
-import { expectStragglers } from "../control/stragglers.ts"
+import { expectOrphans } from "../control/orphans.ts"
 import type { Network } from "../remote/connection.ts"
 import type { Choice } from "../scheduling/agenda.ts"
 
@@ -83,7 +83,7 @@ export class Watchdog {
 
   /** Ends the simulation, because an actor is outside its control. */
   escaped(actor: Actor, what: string, advice: string, stack = captureStack()): SimulationError {
-    expectStragglers()
+    expectOrphans()
     return this.#network.abort(
       new SimulationError({ reason: "escaped", message: `${actor.name} ${what}${atPlace(stack)}. ${advice}` }),
     )

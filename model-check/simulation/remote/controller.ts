@@ -13,7 +13,9 @@ import type { Agenda } from "../scheduling/agenda.ts"
 import type { Monitors } from "../scheduling/monitors.ts"
 import type { Periods } from "../scheduling/periods.ts"
 import type { Sample } from "../scheduling/sample.ts"
+import type { Addresses } from "./addresses.ts"
 import type { Network } from "./connection.ts"
+import type { Origins } from "./origins.ts"
 
 /** An execution, with the operations that steer it. */
 export interface Controller extends Network {
@@ -21,6 +23,10 @@ export interface Controller extends Network {
   readonly monitors: Monitors
   readonly periods: Periods
   readonly scenario: Actor
+  readonly addresses: Addresses
+  readonly origins: Origins
+  /** The actors that a timer of a package has woken since they last used a declared server, as a pool's timeout does. */
+  readonly timedOut: Set<Actor>
   /** Whether the setup has ended. */
   readonly isSetUp: boolean
   /** The first violation. */
@@ -41,6 +47,9 @@ export interface Controller extends Network {
   fail(property: string, message: string): void
   stop(): void
 }
+
+/** The execution of an actor. The layer of actors knows only a part of it. */
+export const controllerOf = ({ environment }: Actor): Controller => environment as Controller
 
 /** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
 export const checkNotIsolated = (controller: Controller, feature: string): void => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Actor, Environment } from "../base/actor.ts"
+import type { Actor } from "../base/actor.ts"
 import { invalid } from "../base/simulation-error.ts"
 import type { HttpServer } from "./http-call.ts"
 
@@ -23,27 +23,21 @@ export const isApplication = ({ kind, service }: Actor): boolean => kind === "pr
 
 /** The handlers of one execution. */
 export class Origins {
-  static readonly #all = new WeakMap<Environment, Origins>()
   readonly #servers = new Map<string, HttpServer>()
   /** The origins by host and port: those that have a handler, and those that the default handler has served. */
   readonly #addresses = new Map<string, string>()
 
-  /** There are none unless the scenario has called `world.fetch`. */
-  static of({ environment }: Actor): Origins | undefined {
-    return Origins.#all.get(environment)
+  /** Whether the scenario has not called `world.fetch`. */
+  get isEmpty(): boolean {
+    return this.#servers.size === 0
   }
 
   /** @param url - absent for the default handler. */
-  static add(url: URL | undefined, server: HttpServer): void {
-    const { network } = server.connection
-    const origins = Origins.#all.get(network) ?? new Origins()
-    Origins.#all.set(network, origins)
+  add(url: URL | undefined, server: HttpServer): void {
     const key = url?.origin ?? ANY_ORIGIN
-    if (origins.#servers.has(key)) {
-      throw invalid(`world.fetch is given two handlers for ${key}; give each its own origin`)
-    }
-    origins.#servers.set(key, server)
-    if (url !== undefined) origins.#claim(url)
+    if (this.#servers.has(key)) throw invalid(`world.fetch is given two handlers for ${key}; give each its own origin`)
+    this.#servers.set(key, server)
+    if (url !== undefined) this.#claim(url)
   }
 
   /** The handler of a URL's origin, or else the default handler. */

@@ -14,11 +14,7 @@ import type { Controller } from "./controller.ts"
 export type Role = (actor: Actor) => "crashes" | "must run" | undefined
 
 const context = new AsyncLocalStorage<Program>()
-const members = new WeakSet<Actor>()
 const owners = new WeakMap<Actor, Program>()
-
-/** Whether a process is known to belong to a loaded program. */
-export const isInProgram = (actor: Actor): boolean => members.has(actor)
 
 /** The program whose code the scenario is running, such as a loop that a module has started in the setup. */
 export const programOf = (actor: Actor): Program | undefined =>
@@ -78,7 +74,7 @@ export class Program {
   join(actor: Actor | undefined): void {
     if (actor === undefined || this.#processes.has(actor) || this.#roleOf(actor) === undefined) return
     this.#processes.add(actor)
-    members.add(actor)
+    actor.isInProgram = true
     if (this.crashedBy !== undefined) return this.#follow(actor, this.crashedBy)
     actor.onCrash(() => this.crash(actor))
   }

@@ -32,13 +32,12 @@ interface EntryPoint {
   readonly multiplexes: (program: Program, services: ReadonlyArray<string>) => boolean
 }
 
-/** The applications of the servers that `world.start` has returned. */
-export const startedApplications: WeakMap<object, StartedApplication> = new WeakMap()
-
 /** Passes requests to the current run of an entry point. */
 export class StartedApplication {
   /** The virtual milliseconds that the setup has waited for it. */
   startupTime = 0
+  /** The server that `world.start` has returned. */
+  server: Server | undefined
   readonly #network: Controller
   readonly #entryPoint: EntryPoint
   readonly #services = new Set<Service>()

@@ -7,10 +7,10 @@
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
-import { addressOf } from "../control/addresses.ts"
 import { OtherPrograms } from "../control/other-programs.ts"
 import { type OlderDatabases, olderDatabases } from "../postgres/databases.ts"
 import { mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
+import { addressOf } from "../remote/addresses.ts"
 import type { Timeline } from "../scheduling/timeline.ts"
 import { message } from "./postgres-messages.ts"
 import { WirePool } from "./postgres-wire.ts"

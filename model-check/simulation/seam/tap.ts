@@ -6,8 +6,8 @@
  */
 import { Socket } from "node:net"
 import { outside } from "../base/actor.ts"
-import { inMemory, tapsIn } from "../control/addresses.ts"
 import { Interception } from "../control/interception.ts"
+import { isInMemory } from "../control/network-io.ts"
 import type { Controller } from "../remote/controller.ts"
 
 /** Rewrites the requests of one connection. It runs outside the simulation, one call at a time. */
@@ -34,7 +34,7 @@ const divert = (socket: Socket, interception: Interception, receive: (bytes: Buf
   // With the option `onread`, which postgres.js uses, data bypasses the stream, in a buffer that is reused.
   const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "kBufferCb")
   const onRead: Function | undefined = key && Reflect.get(socket, key)
-  if (!onRead || inMemory.has(socket)) return push
+  if (!onRead || isInMemory(socket)) return push
   interception.replace(socket, key!, (size: number, bytes: Uint8Array) => receive(Buffer.from(bytes.subarray(0, size))))
   return (bytes: Buffer | null): unknown => bytes === null ? push(null) : onRead.call(socket, bytes.length, bytes)
 }
@@ -83,7 +83,7 @@ const tap = (socket: Socket, relays: Relays): () => Promise<unknown> => {
 
 /** Taps each real connection to an address that the final check uses. */
 export const tapFinalCheck = (network: Controller, address: string, relays: Relays): void =>
-  void tapsIn(network).set(address, (socket, chunk) => {
+  void network.addresses.taps.set(address, (socket, chunk) => {
     const isChecking = network.step > 0 && !network.isScheduling && !network.isTearingDown
     if (!isChecking || tapped.has(socket)) return false
     // A relay cannot take over in the middle of a login.

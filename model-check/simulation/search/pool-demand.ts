@@ -20,7 +20,6 @@
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor, PendingEvent } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
-import { declaredIn } from "../control/addresses.ts"
 import type { Execution } from "../execution/execution.ts"
 import { hasWaiter } from "./waiting.ts"
 
@@ -104,7 +103,7 @@ export class PoolDemand {
     return (execution) => {
       const calls = callsIn(execution)
       const hasIdleProcess = hasWaiter(execution)
-      const servers = Array.from(declaredIn.get(execution) ?? [], ([server, { lines }]) => ({
+      const servers = Array.from(execution.addresses.servers, ([server, { lines }]) => ({
         server,
         holders: lines.filter(({ isBusy }) => isBusy).map(({ holder }) => holder.history),
       })).filter(({ holders }) => holders.length > 0)

@@ -6,7 +6,6 @@
 import { currentActor } from "../base/actor.ts"
 import { shown } from "../base/payload.ts"
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
-import { hasCrashedInStep } from "../cluster/host.ts"
 import { checkNotIsolated, type Controller } from "../remote/controller.ts"
 import { checkProfile } from "../scheduling/fault-profile.ts"
 import type { ArbitraryLike } from "../scheduling/sample.ts"
@@ -56,7 +55,7 @@ export const steeringOf = (controller: Controller): Steering => {
     fail: (property, message) => {
       expect(typeof property === "string" && typeof message === "string", "world.fail needs a property and a message")
       // A node that crashes in the middle of a step may still run a catch clause, or the rest of its microtasks.
-      if (!hasCrashedInStep(currentActor())) controller.fail(property, message)
+      if (!currentActor()?.hasCrashedInStep) controller.fail(property, message)
     },
     note: (text) => {
       // Only a traced execution calls the function, so its use of the clock must not change the choices.

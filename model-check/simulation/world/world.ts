@@ -171,7 +171,8 @@ export class Population {
     fetch: (handler, options = {}) =>
       this.#validated(() => {
         checkTypes("fetch", options, FETCH_OPTIONS)
-        return serve(this.#network, (name, traits) => this.#serviceNamed(name, traits), handler, options)
+        const started = this.applications.find(({ server }) => server === handler)
+        return serve(this.#network, (name, traits) => this.#serviceNamed(name, traits), handler, started, options)
       }),
     postgres: (pool, options = {}) =>
       this.#validated(() => {

@@ -7,9 +7,9 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { type Actor, currentActor } from "../../../../model-check/simulation/base/actor.ts"
-import { type Declared, declaredIn } from "../../../../model-check/simulation/control/addresses.ts"
 import { currentExecution } from "../../../../model-check/simulation/execution/execution.ts"
 import { simulate } from "../../../../model-check/simulation/index.ts"
+import type { Declared } from "../../../../model-check/simulation/remote/addresses.ts"
 import { reaching } from "../../../support/reaching.ts"
 
 type Statement = readonly [how: "read" | "write", table: number]
@@ -65,7 +65,7 @@ const search = async (
       line.holder = currentActor()!
       return db(name, statement)
     }
-    declaredIn.set(execution, new Map([["db", { urls: [], lines: pool.lines, accept: () => {} }]]))
+    execution.addresses.servers.set("db", { urls: [], lines: pool.lines, accept: () => {} })
     execution.population.remotes.get("db")!.isReal = true
     execution.noteSharing(false)
     const logs = processes.map((blocks, index) => {
