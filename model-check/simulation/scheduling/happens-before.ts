@@ -7,6 +7,9 @@
 /** The state that a step uses, one bit for each part. Steps with disjoint footprints commute. */
 export type Footprint = bigint
 
+/** The footprint of a step that commutes with none. */
+export const EVERYTHING: Footprint = -1n
+
 /** A step in the order. Sets of steps have one bit for each position in the execution. */
 export interface OrderedStep {
   readonly footprint: Footprint
