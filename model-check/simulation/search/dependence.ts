@@ -108,7 +108,7 @@ export class Dependence {
     if (!isPooled || event?.kind !== "task" || event.lane !== actor?.immediates) return false
     if (tableUses.flat().some(isRedisWrite)) return true
     // A client may hold its queue back until its last pipeline is answered. Its immediate then seems to do nothing.
-    const flushed = this.#flushed.slice(0, step).flat()
-    return fresh.length === 0 && agenda.events.some((pending) => flushed.includes(callOf(pending)))
+    const flushed = new Set(this.#flushed.slice(0, step).flat())
+    return fresh.length === 0 && agenda.events.some((pending) => flushed.has(callOf(pending)))
   }
 }
