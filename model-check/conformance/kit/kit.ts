@@ -116,7 +116,7 @@ export class KitRun<Case extends string> {
       if (connector !== undefined) this.#incidents.started(currentExecution())
       return scenario(world, reach)
     }
-    const { excused, result } = await explore(watched, { ...SEARCH_LIMITS, ...options }, undefined, connector?.timeline)
+    const { excused, result } = await explore(watched, { ...SEARCH_LIMITS, ...options }, undefined, connector?.fixture)
     this.#incidents.ended()
     const { cut, executions, faults, reason, steps, violation } = result
     if (violation?.error instanceof SimulationError) throw violation.error

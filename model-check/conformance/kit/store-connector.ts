@@ -18,7 +18,7 @@ import {
 } from "../../simulation/index.ts"
 import { isPool, type Pool, urlOf } from "../../simulation/postgres/driver.ts"
 import { addressOf } from "../../simulation/remote/addresses.ts"
-import { Timeline } from "../../simulation/scheduling/timeline.ts"
+import { Fixture } from "../../simulation/scheduling/fixture.ts"
 import { connectEffects } from "./effect-store.ts"
 import type { Async } from "./outcome.ts"
 import { PoolLeaks } from "./pool-leaks.ts"
@@ -79,8 +79,8 @@ export class StoreConnector {
   /** The pool that a store was, if any. */
   pool: Pool | undefined
   readonly leaks = new PoolLeaks()
-  /** The clocks of all searches, so that definitions are redirected and restored only once. */
-  readonly timeline = new Timeline()
+  /** All searches share it, so that definitions are redirected and restored only once. */
+  readonly fixture = new Fixture()
   readonly #options: StoreOptions | undefined
   readonly #isLegacy: boolean
   readonly #seen = new WeakMap<object, World>()
@@ -93,8 +93,8 @@ export class StoreConnector {
 
   /** Undoes the changes of the servers. The kit has its result by then, so a warning about data is emitted. */
   async close(): Promise<void> {
-    await this.timeline.close()
-    for (const { message } of this.timeline.warnings) process.emitWarning(message, "SimulationWarning")
+    await this.fixture.close()
+    for (const { message } of this.fixture.warnings) process.emitWarning(message, "SimulationWarning")
   }
 
   /** Calls a factory in the setup, and returns the store as clients see it. Each element of an array is a server. */

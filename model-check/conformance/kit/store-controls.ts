@@ -163,7 +163,7 @@ export class StoreControls {
         },
         { ...SEARCH_LIMITS, maxExecutions: 1 },
         undefined,
-        this.#connector.timeline,
+        this.#connector.fixture,
       )
       const { violation } = result
       if (violation?.error instanceof SimulationError) throw violation.error

@@ -141,6 +141,6 @@ export const interceptPool = (
     })
   })
   // The final check of an old token has seen the real clock.
-  const url = isVirtual && network.timeline.mode.origin !== "epoch" ? outside(() => urlOf(pool)) : undefined
+  const url = isVirtual && network.facts.origin !== "epoch" ? outside(() => urlOf(pool)) : undefined
   return url && { address: addressOf(url.hostname, url.port), server }
 }

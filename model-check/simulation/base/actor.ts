@@ -188,7 +188,7 @@ export interface Environment {
   /** Reports real I/O. */
   didIo(actor: Actor, what: string, advice?: string): void
   /** Reports real I/O that is about to happen, and returns the error of the simulation if it must be refused. */
-  permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined
+  permitIo(actor: Actor, what: string, advice?: string): Error | undefined
   /** Reports that a guessed request to a target was not sent, since nothing could undo it. Returns the error for that. */
   withhold(target: string): SimulationError
   /** Notes the address that a handler's real I/O has reached. */

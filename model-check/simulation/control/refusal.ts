@@ -38,7 +38,7 @@ const bypassedOrigin = (actor: Actor, { peer }: Operation): SimulationError | un
 }
 
 /** Reports an operation, and returns the error that ends the simulation if it must not happen. */
-export const refusalOf = (actor: Actor, operation: Operation): SimulationError | undefined => {
+export const refusalOf = (actor: Actor, operation: Operation): Error | undefined => {
   const { address, advice, deletes, isSynchronous, what } = operation
   const { environment, kind, service } = actor
   const bypass = bypassedOrigin(actor, operation)

@@ -5,13 +5,13 @@
  * @module
  */
 import { type Actor, currentActor, type PendingEvent } from "../base/actor.ts"
-import type { Sharing } from "../base/sharing.ts"
 import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { SimulationAssumption } from "../base/simulation-assumption.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import { isInForeignFiber } from "../control/fibers.ts"
 import { isApplication } from "../remote/origins.ts"
 import type { Agenda } from "../scheduling/agenda.ts"
+import type { Knowledge } from "../scheduling/facts.ts"
 import type { Settings } from "../scheduling/options.ts"
 import type { Population } from "../world/world.ts"
 
@@ -39,7 +39,7 @@ const USE_A_DRIVER = "world.server, world.postgres and world.redis lift this."
 /** Watches all executions of a simulation. */
 export class Assumptions {
   readonly #settings: Settings
-  readonly #sharing: Sharing
+  readonly #knowledge: Knowledge
   readonly #sentences = new Set<string>()
   /** Names of remotes. */
   readonly #declared = new Set<string>()
@@ -67,8 +67,8 @@ export class Assumptions {
   #hasTimePassed = false
   #hasGuessed = false
 
-  constructor(settings: Settings, sharing: Sharing) {
-    this.#sharing = sharing
+  constructor(settings: Settings, knowledge: Knowledge) {
+    this.#knowledge = knowledge
     this.#settings = settings
   }
 
@@ -110,8 +110,8 @@ export class Assumptions {
       sentence: (subject: string) => string,
     ): Array<SimulationAssumption> => Array.from(subjects, (subject) => ({ kind, message: sentence(subject) }))
     const { faults: { crash }, isolated } = this.#settings
-    const { mode } = this.#sharing
-    const isSeparate = isolated && mode === "separate"
+    const { sharing } = this.#knowledge.facts
+    const isSeparate = isolated && sharing === "separate"
     return [
       ...each(
         "ordered",
@@ -145,7 +145,7 @@ export class Assumptions {
       ),
       ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
       ...each("isolated", isSeparate ? [ISOLATION] : [], String),
-      ...each("pooled", mode === "pooled" ? [POOLED] : [], String),
+      ...each("pooled", sharing === "pooled" ? [POOLED] : [], String),
       ...each(
         "isolated",
         isSeparate || crash > 0 ? this.#stateless.intersection(this.#called) : [],

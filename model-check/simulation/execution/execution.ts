@@ -5,6 +5,7 @@
  * @module
  */
 import { type Actor, currentActor, type PendingEvent, type PendingMessage } from "../base/actor.ts"
+import type { Deadline } from "../base/deadline.ts"
 import type { Delay } from "../base/delay.ts"
 import type { DryRun } from "../base/dry-run.ts"
 import type { SimulatedViolation } from "../base/ending.ts"
@@ -12,7 +13,6 @@ import type { EventLoop } from "../base/event-loop.ts"
 import type { Granularity } from "../base/granularity.ts"
 import { mix, type SequenceHash } from "../base/hash.ts"
 import type { KitWording } from "../base/kit-wording.ts"
-import type { Sharing } from "../base/sharing.ts"
 import type { SimulatedFault } from "../base/simulated-fault.ts"
 import type { SimulationError } from "../base/simulation-error.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
@@ -25,7 +25,9 @@ import { Origins } from "../remote/origins.ts"
 import { Trace } from "../reporting/trace.ts"
 import type { Failure, Warnings } from "../reporting/warnings.ts"
 import { Agenda, type Choice, type Hazard } from "../scheduling/agenda.ts"
+import { type Facts, isObstacle, type Restart } from "../scheduling/facts.ts"
 import { NO_FAULTS } from "../scheduling/fault-profile.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { Monitors } from "../scheduling/monitors.ts"
 import { FAULTS, type Settings } from "../scheduling/options.ts"
 import { Periods } from "../scheduling/periods.ts"
@@ -42,7 +44,7 @@ import { RealTime } from "./real-time.ts"
 import { addStep } from "./state-key.ts"
 import { Watchdog } from "./watchdog.ts"
 
-/** The state shared by all executions of a simulation. */
+/** The state shared by the executions of a search, until a restart discards them. */
 export interface Session {
   readonly scenario: Scenario
   readonly settings: Settings
@@ -50,16 +52,14 @@ export interface Session {
   readonly assumptions: Assumptions
   readonly warnings: Warnings
   readonly packageTimers: PackageTimers
-  readonly timeline: Timeline
-  readonly sharing: Sharing
-  /** The real time at which `maxSeconds` ends. It moves by the time spent waiting for a database. */
-  deadline: number
-  /** Whether only the requests of an execution matter, so that its ending needs no review. */
+  readonly fixture: Fixture
+  readonly deadline: Deadline
+  /** Whether an execution only repeats another, so that its ending needs no look-ahead and no review. */
   readonly ignoresEndings?: boolean
   /** For each step of the first execution: the events before it, and its choice. They explain a later difference. */
   firstSteps?: Array<{ readonly fresh: ReadonlyArray<PendingEvent>; readonly choice: number }>
-  /** The first error that ends the simulation. The process of an execution that is over may still cause one. */
-  error?: SimulationError
+  /** The first error that ends the attempt. The process of an execution that is over may still cause one. */
+  error?: SimulationError | Restart | undefined
 }
 
 /** Returns the index of a choice, or nothing to abandon the execution. Index 0 is the plain schedule. */
@@ -104,6 +104,7 @@ export class Execution implements Controller {
   isOver = false
   /** Whether explored code has run fibers. */
   hasFibers = false
+  hasHandlerIo = false
   /** The remotes whose tasks ran as part of another step. */
   readonly unexploredRemotes = new Set<Actor>()
   readonly session: Session
@@ -164,8 +165,16 @@ export class Execution implements Controller {
     return this.population.scenario
   }
 
+  get fixture(): Fixture {
+    return this.session.fixture
+  }
+
+  get facts(): Facts {
+    return this.fixture.knowledge.facts
+  }
+
   get timeline(): Timeline {
-    return this.session.timeline
+    return this.fixture.timeline
   }
 
   get isTraced(): boolean {
@@ -173,11 +182,11 @@ export class Execution implements Controller {
   }
 
   get isIsolated(): boolean {
-    return this.session.settings.isolated && this.session.sharing.mode !== "unreduced"
+    return this.session.settings.isolated && !isObstacle(this.facts.sharing)
   }
 
   get isPooled(): boolean {
-    return this.session.sharing.mode === "pooled"
+    return this.facts.sharing === "pooled"
   }
 
   get hasServer(): boolean {
@@ -314,9 +323,8 @@ export class Execution implements Controller {
 
   noteSharing(isBusy: boolean): void {
     if (!this.isIsolated) return
-    const { settings, sharing } = this.session
-    const hasFaults = FAULTS.some((fault) => settings.faults[fault] > 0)
-    sharing.note(hasFaults ? "faults" : isBusy ? "busy" : undefined)
+    const hasFaults = FAULTS.some((fault) => this.session.settings.faults[fault] > 0)
+    this.fixture.knowledge.learn({ sharing: hasFaults ? "faults" : isBusy ? "busy" : "pooled" })
   }
 
   readClock(actor: Actor): number {
@@ -380,7 +388,7 @@ export class Execution implements Controller {
     } else this.realTime.hasIo = true
   }
 
-  permitIo(actor: Actor, what: string, advice?: string): SimulationError | undefined {
+  permitIo(actor: Actor, what: string, advice?: string): Error | undefined {
     this.didIo(actor, what, advice)
     if (actor.kind === "process" || this.explores(actor)) return this.session.error
     if (actor.service === undefined || !this.isScheduling) return undefined
@@ -402,7 +410,7 @@ export class Execution implements Controller {
     this.isAbandoned = true
   }
 
-  abort(error: SimulationError): SimulationError {
+  abort<Cause extends SimulationError | Restart>(error: Cause): Cause {
     this.session.error ??= error
     return error
   }

@@ -5,15 +5,14 @@
  */
 import type { Actor } from "../base/actor.ts"
 import type { Ending } from "../base/ending.ts"
-import { realTime as realNow } from "../base/event-loop.ts"
 import { shown } from "../base/payload.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
 import { expectOrphans } from "../control/orphans.ts"
+import { Restart } from "../scheduling/facts.ts"
 import { performed } from "../world/world.ts"
 import { thrown, waitingIn, whyCut, whyStale, whyStarved } from "./diagnosis.ts"
 import type { Execution } from "./execution.ts"
-import { Repetition } from "./guessing/gate.ts"
 import type { Probe } from "./guessing/leap.ts"
 import { lookAhead } from "./guessing/look-ahead.ts"
 import { isPackageTimer } from "./guessing/package-timers.ts"
@@ -131,19 +130,17 @@ const dropTimers = (execution: Execution): void => {
 
 /** Runs all phases before the teardown. */
 const runPhases = async (execution: Execution, probe: Probe | undefined): Promise<Ending> => {
-  const { agenda, openCalls, population, realTime, session } = execution
+  const { agenda, fixture: { knowledge, resets, timeline }, openCalls, population, realTime, session } = execution
   const { assumptions, loop, scenario } = session
-  for (const reset of session.timeline.resets) await reset()
-  session.timeline.setupStarted()
-  session.timeline.repeatsJitter ||= session.packageTimers.recordedPlan !== undefined
+  for (const reset of resets) await reset()
+  timeline.setupStarted()
+  if (session.packageTimers.isBeyondReplay) knowledge.learn({ repeatsJitter: true })
   const setup = await realTime.unscheduled("the setup", population.scenario, () => scenario(population.world))
-  session.timeline.setupEnded()
+  timeline.setupEnded()
   if (setup !== undefined && "error" in setup) throw session.error ?? setup.error
   if (execution.hasFailed) return { type: "abandoned" }
-  if (execution.isTimed && !session.timeline.isTimed) {
-    // The setup runs again, so that it does not matter where it calls `runFor`.
-    session.timeline.isTimed = session.timeline.repeatsJitter = true
-    session.timeline.restart()
+  if (execution.isTimed && !knowledge.facts.isTimed) {
+    knowledge.request(new Restart("runFor", { isTimed: true, repeatsJitter: true }))
     return { type: "abandoned" }
   }
   if (execution.isTimed) keepPooledConnections(execution)
@@ -175,7 +172,7 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
   if (stop === "finished" && check !== undefined) await runCheck(execution, check)
   const reason = checkHistories(execution) ??
     (stop === "cut" ? whyCut(execution, execution.isTimed ? session.settings.maxSteps : execution.step) : staleness)
-  const mayLearn = probe === undefined && !session.packageTimers.isFixed
+  const mayLearn = probe === undefined && !session.ignoresEndings && !session.packageTimers.isFixed
   if (mayLearn && execution.unfired.length > 0) execution.distant = await lookAhead(execution)
   return reason === undefined ? { type: "passed" } : { type: "cut", reason }
 }
@@ -204,19 +201,11 @@ const tearDown = async (execution: Execution): Promise<Array<unknown>> => {
   return errors
 }
 
-/** The wait for a database is no part of the search. */
-const prepare = async ({ gate, session }: Execution): Promise<never> => {
-  const remaining = session.deadline - realNow()
-  await gate.preparation!()
-  session.deadline = realNow() + remaining
-  throw new Repetition()
-}
-
 /**
  * Runs a scenario once.
  *
  * @param probe - runs before the final check, in an execution that only repeats another.
- * @throws {@link SimulationError}, or any error of the setup or a teardown.
+ * @throws a {@link Restart}, a {@link SimulationError}, or any error of the setup or a teardown.
  */
 export const runExecution = async (execution: Execution, probe?: Probe): Promise<Ending> => {
   try {
@@ -228,8 +217,10 @@ export const runExecution = async (execution: Execution, probe?: Probe): Promise
     const { violation } = execution
     const starvation = violation && whyStarved(execution, false)
     const errors = await tearDown(execution)
-    if (execution.gate.preparation !== undefined && execution.session.error === undefined) await prepare(execution)
-    if (execution.timeline.needsRestart) execution.abort(invalid("the search must restart with other clocks"))
+    const { fixture: { knowledge: { requests } }, gate: { preparation } } = execution
+    // After any other restart, the next attempt meets the gate again.
+    if (preparation && !probe && requests.length === 0) requests.push(new Restart("safetyCopy", {}, preparation))
+    if (requests.length > 0) execution.abort(requests[0])
     if (execution.session.error !== undefined) throw execution.session.error
     // A teardown may fail because of the violation, and must not hide it.
     if (violation === undefined && errors.length > 0) throw errors[0]

@@ -81,7 +81,7 @@ export class Scheduler {
     // Under endless faults, some heartbeat would always be in flight.
     if (haveEnded && sample !== undefined && sample.rates !== NO_FAULTS) return void execution.endFaults()
     this.#silentRounds.observe(execution)
-    const { comparesValues } = execution.timeline
+    const { comparesValues } = execution.fixture
     // If each execution has its own date, a cron scheduler's idle ticks differ in number.
     const isCompared = this.#instants.hasShownStep || execution.timeline.isRepeatable
     for (const { actor, content = 0, housekeeper, kind } of isCompared ? execution.fresh : []) {

@@ -14,10 +14,10 @@
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Network } from "../remote/connection.ts"
-import type { Timeline } from "../scheduling/timeline.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { type RealPool, rowsOf } from "./driver.ts"
 import { guard } from "./guardian.ts"
-import { leaveAll, Presence, sessionName } from "./presence.ts"
+import { Registration, Registrations } from "./registration.ts"
 import type { Detour } from "./session.ts"
 import {
   COPY,
@@ -40,10 +40,11 @@ interface Horizon {
   readonly databases: string
 }
 
-/** For each simulation, the horizons of its servers and the copies of its databases, by their addresses. */
-const known = new WeakMap<Timeline, { horizons: Map<string, Horizon>; copies: Map<string, SafetyCopy> }>()
-
-const knownIn = (timeline: Timeline) => getOrInsert(known, timeline, () => ({ horizons: new Map(), copies: new Map() }))
+/** The horizons of a simulation's servers and the copies of its databases, by their addresses. */
+class Protection {
+  readonly horizons = new Map<string, Horizon>()
+  readonly copies = new Map<string, SafetyCopy>()
+}
 
 const HORIZON = `select (txid_snapshot_xmax(txid_current_snapshot()) % 4294967296)::text as transaction,
   string_agg(oid::text, ' ') as databases from pg_database`
@@ -106,7 +107,7 @@ const WITHHOLD: Detour = (own, send) => send(own, "touchstone has withheld this 
 /** The protection of one database during a simulation, through the first role that a guess uses. */
 export class SafetyCopy {
   readonly #pool: RealPool
-  readonly #timeline: Timeline
+  readonly #fixture: Fixture
   readonly #login: string
   readonly #address: string
   /** Whether guesses may commit without a further copy. It is known once there is a horizon. */
@@ -120,22 +121,22 @@ export class SafetyCopy {
   /** Present once the current execution has started to guess. */
   #guess: Promise<string | undefined> | undefined
 
-  private constructor(pool: RealPool, timeline: Timeline, login: string, address: string) {
+  private constructor(pool: RealPool, fixture: Fixture, login: string, address: string) {
     this.#pool = pool
-    this.#timeline = timeline
+    this.#fixture = fixture
     this.#login = login
     this.#address = address
   }
 
   /** @param login - `user@host:port/database`. */
-  static of(timeline: Timeline, pool: RealPool, login: string): SafetyCopy {
+  static of(fixture: Fixture, pool: RealPool, login: string): SafetyCopy {
     const [database, address] = /@([^@]*?)\/.*/.exec(login)!
-    return getOrInsert(knownIn(timeline).copies, database, () => new SafetyCopy(pool, timeline, login, address))
+    return getOrInsert(fixture.part(Protection).copies, database, () => new SafetyCopy(pool, fixture, login, address))
   }
 
   /** Is called after each execution, so that the next finds the same rows. The last attempt reports any error. */
-  static async repair(timeline: Timeline): Promise<void> {
-    for (const copy of known.get(timeline)?.copies.values() ?? []) {
+  static async repair(fixture: Fixture): Promise<void> {
+    for (const copy of fixture.part(Protection).copies.values()) {
       copy.#guess = undefined
       await copy.#run("end")
     }
@@ -143,7 +144,7 @@ export class SafetyCopy {
 
   /** Keeps a guessed statement from running, unless the rows are safe. */
   async detourIn(network: Network, server: string, pool: RealPool, login: string): Promise<Detour | undefined> {
-    const { horizons } = knownIn(this.#timeline)
+    const { horizons } = this.#fixture.part(Protection)
     const horizon = horizons.get(this.#address)
     if (horizon === undefined) {
       network.repeatAfter(async () => void horizons.set(this.#address, (await rowsOf<Horizon>(this.#pool, HORIZON))[0]))
@@ -177,8 +178,9 @@ export class SafetyCopy {
 
   /** `reset` may have made one already. */
   async #needsNoCopy({ databases }: Horizon): Promise<boolean> {
+    const name = this.#fixture.part(Registrations).sessionName("resets")
     const guardians = `select from pg_stat_activity
-      where datname = current_database() and application_name = '${sessionName(this.#timeline, "resets")}'`
+      where datname = current_database() and application_name = '${name}'`
     if ((await rowsOf(this.#pool, guardians)).length > 0) return true
     const [{ id }] = await rowsOf<{ id: string }>(this.#pool, THIS_DATABASE)
     // A setup may create a database from a template in each execution.
@@ -186,32 +188,33 @@ export class SafetyCopy {
   }
 
   async #copy(horizon: string): Promise<void> {
-    const [pool, timeline] = [this.#pool, this.#timeline]
-    const presence = new Presence(pool, timeline)
-    const [name, replaced] = [sessionName(timeline, "resets"), `${REPLACED}${Date.now()}`]
+    const [pool, fixture] = [this.#pool, this.#fixture]
+    const registration = new Registration(pool, fixture)
+    const registrations = fixture.part(Registrations)
+    const [name, replaced] = [registrations.sessionName("resets"), `${REPLACED}${Date.now()}`]
     let dismiss: (() => Promise<void>) | undefined
     try {
       // Two simulations that both need a copy would otherwise wait for each other.
-      await leaveAll(timeline)
-      await presence.waitUntil("claims")
+      await registrations.leave()
+      await registration.waitUntil("claims")
       if (await hasSchema(pool, COPY)) await recover(pool)
       dismiss = await guard(pool, { watched: name, guardian: name }, settleAfterDeath(horizon, replaced))
       const script = `${block(SAVE + LEDGER)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
       await run(pool, script, "repeatable read")
       this.#isSafe = Promise.resolve(true)
       this.#scripts = { start: count(horizon, replaced, true), end: repair(horizon, replaced) }
-      timeline.cleanups.push(() => this.#settle(horizon, replaced).finally(dismiss))
+      fixture.cleanups.push(() => this.#settle(horizon, replaced).finally(dismiss))
     } catch (error) {
       this.#obstacle = (error as Error).message
       await dismiss?.()
     } finally {
-      await presence.leave()
+      await registration.leave()
     }
   }
 
   async #settle(horizon: string, replaced: string): Promise<void> {
     const warn = (text: string): void =>
-      void this.#timeline.warnings.push({
+      void this.#fixture.warnings.push({
         kind: "restoredData",
         message: `A background job has changed rows that seem to be older than the test. ${text}`,
       })

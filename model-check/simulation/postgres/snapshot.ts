@@ -6,10 +6,10 @@
  */
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import type { OtherPrograms } from "../control/other-programs.ts"
-import type { Timeline } from "../scheduling/timeline.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { discard, guard } from "./guardian.ts"
-import { Presence, sessionName } from "./presence.ts"
+import { Registration, Registrations } from "./registration.ts"
 import {
   COPY,
   FINISH,
@@ -29,7 +29,7 @@ import {
 /** The state of a server, which can be put back. */
 export interface Snapshot {
   restore(): Promise<void>
-  /** Restores it for the last time, and removes the copy. It adds its warnings to the timeline. */
+  /** Restores it for the last time, and removes the copy. It adds its warnings to the fixture. */
   finish(): Promise<void>
 }
 
@@ -138,14 +138,14 @@ const viewDigests = async (pool: RealPool): Promise<ReadonlyMap<string, string>>
 /** Only a refresh can write to a materialised view, so one that was stale does not get its rows back. */
 const warnOfRefreshes = async (
   pool: RealPool,
-  timeline: Timeline,
+  fixture: Fixture,
   before: ReadonlyMap<string, string>,
 ): Promise<void> => {
   for (const [target, digest] of before.size === 0 ? [] : await viewDigests(pool)) {
     if (digest === (before.get(target) ?? digest)) continue
     const message = `{ reset: true } cannot restore the materialised view ${target}, which now has the rows of a ` +
       "refresh. Refresh it before the test, so that every execution starts with the same rows."
-    timeline.warnings.push({ kind: "refreshedView", target, message })
+    fixture.warnings.push({ kind: "refreshedView", target, message })
   }
 }
 
@@ -155,16 +155,16 @@ export const mayWrite = async (pool: RealPool): Promise<boolean> => (await rowsO
 /** Waits until no other simulation uses the database, and copies it. */
 export const snapshotOfPostgres = async (
   pool: RealPool,
-  timeline: Timeline,
+  fixture: Fixture,
   others: OtherPrograms,
 ): Promise<Snapshot> => {
-  const presence = new Presence(pool, timeline)
-  const name = sessionName(timeline, "resets")
+  const registration = new Registration(pool, fixture)
+  const name = fixture.part(Registrations).sessionName("resets")
   let dismiss: (() => Promise<void>) | undefined
   let replaced: string
   let digests: ReadonlyMap<string, string>
   try {
-    await presence.waitUntil("claims")
+    await registration.waitUntil("claims")
     if (await hasSchema(pool, COPY)) await recover(pool)
     replaced = `${REPLACED}${Date.now()}`
     dismiss = await guard(pool, { watched: name, guardian: name }, finishAfterDeath(replaced))
@@ -179,7 +179,7 @@ export const snapshotOfPostgres = async (
     await dismiss?.()
     throw error
   } finally {
-    await presence.leave()
+    await registration.leave()
   }
   const restoreOnce = async (script: typeof restoration): Promise<void> => {
     // It looks while it holds the locks, so a program that connects later cannot have written what it removes.
@@ -194,12 +194,12 @@ export const snapshotOfPostgres = async (
   const finish = async (): Promise<void> => {
     try {
       await restore(lastRestoration)
-      await warnOfRefreshes(pool, timeline, digests)
+      await warnOfRefreshes(pool, fixture, digests)
     } finally {
       await dismiss()
       const hasKept = others.wereSeen && await hasSchema(pool, replaced).catch(() => true)
       const kept = `The removed rows, the test's too, are in the schema ${replaced}; drop it unless you need them.`
-      timeline.warnings.push(...others.warnings(hasKept ? kept : undefined))
+      fixture.warnings.push(...others.warnings(hasKept ? kept : undefined))
     }
   }
   return { restore: () => restore(restoration), finish }

@@ -42,7 +42,7 @@ export class Backend {
   constructor(network: Network) {
     this.#network = network
     this.#clock = {
-      timeline: network.timeline,
+      fixture: network.fixture,
       issued: new Set(),
       seededAt: this.#now,
       isSeeded: false,

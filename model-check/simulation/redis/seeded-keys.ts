@@ -6,14 +6,13 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { type ClockMode, EPOCH, type Timeline } from "../scheduling/timeline.ts"
+import { Restart } from "../scheduling/facts.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
 import { type Deadline, idOf } from "./deadlines.ts"
 
 /** The names of keys may differ between executions, and then are never all known. */
 const MAX_RESTARTS = 8
-
-const all = new WeakMap<Timeline, SeededKeys>()
 
 /** The real deadline that an execution has last left on each key or field. */
 const leftovers = new Map<string, number>()
@@ -33,33 +32,30 @@ const roundedUp = (remaining: number): number => {
 
 /** What the executions of a simulation have learnt about seeded keys. */
 export class SeededKeys {
-  readonly #timeline: Timeline
-  /** By their names in hexadecimal, with the search that has found each. */
-  readonly #keys = new Map<string, ClockMode>()
-  readonly #searches = new Set<ClockMode>()
+  readonly #fixture: Fixture
+  /** By their names in hexadecimal, with the generation of the timeline in which each was found. */
+  readonly #keys = new Map<string, number>()
+  readonly #generations = new Set<number>()
   readonly #ttls = new Map<string, { readonly at: number; readonly ttl: number }>()
 
-  private constructor(timeline: Timeline) {
-    this.#timeline = timeline
-  }
-
-  static of(timeline: Timeline): SeededKeys {
-    return getOrInsert(all, timeline, () => new SeededKeys(timeline))
+  constructor(fixture: Fixture) {
+    this.#fixture = fixture
   }
 
   /** The keys that earlier searches have found. */
   get known(): Array<Buffer> {
-    return [...this.#keys].filter(([, mode]) => mode !== this.#timeline.mode).map(([key]) => Buffer.from(key, "hex"))
+    const { generation } = this.#fixture.timeline
+    return [...this.#keys].filter(([, found]) => found !== generation).map(([key]) => Buffer.from(key, "hex"))
   }
 
   /** Restarts the search for a new key, and returns whether the next search will put it on virtual time. */
   add(key: Buffer): boolean {
-    const { mode } = this.#timeline
-    if (!this.#keys.has(key.toString("hex")) && this.#searches.add(mode).size <= MAX_RESTARTS) {
-      this.#keys.set(key.toString("hex"), mode)
-      this.#timeline.restart()
+    const { knowledge, timeline: { generation } } = this.#fixture
+    if (!this.#keys.has(key.toString("hex")) && this.#generations.add(generation).size <= MAX_RESTARTS) {
+      this.#keys.set(key.toString("hex"), generation)
+      knowledge.request(new Restart("clocks"))
     }
-    return this.#keys.get(key.toString("hex")) === mode
+    return this.#keys.get(key.toString("hex")) === generation
   }
 
   /** The virtual TTL for a real one. It is the same in all executions, however long their setups take. */

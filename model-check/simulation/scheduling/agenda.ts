@@ -138,15 +138,15 @@ export class Agenda {
 
   /**
    * Clears the next `length` milliseconds of timers, so that the clock advances past them in one step. Those that are
-   * woken become ordinary timers, and are due then. Their rivals skip whole rounds, and are woken too if one ends then.
+   * woken become ordinary timers, and are due then. Their racing skip whole rounds, and are woken too if one ends then.
    * The others keep the time that they have left, as in a suspension.
    */
-  leap(length: number, woken: ReadonlyArray<PendingEvent>, rivals: ReadonlyArray<PendingEvent>): void {
+  leap(length: number, woken: ReadonlyArray<PendingEvent>, racing: ReadonlyArray<PendingEvent>): void {
     const end = this.now + length
     this.hasLeapt = true
     for (const event of this.events) {
       const { timer } = event
-      const [isWoken, isRival] = [woken.includes(event), rivals.includes(event)]
+      const [isWoken, isRival] = [woken.includes(event), racing.includes(event)]
       if (timer === undefined || (timer.due > end && !isWoken)) continue
       const skipped = isRival ? Math.ceil((end - timer.due) / timer.delay) * timer.delay : length
       Object.assign(timer, { due: isWoken ? end : timer.due + skipped })

@@ -44,7 +44,7 @@ export interface SimulationOptions {
   readonly maxDeviations?: number
   /** The default is no limit, or 1,000 for a search that samples and has no `maxTotalSteps`. */
   readonly maxExecutions?: number
-  /** Real time for the whole search. The default is 60. */
+  /** Real time for the whole search, with its restarts but without its waits for a database. The default is 60. */
   readonly maxSeconds?: number
   /** Cuts off an execution after this many steps. The default is 5,000. */
   readonly maxSteps?: number
@@ -74,7 +74,7 @@ export interface SimulationOptions {
   readonly profiles?: ReadonlyArray<FaultProfile>
   /** The seed of a random or swarm search. The default is 1. */
   readonly seed?: number
-  /** Runs only the schedule of this token, which a report printed. The token includes the fault budgets. */
+  /** Runs only the schedule of this token, which a report printed. The token includes the fault budgets and `isolated`. */
   readonly replay?: string
 }
 

@@ -13,10 +13,10 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { isError } from "../base/reflection.ts"
 import { invalid } from "../base/simulation-error.ts"
 import type { ListedSession, OtherPrograms } from "../control/other-programs.ts"
-import { metReset, PATIENCE } from "../postgres/presence.ts"
+import { PATIENCE } from "../postgres/registration.ts"
 import type { Snapshot } from "../postgres/snapshot.ts"
 import type { Command } from "../redis/driver.ts"
-import type { Timeline } from "../scheduling/timeline.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { RedisWire } from "./redis-wire.ts"
 import { encode } from "./resp.ts"
 
@@ -74,11 +74,11 @@ const withDeadline = ([key, value, , deadline]: Entry): Command["args"] => [
 ]
 
 /** Names its connection before it looks, so of two that start together at least one sees the other, and backs off. */
-const waitUntilAlone = async (send: Send, name: string, timeline: Timeline): Promise<void> => {
+const waitUntilAlone = async (send: Send, name: string, fixture: Fixture): Promise<void> => {
   for (const deadline = Date.now() + PATIENCE; Date.now() < deadline; await sleep(randomInt(20, 100))) {
     const [, clients] = await send([["CLIENT", "SETNAME", name], ["CLIENT", "LIST"]])
     if (String(clients).split(` name=${name} `).length === 2) return
-    metReset.add(timeline)
+    fixture.hasMetReset = true
     await send([["CLIENT", "SETNAME", "touchstone"]])
   }
   throw invalid(
@@ -151,7 +151,7 @@ const rehash = async (wire: RedisWire): Promise<void> => {
 export const snapshotOfRedis = async (
   url: URL,
   database: string,
-  timeline: Timeline,
+  fixture: Fixture,
   others: OtherPrograms,
 ): Promise<Snapshot> => {
   const [wire, name] = [new RedisWire(url, database, "2"), `touchstone_reset_${database}`]
@@ -197,7 +197,7 @@ export const snapshotOfRedis = async (
   const library = (entries: ReadonlyArray<Entry>): string =>
     `#!lua name=${name}\nredis.register_function("${name}", function() end)\n-- ${JSON.stringify(entries)}`
   try {
-    await waitUntilAlone(send, name, timeline)
+    await waitUntilAlone(send, name, fixture)
     const [[stored]] = await send([["FUNCTION", "LIST", "LIBRARYNAME", name, "WITHCODE"]])
     if (stored !== undefined) await recover(JSON.parse(String(stored.at(-1)).split("\n-- ")[1]))
     const keys = await keysOf(send)
@@ -223,7 +223,7 @@ export const snapshotOfRedis = async (
           wire.close()
           const whereKept = kept.file &&
             `If you need the removed keys, the test's too, give ${kept.file} to redis-cli --pipe.`
-          timeline.warnings.push(...others.warnings(whereKept))
+          fixture.warnings.push(...others.warnings(whereKept))
         }
       },
     }

@@ -5,13 +5,13 @@
  *
  * @module
  */
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { OtherPrograms } from "../control/other-programs.ts"
 import { type OlderDatabases, olderDatabases } from "../postgres/databases.ts"
 import { mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
 import { addressOf } from "../remote/addresses.ts"
-import type { Timeline } from "../scheduling/timeline.ts"
+import { Restart } from "../scheduling/facts.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { message } from "./postgres-messages.ts"
 import { WirePool } from "./postgres-wire.ts"
 import { credentialsOf } from "./real-connection.ts"
@@ -28,11 +28,15 @@ interface Database {
   snapshot?: Snapshot | undefined
 }
 
-/** The databases of each simulation. */
-const known = new WeakMap<Timeline, Map<string, Database>>()
+/** The databases that a simulation resets. */
+class Resets {
+  readonly databases = new Map<string, Database>()
+  /** By the address of a PostgreSQL server. */
+  readonly older = new Map<string, OlderDatabases>()
+}
 
-/** For each simulation, by the address of a PostgreSQL server. */
-const older = new WeakMap<Timeline, Map<string, OlderDatabases>>()
+/** What must end an execution before it uses a database. */
+type Interruption = SimulationError | Restart | undefined
 
 const release = async (database: Database): Promise<void> => {
   const { snapshot } = database
@@ -50,13 +54,12 @@ const copyInOrder = async (databases: ReadonlyMap<string, Database>): Promise<vo
 }
 
 /**
- * Restores a database before each execution, and when the simulation ends. Unless it has been copied, this returns the
- * error that must end the execution.
+ * Restores a database before each execution, and when the simulation ends. The first call restarts the search.
  *
  * @param key - identifies it, with its server.
  */
-const resetEachTime = (timeline: Timeline, key: string, copy: Database["copy"]): SimulationError | undefined => {
-  const databases = getOrInsert(known, timeline, () => new Map<string, Database>())
+const resetEachTime = (fixture: Fixture, key: string, copy: Database["copy"]): Interruption => {
+  const { databases } = fixture.part(Resets)
   if (databases.get(key)?.snapshot !== undefined) return undefined
   if (!databases.has(key)) {
     if (databases.size >= MAX_DATABASES) {
@@ -64,11 +67,10 @@ const resetEachTime = (timeline: Timeline, key: string, copy: Database["copy"]):
     }
     const database: Database = { copy }
     databases.set(key, database)
-    timeline.resets.push(async () => database.snapshot?.restore())
-    timeline.cleanups.push(() => release(database).catch((error: Error) => process.emitWarning(error.message)))
+    fixture.resets.push(async () => database.snapshot?.restore())
+    fixture.cleanups.push(() => release(database).catch((error: Error) => process.emitWarning(error.message)))
   }
-  timeline.restartAfter(() => copyInOrder(databases))
-  return invalid("the search starts again once the database is copied; do not catch this error")
+  return fixture.knowledge.request(new Restart("reset", {}, () => copyInOrder(databases)))
 }
 
 // oxlint-disable-next-line no-restricted-properties -- It names a database, not a file.
@@ -95,7 +97,7 @@ interface Protocol {
   readonly name: string
   databaseOf(url: URL): string
   /** @param isDeclared - whether the test has named the database. */
-  copy(login: Login, timeline: Timeline, isDeclared: boolean): Promise<Snapshot>
+  copy(login: Login, fixture: Fixture, isDeclared: boolean): Promise<Snapshot>
 }
 
 const UNCHANGED: Snapshot = { restore: async () => {}, finish: async () => {} }
@@ -103,20 +105,20 @@ const UNCHANGED: Snapshot = { restore: async () => {}, finish: async () => {} }
 const POSTGRES: Protocol = {
   name: "postgres",
   databaseOf,
-  copy: async ({ database, url, user }, timeline, isDeclared) => {
+  copy: async ({ database, url, user }, fixture, isDeclared) => {
     const pool = poolOf(url, database, user)
-    const servers = getOrInsert(older, timeline, () => new Map<string, OlderDatabases>())
+    const servers = fixture.part(Resets).older
     const address = addressOf(url.hostname, url.port)
     if (!servers.has(address)) servers.set(address, await olderDatabases(pool))
     if (!isDeclared && (await servers.get(address)!.wasDropped(database) || !await mayWrite(pool))) return UNCHANGED
-    return snapshotOfPostgres(pool, timeline, new OtherPrograms(url, database))
+    return snapshotOfPostgres(pool, fixture, new OtherPrograms(url, database))
   },
 }
 
 const REDIS: Protocol = {
   name: "redis",
   databaseOf: (url) => databaseOf(url) || url.searchParams.get("db") || "0",
-  copy: ({ database, url }, timeline) => snapshotOfRedis(url, database, timeline, new OtherPrograms(url, database)),
+  copy: ({ database, url }, fixture) => snapshotOfRedis(url, database, fixture, new OtherPrograms(url, database)),
 }
 
 const protocolOf = (url: URL): Protocol => url.protocol.startsWith("redis") ? REDIS : POSTGRES
@@ -125,12 +127,12 @@ const keyOf = ({ database, url }: Login): string =>
   `${protocolOf(url).name}://${addressOf(url.hostname, url.port)}/${database}`
 
 /** Resets the database of a URL. */
-export const resetDeclared = (timeline: Timeline, url: URL): void => {
+export const resetDeclared = (fixture: Fixture, url: URL): void => {
   const protocol = protocolOf(url)
   const login = { database: protocol.databaseOf(url), url }
   // A client may take its database from elsewhere, and a guess would undo the changes to another one.
   if (login.database === "") throw invalid("with { reset: true }, name the database in the URL of world.server")
-  const error = resetEachTime(timeline, keyOf(login), () => protocol.copy(login, timeline, true))
+  const error = resetEachTime(fixture, keyOf(login), () => protocol.copy(login, fixture, true))
   if (error !== undefined) throw error
 }
 
@@ -141,21 +143,17 @@ export const resetDeclared = (timeline: Timeline, url: URL): void => {
  *
  * @param declared - the URLs of the server.
  */
-export const resetUsed = (
-  timeline: Timeline,
-  declared: ReadonlyArray<URL>,
-  login: Login,
-): SimulationError | undefined => {
+export const resetUsed = (fixture: Fixture, declared: ReadonlyArray<URL>, login: Login): Interruption => {
   const protocol = protocolOf(login.url)
-  const databases = known.get(timeline)
-  if (databases === undefined) return undefined
+  const { databases, older } = fixture.part(Resets)
+  if (databases.size === 0) return undefined
   const named = declared.map((url) => ({ database: protocol.databaseOf(url), url }))
   // PostgreSQL's default is the database with the name of the user.
   const isNamed = named.some(({ database }) => (database || login.user) === login.database)
-  const isNew = older.get(timeline)?.get(addressOf(login.url.hostname, login.url.port))?.has(login.database) === false
+  const isNew = older.get(addressOf(login.url.hostname, login.url.port))?.has(login.database) === false
   if (isNamed || isNew || !named.some((one) => databases.has(keyOf(one)))) return undefined
-  return resetEachTime(timeline, keyOf(login), () =>
-    protocol.copy(login, timeline, false).catch((error: Error) => {
+  return resetEachTime(fixture, keyOf(login), () =>
+    protocol.copy(login, fixture, false).catch((error: Error) => {
       throw invalid(
         `a client also uses the database ${login.database}; give its URL to another world.server, with or without ` +
           `reset. ${error.message}`,

@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { type Facts, isObstacle, Restart } from "../scheduling/facts.ts"
 import { byDeviations } from "./deviation-bounding.ts"
 import { byPartialOrder } from "./partial-order.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
@@ -37,32 +38,27 @@ class Cursor<End> {
   /** Runs the next trial, and returns it if it is a violation. */
   async advance(progress: Progress): Promise<Run | undefined> {
     const { granularity, known, strategy } = this.next.value as Trial
-    const { sharing } = progress.session
-    const { mode } = sharing
+    const { sharing } = progress.facts
     const run = await progress.execute(strategy, undefined, granularity)
-    // An execution that changes the mode has run under the rules of both.
-    if (sharing.mode !== mode) return undefined
+    // An execution that changes this has run under two sets of rules.
+    if (progress.facts.sharing !== sharing) return undefined
     if (run.widths.length < known) throw await unrepeatable(progress.session, run)
     if (run.ending.type === "violated") return run
     this.executions++
     // A new fake means that this schedule stood for several, so its level is not complete.
-    if (granularity.fakes === progress.fakes) this.next = this.#enumeration.next(run)
+    if (granularity.fakes === progress.facts.fakes) this.next = this.#enumeration.next(run)
     return undefined
   }
 }
 
-/** Returns a test of whether the enumerations that start now are still valid. */
-const untilRestart = (progress: Progress): () => boolean => {
-  const { fakes, session: { sharing } } = progress
-  const { mode } = sharing
-  return () => progress.fakes === fakes && sharing.mode === mode
-}
+/** Whether the enumerations that have started with these facts are still valid. */
+const isValid = ({ fakes, sharing }: Facts, { facts }: Progress): boolean =>
+  facts.fakes === fakes && facts.sharing === sharing
 
 const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found: Run): Promise<Run> => {
-  const { executions } = progress
-  const isCurrent = untilRestart(progress)
+  const { executions, facts } = progress
   const mayImprove = (): boolean =>
-    !bounded.next.done && isCurrent() && (progress.bound ?? -1) + 1 < deviationsOf(found)
+    !bounded.next.done && isValid(facts, progress) && (progress.bound ?? -1) + 1 < deviationsOf(found)
   const allotted = Math.min(SIMPLIFYING.runs, SIMPLIFYING.factor * executions)
   let simpler: Run | undefined
   for (let runs = 0; simpler === undefined && runs < allotted && mayImprove() && !progress.isLate; runs++) {
@@ -75,13 +71,12 @@ const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found:
 
 /** Runs every schedule, or under `isolated` an equivalent one, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
-  const { settings: { isolated, maxDeviations }, sharing } = progress.session
-  const isCurrent = untilRestart(progress)
+  const { facts, session: { settings: { isolated, maxDeviations } } } = progress
   const bounded = new Cursor(byDeviations(progress))
   // Equivalent schedules differ in their number of deviations, so the reduction cannot respect a bound.
-  const mayReduce = isolated && maxDeviations === Infinity && sharing.mode !== "unreduced"
+  const mayReduce = isolated && maxDeviations === Infinity && !isObstacle(facts.sharing)
   const reduced = mayReduce ? new Cursor(byPartialOrder(progress)) : undefined
-  while (isCurrent()) {
+  while (isValid(facts, progress)) {
     if (bounded.next.done) return bounded.next.value
     // After a cut `holds` is out of reach, and a depth-first search would stay inside the endless loop.
     const reduces = reduced !== undefined && progress.cut === undefined
@@ -94,5 +89,5 @@ export const searchExhaustively = async (progress: Progress): Promise<SearchEnd>
       return { violation: cursor === bounded ? found : await simplified(progress, bounded, found) }
     }
   }
-  return searchExhaustively(progress)
+  throw new Restart("dependence")
 }

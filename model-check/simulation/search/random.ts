@@ -97,7 +97,8 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   // PCT needs the length of an execution. Retries and faults make others longer than the plain one.
   let plain = await progress.execute(() => 0)
   if (
-    (progress.hasFibers || progress.fakes.length > 0) && plain.ending.type === "passed" && progress.limit === undefined
+    (progress.hasFibers || progress.facts.fakes.length > 0) && plain.ending.type === "passed" &&
+    progress.limit === undefined
   ) {
     plain = await progress.execute(() => 0, undefined, progress.granularity("preemptive"))
   }

@@ -19,7 +19,11 @@
  *
  * Format 7 is `7:t<wait>-<leaps>-<work>-<endless>-<heartbeats>:<token>`, with a token of format 5 or 6. It holds the
  * `TimerPlan` of a search that has waited for a poller, as lists in base 36. Format 8 is the same with a sixth list,
- * `-<rivals>`, and format 9 has a seventh, `-<schedulers>`. Each is used only if its last list is not empty.
+ * `-<racing>`, and format 9 has a seventh, `-<schedulers>`. Each is used only if its last list is not empty.
+ *
+ * Every new token has format 10: `10:<letters>:<token>`, with a token of the formats 5 to 9. It has the plan whenever
+ * that is not empty. The letters are the remaining facts: `i` if `isolated` had an effect, `p` if connections were pooled,
+ * and those of {@link SWITCHES}.
  *
  * @module
  */
@@ -27,21 +31,27 @@ import { inspect } from "node:util"
 import { COARSE, type Granularity } from "../base/granularity.ts"
 import { invalid } from "../base/simulation-error.ts"
 import type { Session } from "../execution/execution.ts"
-import type { TimerPlan } from "../execution/guessing/package-timers.ts"
+import { type Facts, isObstacle, ORIGINS, type TimerPlan, VIRTUAL_SQL } from "../scheduling/facts.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { type FaultModel, settingsOf } from "../scheduling/options.ts"
 import type { SamplePlan } from "../scheduling/sample.ts"
-import { AT_EPOCH, ORIGINS, type RecordedClocks, type Timeline, VIRTUAL_SQL } from "../scheduling/timeline.ts"
+import { EPOCH } from "../scheduling/timeline.ts"
 import type { Run, Schedule } from "./schedule.ts"
 
 /** A parsed replay token. */
 export interface Replay {
-  readonly model: FaultModel
+  readonly token: string
+  /** Whether its format is older than 10. */
+  readonly isOld: boolean
+  /** The parts of the formats 7 to 10. */
+  readonly header: string
+  readonly model: FaultModel & { readonly isolated?: boolean }
   readonly schedule: Schedule
   readonly checksum: string
   readonly granularity: Granularity
   readonly plan?: SamplePlan
-  readonly clocks: RecordedClocks
-  readonly timers?: TimerPlan | undefined
+  readonly facts: Partial<Facts>
+  readonly timers: TimerPlan | undefined
 }
 
 /** A hash of a run, by which a replay notices that the scenario has changed. */
@@ -51,6 +61,9 @@ export const checksumOf = ({ sample, schedule, signatures }: Run): string =>
 const encoded = (numbers: ReadonlyArray<number>): string => numbers.map((number) => number.toString(36)).join(".")
 const decoded = (text: string): Array<number> => text === "" ? [] : text.split(".").map((part) => parseInt(part, 36))
 
+const SWITCHES = { j: "repeatsJitter", t: "isTimed", v: "isVolatile" } as const
+
+const LETTERS = /^10:((?:ip?)?j?t?v?):(?=[5-9]:)/
 const PREFIX = /^(?:5|6:([1-3]\.[0-2](?:\.[0-9a-z]{1,7}){2})):/
 
 const NUMBER = "[0-9a-z]{1,10}"
@@ -58,24 +71,33 @@ const [LIST, PAIRS] = [NUMBER, `${NUMBER}\\.${NUMBER}`].map((item) => `((?:${ite
 const TIMERS = new RegExp(`^[7-9]:t(${NUMBER})?-${PAIRS}-${PAIRS}-${LIST}-${LIST}(?:-${LIST})?(?:-${LIST})?:(?=[56]:)`)
 
 /** Whether 0.7.0 or an earlier release printed a token. */
-export const isLegacyToken = (token: string): boolean => !PREFIX.test(token.replace(TIMERS, ""))
+export const isLegacyToken = (token: string): boolean => !PREFIX.test(token.replace(LETTERS, "").replace(TIMERS, ""))
 
-const timersToken = ({ endless, heartbeats, leaps, rivals, schedulers, wait, work }: TimerPlan): string => {
-  const lists = [wait === undefined ? [] : [wait], leaps.flat(), [...work].flat(), [...endless], [...heartbeats]]
-  const optional = [[...rivals], [...schedulers]]
+const timersToken = ({ endless, heartbeats, leaps, racing, schedulers, wait, work }: TimerPlan): string => {
+  // An endless timer matters only as an exception to the work.
+  const exceptions = work.size > 0 ? [...endless] : []
+  const lists = [wait === undefined ? [] : [wait], leaps.flat(), [...work].flat(), exceptions, [...heartbeats]]
+  const optional = [[...racing], [...schedulers]]
   const used = optional.findLastIndex(({ length }) => length > 0) + 1
+  if (used === 0 && lists.flat().length === 0) return ""
   return `${7 + used}:t${[...lists, ...optional.slice(0, used)].map(encoded).join("-")}:`
+}
+
+const headerOf = ({ fixture: { knowledge: { facts } }, settings: { isolated } }: Session): string => {
+  const sharing = !isolated || isObstacle(facts.sharing) ? "" : facts.sharing === "pooled" ? "ip" : "i"
+  const switches = Object.entries(SWITCHES).map(([letter, fact]) => facts[fact] ? letter : "")
+  return `10:${sharing}${switches.join("")}:${timersToken(facts)}`
 }
 
 const pairsOf = (list: ReadonlyArray<number>): Array<[number, number]> =>
   Array.from({ length: list.length / 2 }, (_, index) => [list[2 * index], list[2 * index + 1]])
 
 const parseTimers = (lists: ReadonlyArray<string | undefined>): TimerPlan => {
-  const [[wait], leaps, work, endless, heartbeats, rivals, schedulers] = lists.map((list) => decoded(list ?? ""))
+  const [[wait], leaps, work, endless, heartbeats, racing, schedulers] = lists.map((list) => decoded(list ?? ""))
   const sets = {
     endless: new Set(endless),
     heartbeats: new Set(heartbeats),
-    rivals: new Set(rivals),
+    racing: new Set(racing),
     schedulers: new Set(schedulers),
   }
   return { wait, leaps: pairsOf(leaps), work: new Map(pairsOf(work)), ...sets }
@@ -96,21 +118,27 @@ const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string
   return `4:${fibers[0]}${delaysAnyEvent ? "d" : ""}${fakes.map((id) => `.${encoded([id >>> 0])}`).join("")}:${token}`
 }
 
-const prefixOf = ({ isRepeatable, mode: { origin, virtualSql }, start }: Timeline, { signatures }: Run): string => {
+const prefixOf = ({ knowledge, timeline: { isRepeatable, start } }: Fixture, { signatures }: Run): string => {
+  const { origin, virtualSql } = knowledge.facts
   if (origin === "epoch") return "5:"
   const mode = [ORIGINS.indexOf(origin), VIRTUAL_SQL.indexOf(virtualSql)]
   return `6:${encoded([...mode, isRepeatable ? start / 1_000 : 0, (signatures.at(-1) ?? 0) >>> 0])}:`
 }
 
-/** The token that replays a run. */
-export const tokenOf = ({ packageTimers: { recordedPlan }, settings, timeline }: Session, run: Run): string => {
-  const prefix = settings.isLegacy ? "" : prefixOf(timeline, run)
-  return `${recordedPlan ? timersToken(recordedPlan) : ""}${prefix}${scheduleToken(settings, run)}`
+/**
+ * The token that replays a run.
+ *
+ * @param header - that of a token which has led to the run, and which thus keeps its format.
+ */
+export const tokenOf = (session: Session, run: Run, header = headerOf(session)): string => {
+  const { fixture, settings } = session
+  return `${header}${settings.isLegacy ? "" : prefixOf(fixture, run)}${scheduleToken(settings, run)}`
 }
 
-const parseClocks = (text: string): RecordedClocks => {
+const parseClocks = (text: string | undefined): Partial<Facts> => {
+  if (text === undefined) return { recordedStart: EPOCH }
   const [origin, virtualSql, seconds] = decoded(text)
-  return { origin: ORIGINS[origin], virtualSql: VIRTUAL_SQL[virtualSql], start: seconds * 1_000 || undefined }
+  return { origin: ORIGINS[origin], virtualSql: VIRTUAL_SQL[virtualSql], recordedStart: seconds * 1_000 || undefined }
 }
 
 const TOKEN =
@@ -129,7 +157,10 @@ const parseGranularity = (token: string): Granularity => {
   }
 }
 
-const parseSwarmToken = (token: string, isLegacy: boolean): Omit<Replay, "clocks"> => {
+/** The parts of the formats up to 4. */
+type Choices = Pick<Replay, "checksum" | "granularity" | "model" | "plan" | "schedule">
+
+const parseSwarmToken = (token: string, isLegacy: boolean): Choices => {
   const [, seed = "", faults = "", paths = "", checksum = ""] = token.split(":")
   const shrinks = new Map((paths ? paths.split("-") : []).map(decoded).map(([value, ...path]) => [value, path]))
   const plan = { seed: parseInt(seed, 36), faults: decoded(faults), shrinks }
@@ -137,31 +168,40 @@ const parseSwarmToken = (token: string, isLegacy: boolean): Omit<Replay, "clocks
   return { model, schedule: [], checksum, granularity: COARSE, plan }
 }
 
-/** @throws {@link SimulationError} for anything but a token. */
-export const parseToken = (given: unknown): Replay => {
-  const text = typeof given === "string" ? given : ""
-  const plan = TIMERS.exec(text)
-  const [printed, timers] = plan ? [text.slice(plan[0].length), parseTimers(plan.slice(1))] : [text]
-  const [prefix = "", recorded] = PREFIX.exec(printed) ?? []
-  const [token, isLegacy] = [printed.slice(prefix.length), prefix === ""]
-  const clocks = recorded === undefined ? AT_EPOCH : parseClocks(recorded)
-  if (SWARM_TOKEN.test(token)) return { ...parseSwarmToken(token, isLegacy), clocks, timers }
+const parseScheduleToken = (token: string, isLegacy: boolean): Choices | undefined => {
   const [whole = "", budgets = "", deviations, checksum] = TOKEN.exec(token.replace(GRANULARITY, "")) ?? []
   const numbers = (list: string): Array<number> => list.split(".").map((part) => parseInt(part))
   const prolongsDelays = budgets.includes("+")
   const isWellFormed = whole !== "" && numbers(budgets).length === (whole.startsWith("1") ? 5 : 6) &&
     !(isLegacy && prolongsDelays)
   const schedule = (deviations ? deviations.split("-") : []).map((pair) => numbers(pair) as [number, number])
-  if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1][0])) {
-    throw invalid(`replay is ${inspect(given)}; it must be a token that a report of this version printed`)
-  }
+  if (!isWellFormed || schedule.some(([step], index) => index > 0 && step <= schedule[index - 1][0])) return undefined
   const [late = 0, lost = 0, pause = 0, crash = 0, maxDelay = 0, duplicate = 0] = numbers(budgets)
   return {
     model: { faults: { late, lost, pause, crash, duplicate, maxDelay }, prolongsDelays, isLegacy },
     schedule,
     checksum,
     granularity: parseGranularity(token),
-    clocks,
-    timers,
   }
+}
+
+/** @throws {@link SimulationError} for anything but a token. */
+export const parseToken = (given: unknown): Replay => {
+  const token = typeof given === "string" ? given : ""
+  const [head = "", letters = ""] = LETTERS.exec(token) ?? []
+  const [plan = "", ...lists] = TIMERS.exec(token.slice(head.length)) ?? []
+  const [header, isOld] = [head + plan, head === ""]
+  const [prefix = "", clocks] = PREFIX.exec(token.slice(header.length)) ?? []
+  const [rest, isLegacy] = [token.slice(header.length + prefix.length), prefix === ""]
+  const choices = (SWARM_TOKEN.test(rest) ? parseSwarmToken : parseScheduleToken)(rest, isLegacy)
+  if (choices === undefined) {
+    throw invalid(`replay is ${inspect(given)}; it must be a token that a report of this version printed`)
+  }
+  const facts: Partial<Facts> = {
+    ...parseClocks(clocks),
+    ...Object.fromEntries(Object.entries(SWITCHES).map(([letter, fact]) => [fact, letters.includes(letter)])),
+    sharing: letters.includes("p") ? "pooled" : "separate",
+  }
+  const model = { ...choices.model, ...!isOld && { isolated: letters.includes("i") } }
+  return { ...choices, token, isOld, header, model, facts, timers: plan === "" ? undefined : parseTimers(lists) }
 }

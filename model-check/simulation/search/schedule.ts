@@ -9,7 +9,6 @@ import { COARSE, type Granularity } from "../base/granularity.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import { atPlace } from "../base/source-place.ts"
 import { Execution, type IdleInstant, type Session, type Strategy } from "../execution/execution.ts"
-import { Repetition } from "../execution/guessing/gate.ts"
 import type { Probe } from "../execution/guessing/leap.ts"
 import { reviewed } from "../execution/guessing/review.ts"
 import { runExecution } from "../execution/phases.ts"
@@ -52,6 +51,15 @@ export type Enumeration<End> = Generator<Trial, End, Run>
 export const deviationsOf = ({ granularity, hasFibers, schedule }: Run): number =>
   Math.max(schedule.length, Number(hasFibers && granularity.fibers === "preemptive"))
 
+/** An execution that has ended, with its record. */
+export interface Executed {
+  readonly run: Run
+  readonly execution: Execution
+}
+
+/** A session for an execution whose ending teaches the search nothing, and whose error does not end it. */
+export const unreviewed = (session: Session): Session => ({ ...session, error: undefined, ignoresEndings: true })
+
 /** Runs one execution, and records it. */
 export const execute = async (
   session: Session,
@@ -59,7 +67,7 @@ export const execute = async (
   isTraced = false,
   sample?: Sample,
   granularity: Granularity = COARSE,
-): Promise<{ readonly run: Run; readonly execution: Execution }> => {
+): Promise<Executed> => {
   const schedule: Array<Deviation> = []
   const signatures: Array<number> = []
   const widths: Array<number> = []
@@ -84,11 +92,14 @@ export const execute = async (
   const ending = await runExecution(execution)
   const { hasFibers, idleInstants } = execution
   const run = { schedule, ending, signatures, widths, idleInstants, sample, granularity, hasFibers }
-  const repeat = (probe: Probe): Promise<Ending> =>
-    runExecution(new Execution(session, following(schedule, []), false, granularity, sample?.rewound()), probe)
-      .catch((error) =>
-        error instanceof Repetition && !session.timeline.needsRestart ? repeat(probe) : Promise.reject(error)
-      )
+  const repeat = async (probe: Probe): Promise<Ending> => {
+    const again = new Execution(session, following(schedule, []), false, granularity, sample?.rewound())
+    const probed = await runExecution(again, probe)
+    if (again.gate.preparation === undefined) return probed
+    // Only this execution is lost, so the search need not start again.
+    await session.deadline.excluding(again.gate.preparation)
+    return repeat(probe)
+  }
   const runPlain = async () => {
     const plain = new Execution(session, following([], []), false, granularity, undefined)
     return { execution: plain, ending: await runExecution(plain) }
@@ -141,7 +152,7 @@ export const unrepeatable = async (
   const realIo = session.warnings.list(false).filter(({ kind }) => kind === "realIo")
   // The test's own pool would have a virtual timer in the first execution only.
   const when = execution.hasServer ? ", before world.server" : ""
-  const drift = execution.isTimed && session.timeline.isMoving ? DRIFT : ""
+  const drift = execution.isTimed && execution.timeline.isMoving ? DRIFT : ""
   const remedy =
     `Create all state inside the scenario, and reset real servers there${when}. If only generated values ` +
     "differ, such as ids, give the remote { volatile: true }."
@@ -153,4 +164,13 @@ export const unrepeatable = async (
       realIo.map(({ message }) => `${message}\n`).join("") + drift +
       (execution.kit?.state ?? remedy),
   })
+}
+
+/** Runs an execution again with a trace, which also confirms that it is repeatable. */
+export const repeated = async (session: Session, first: Run): Promise<Executed> => {
+  const { granularity, sample, schedule, signatures } = first
+  const again = await execute(session, following(schedule, signatures), true, sample?.rewound(), granularity)
+  const kindOf = ({ ending }: Run): string => ending.type === "violated" ? ending.violation.kind : ending.type
+  if (kindOf(again.run) === kindOf(first) && again.run.widths.length === first.widths.length) return again
+  throw await unrepeatable(session, again.run)
 }

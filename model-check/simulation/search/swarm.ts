@@ -10,7 +10,7 @@ import type { Session, Strategy } from "../execution/execution.ts"
 import { type Admits, COOPERATIVE, type Generate, Sample, type SamplePlan } from "../scheduling/sample.ts"
 import { generatorOf, loadFastCheck } from "./fast-check.ts"
 import type { Progress, SearchEnd } from "./progress.ts"
-import { execute, type Run } from "./schedule.ts"
+import { execute, type Executed, type Run } from "./schedule.ts"
 
 /** The first executions have no faults, so that a simple bug has a simple report. */
 const FAULT_FREE_EXECUTIONS = 5
@@ -124,7 +124,7 @@ const shrink = async (progress: Progress, generate: Generate, found: SampledRun)
 const loadGenerator = (): Promise<Generate> => loadFastCheck(`{ search: "swarm" }`).then(generatorOf)
 
 /** Runs the execution of a replay token, with a trace. */
-export const replaySample = async (session: Session, plan: SamplePlan): ReturnType<typeof execute> =>
+export const replaySample = async (session: Session, plan: SamplePlan): Promise<Executed> =>
   execute(session, shuffled, true, new Sample(plan, await loadGenerator()))
 
 /** Runs random executions until a limit, and shrinks one that fails. */

@@ -60,7 +60,7 @@ describe.each(Object.entries(SCHEDULERS))("%s", (name, scheduler) => {
     const url = shop(scheduler, RACY)
     const { replay, report } = await booking(url, 2, isRefundedOnce)
     expect(report).toMatch(/^violated[^]*the clock leaps/)
-    expect(replay).toMatch(ticks ? /^[78]:/ : /^9:/)
+    expect(replay).toMatch(ticks ? /^10:\w*:[78]:/ : /^10:\w*:9:/)
     expect((await booking(url, 2, isRefundedOnce, { replay: replay! })).verdict).toBe("violated")
     expect(warn.mock.calls.filter(([text]) => /miss/i.test(text))).toEqual([])
   })

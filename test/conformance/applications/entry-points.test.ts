@@ -210,8 +210,12 @@ describe("the state of a package", () => {
       /^holds[^]*Generated values/,
     )
     const scenario = loadedDeposits(withState(note + SQL.racy))
-    const { replay } = await simulate(scenario, OPTIONS)
-    expect(await simulate(scenario, { ...OPTIONS, replay: replay! })).toMatchObject({ verdict: "violated", replay })
+    const { replay: token } = await simulate(scenario, OPTIONS)
+    expect(token).toMatch(/^10:\w*v:6:/)
+    // An old token does not say that values differ.
+    for (const replay of [token!, token!.replace(/^10:\w*:/, "")]) {
+      expect(await simulate(scenario, { ...OPTIONS, replay })).toMatchObject({ verdict: "violated", replay })
+    }
   })
 
   it.each([20, 120])("is not mistaken for rows that were never reset, and exceed %i", async (limit) => {

@@ -18,13 +18,10 @@ import { LONGEST_LEASE } from "../../base/delay.ts"
 import type { DryRun } from "../../base/dry-run.ts"
 import { invalid, type SimulationError } from "../../base/simulation-error.ts"
 import type { Agenda, Choice } from "../../scheduling/agenda.ts"
-import { type PackageTimers, Restart } from "./package-timers.ts"
+import type { PackageTimers } from "./package-timers.ts"
 
 /** In milliseconds. */
 const UNGUARDED = 60_000
-
-/** Ends an execution that can run again, now that its database is prepared. */
-export class Repetition extends Restart {}
 
 interface Guessing extends Environment {
   readonly scenario: Actor

@@ -77,7 +77,7 @@ export class Guess {
       const timers = agenda.events.filter(isPackageTimer)
       const woken = wokenAmong(timers, loop, agenda.now + length)
       if (woken.length === 0) continue
-      agenda.leap(length, woken, timers.filter((event) => plan.rivals.has(loopOf(event))))
+      agenda.leap(length, woken, timers.filter((event) => plan.racing.has(loopOf(event))))
       trace?.note(undefined, `the clock leaps by ${length.toLocaleString("en-US")} ms, past idle polls and heartbeats`)
       this.#execution.assume(LEAPS)
       return true

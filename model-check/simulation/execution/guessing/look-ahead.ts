@@ -228,13 +228,13 @@ const findWork = async (execution: Execution): Promise<Work> => {
  */
 export const lookAhead = async (execution: Execution): Promise<Execution["distant"]> => {
   const { session, settledAt } = execution
-  const { packageTimers, timeline } = session
+  const { fixture, packageTimers } = session
   const { finite, polled } = await lookingAhead(execution, () => findWork(execution))
   if (session.error !== undefined) return new Map()
-  timeline.repeatsJitter ||= polled.size > 0
+  if (polled.size > 0) fixture.knowledge.learn({ repeatsJitter: true })
   const times = [...polled.values()].flat().map(({ time }) => Math.ceil(time - settledAt!))
   const wait = Math.max(...times.filter((time) => time <= HORIZON))
-  if (wait > (packageTimers.plan.wait ?? -1)) packageTimers.restartWith(finite, wait)
+  if (wait > (packageTimers.plan.wait ?? -1)) packageTimers.restartWith(finite, { wait })
   if (finite.length > 0) packageTimers.restartWith(finite)
   return new Map(polled.entries().map(([timer, rounds]) => [timer, effectsOf(rounds)]))
 }

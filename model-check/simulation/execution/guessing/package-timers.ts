@@ -18,6 +18,7 @@ import { mix, mixText } from "../../base/hash.ts"
 import type { SimulationError } from "../../base/simulation-error.ts"
 import { atPlace, type PackageSite, withoutFolder } from "../../base/source-place.ts"
 import { TICK } from "../../control/missed-runs.ts"
+import { type Knowledge, type Leap, Restart, type TimerPlan } from "../../scheduling/facts.ts"
 
 /** A chain of more timers than this is endless. */
 export const MAX_TIMERS = 25
@@ -44,29 +45,6 @@ export const FAILED_ATTEMPT = "failed attempt"
 /** The effects that are places of the user's code. */
 export const codeIn = (effects: Effects): Effects => new Set(effects.values().filter((one) => one.includes(":")))
 
-/** Skips `length` milliseconds, after which the timers with that {@link loopOf} fire. */
-export type Leap = readonly [length: number, loop: number]
-
-/** How executions continue once only timers of packages are left. Places are hashes, which a replay token can hold. */
-export interface TimerPlan {
-  /** The longest delay of work at each place. A debouncer sets its timer again for the time that remains. */
-  readonly work: Map<number, number>
-  /** The timers that cause requests without end, even if other timers from their places are work. */
-  readonly endless: Set<number>
-  /** The places whose short timeouts have kept an execution alive until `maxSteps`. */
-  readonly heartbeats: Set<number>
-  /** For how many milliseconds all timers fire, before the first leap. */
-  wait: number | undefined
-  readonly leaps: Array<Leap>
-  /** The loops whose work was pending together with that of another. They keep their phase in a leap, so that they can race. */
-  readonly rivals: Set<number>
-  /** The places at which cron schedulers set the timer for the next run of a job. See `suspension.ts`. */
-  readonly schedulers: Set<number>
-}
-
-/** Ends a search whose executions have ended too early. */
-export class Restart extends Error {}
-
 const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, withoutFolder(place)) >>> 0
 
 /** The delay of a cron job depends on the time of day, so its id takes the place of that. */
@@ -89,11 +67,10 @@ export const wokenAmong = (timers: ReadonlyArray<PackageTimer>, loop: number, en
 
 /** What the executions of a simulation have learnt about the timers of packages. */
 export class PackageTimers {
-  /** Whether a token has given the plan. */
+  /** Whether a token has given a plan that needs no look-ahead. */
   readonly isFixed: boolean
-  /** A token without a plan comes from an execution that has neither leapt nor waited for an expiry. */
+  /** A replay leaps, or waits for an expiry, only if its token says so. */
   readonly mayLeap: boolean
-  readonly plan: TimerPlan
   /** The packages with a timer that behaves differently after a leap, as the heartbeat of a lease does. */
   readonly punctual = new Set<string>()
   /** Whether the delayed work seems to be the recovery from a fault, since the plain schedule has none. */
@@ -116,23 +93,18 @@ export class PackageTimers {
   readonly #idle = new Map<number, Effects>()
   /** The effects of its sweeps that executions do not wait for. */
   readonly #skipped = new Map<number, Effects>()
+  readonly #knowledge: Knowledge
 
-  /** @param replay - the token that is replayed, if any. */
-  constructor(replay?: { readonly timers?: TimerPlan | undefined }) {
-    this.isFixed = replay?.timers !== undefined
-    this.mayLeap = replay === undefined
+  constructor(knowledge: Knowledge, isReplay: boolean) {
+    this.#knowledge = knowledge
+    this.isFixed = isReplay && this.#hasDistantWork
+    this.mayLeap = !isReplay
     // A replay cannot see the schedule that has passed.
-    if (replay !== undefined) this.cronJobs = "optional"
-    this.plan = replay?.timers ??
-      {
-        work: new Map(),
-        endless: new Set(),
-        heartbeats: new Set(),
-        wait: undefined,
-        leaps: [],
-        rivals: new Set(),
-        schedulers: new Set(),
-      }
+    if (isReplay) this.cronJobs = "optional"
+  }
+
+  get plan(): TimerPlan {
+    return this.#knowledge.facts
   }
 
   /** Whether executions that must agree have ended differently without their delayed work. */
@@ -145,12 +117,14 @@ export class PackageTimers {
     return this.plan.work.has(hashOf({ place: EXPIRY }))
   }
 
-  /** The plan, if a replay could not learn it from its one schedule. */
-  get recordedPlan(): TimerPlan | undefined {
-    const { endless, leaps, schedulers, wait, work } = this.plan
-    const waits = leaps.length > 0 || wait !== undefined || this.awaitsExpiry
-    const isNeeded = (this.isFixed || this.mayLeap) && (waits || schedulers.size > 0)
-    return isNeeded ? { ...this.plan, endless: work.size > 0 ? endless : new Set() } : undefined
+  /** Whether a replay could not learn the plan from its one schedule. */
+  get isBeyondReplay(): boolean {
+    return this.isFixed || (this.mayLeap && this.#hasDistantWork)
+  }
+
+  get #hasDistantWork(): boolean {
+    const { leaps, schedulers, wait } = this.plan
+    return leaps.length > 0 || wait !== undefined || this.awaitsExpiry || schedulers.size > 0
   }
 
   /** @param settledAt - the time at which the execution would have ended without the timers of packages. */
@@ -176,14 +150,16 @@ export class PackageTimers {
   }
 
   skipSweep(timer: PackageTimer, effects: Effects): void {
-    this.plan.endless.add(keyOf(timer))
-    const known = this.#skipped.get(keyOf(timer)) ?? new Set<string>()
-    this.#skipped.set(keyOf(timer), effects.union(known).difference(new Set([FAILED_ATTEMPT])))
+    this.#addRepeated(this.#skipped, keyOf(timer), effects)
   }
 
   addIdle(timer: PackageTimer, effects: Effects): void {
-    this.plan.endless.add(keyOf(timer))
-    this.#idle.set(keyOf(timer), effects.union(this.idleOf(timer)).difference(new Set([FAILED_ATTEMPT])))
+    this.#addRepeated(this.#idle, keyOf(timer), effects)
+  }
+
+  #addRepeated(known: Map<number, Effects>, key: number, effects: Effects): void {
+    this.#knowledge.learn({ endless: new Set(this.plan.endless).add(key) })
+    known.set(key, effects.union(known.get(key) ?? new Set<string>()).difference(new Set([FAILED_ATTEMPT])))
   }
 
   isScheduler(site: PackageSite): boolean {
@@ -192,9 +168,7 @@ export class PackageTimers {
 
   /** Restarts the search, since the timers from this place get other keys. */
   addScheduler(site: PackageSite): never {
-    this.plan.schedulers.add(hashOf(site))
-    this.plan.leaps.length = 0
-    return this.restartWith([])
+    return this.restartWith([], { schedulers: new Set(this.plan.schedulers).add(hashOf(site)), leaps: [] })
   }
 
   isHeartbeat(site: PackageSite): boolean {
@@ -203,22 +177,20 @@ export class PackageTimers {
 
   /** Restarts the search if the short timeouts of an execution that was cut off, counted by place, show a new heartbeat. */
   findHeartbeats(timeouts: ReadonlyMap<string, number>): void {
-    const { heartbeats } = this.plan
-    const known = heartbeats.size
+    const heartbeats = new Set(this.plan.heartbeats)
     for (const [place, count] of timeouts) if (count > MAX_TIMERS) heartbeats.add(hashOf({ place }))
-    if (heartbeats.size > known) throw new Restart()
+    if (heartbeats.size > this.plan.heartbeats.size) throw new Restart("timerPlan", { heartbeats })
   }
 
-  /** Restarts the search, which then waits for timers like these, and for all that are due within `wait`. */
-  restartWith(timers: ReadonlyArray<PackageTimer>, wait = this.plan.wait): never {
-    const { work } = this.plan
+  /** Restarts the search, which then also waits for timers like these. */
+  restartWith(timers: ReadonlyArray<PackageTimer>, change: Partial<TimerPlan> = {}): never {
+    const work = new Map(this.plan.work)
     for (const { housekeeper, timer: { delay } } of timers) {
       work.set(hashOf(housekeeper), Math.max(delay, work.get(hashOf(housekeeper)) ?? 0))
     }
-    this.plan.wait = wait
     this.#earlyEndings.clear()
     this.undecided = undefined
-    throw new Restart()
+    throw new Restart("timerPlan", { ...change, work })
   }
 
   /**
@@ -239,16 +211,16 @@ export class PackageTimers {
   /** Runs an execution that neither leaps nor waits for an expiry. */
   withoutDelayedWork<A>(run: () => Promise<A>): Promise<A> {
     const { leaps, work } = this.plan
-    const all = { leaps: leaps.splice(0), work: new Map(work) }
-    work.delete(hashOf({ place: EXPIRY }))
-    return run().finally(() => Object.assign(this.plan, all))
+    const others = [...work].filter(([place]) => place !== hashOf({ place: EXPIRY }))
+    this.#knowledge.learn({ leaps: [], work: new Map(others) })
+    return run().finally(() => this.#knowledge.learn({ leaps, work }))
   }
 
   /** Restarts the search, with a leap to the first of these. */
   restartAfter(leaps: ReadonlyArray<Leap>): never {
-    this.plan.leaps.push(leaps.reduce((first, other) => other[0] < first[0] ? other : first))
+    const leap = leaps.reduce((first, other) => other[0] < first[0] ? other : first)
     const loops = new Set(leaps.map(([, loop]) => loop))
-    if (loops.size > 1) { for (const loop of loops) this.plan.rivals.add(loop) }
-    throw new Restart()
+    const racing = loops.size > 1 ? this.plan.racing.union(loops) : this.plan.racing
+    throw new Restart("timerPlan", { leaps: [...this.plan.leaps, leap], racing })
   }
 }

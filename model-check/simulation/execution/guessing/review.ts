@@ -4,12 +4,12 @@
  * @module
  */
 import type { Ending } from "../../base/ending.ts"
-import { realTime } from "../../base/event-loop.ts"
 import { invalid } from "../../base/simulation-error.ts"
+import type { Leap } from "../../scheduling/facts.ts"
 import type { Execution } from "../execution.ts"
 import { firstWork, type Review, selectorOf } from "./leap.ts"
 import { cronJobsIn, fireAll, fireCronJobs } from "./look-ahead.ts"
-import { isExpiry, type Leap, loopOf, type PackageTimer } from "./package-timers.ts"
+import { isExpiry, loopOf, type PackageTimer } from "./package-timers.ts"
 import { awaitsRepair, awaitsSweep, dismissSweeper, isRepair } from "./sweeper.ts"
 
 /** A job that is retried needs one for each attempt. */
@@ -92,7 +92,7 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   if (leaps.length > 0) {
     const { length } = packageTimers.plan.leaps
     if (length === 0) await classifyWork(review)
-    if (length < MAX_LEAPS && realTime() < deadline) packageTimers.restartAfter(leaps)
+    if (length < MAX_LEAPS && !deadline.hasPassed) packageTimers.restartAfter(leaps)
     const limit = length < MAX_LEAPS ? `${settings.maxSeconds} s (maxSeconds)` : `${MAX_LEAPS} leaps of the clock`
     const reason = `the timers of ${namesOf(distant.keys())} still find work after ${limit}; ${SAY_IT}`
     return { type: "cut", reason }

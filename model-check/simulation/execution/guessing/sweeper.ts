@@ -32,7 +32,7 @@ const isOptional = async (review: Review, loop: number): Promise<boolean> => {
 }
 
 /** A distant sweep may be a retention job, which would delete rows that nothing restores. */
-const endangersData = ({ timeline }: Execution, { busy }: Work): boolean => busy >= DAY && timeline.resets.length === 0
+const endangersData = ({ fixture }: Execution, { busy }: Work): boolean => busy >= DAY && fixture.resets.length === 0
 
 const DISTANT_SWEEP = "A sweep that is more than a day away does not run, because it could delete your data; " +
   "{ reset: true } in world.server lifts this."
@@ -111,8 +111,6 @@ export const dismissSweeper = async ({ execution, repeat }: Review, passesEarly:
     const isNeedless = role === "needed" && passesEarly && faults.length === 0 && await isPending(loop)
     if (role !== "tolerated" && !isNeedless) continue
     packageTimers.sweepers.set(loop, "ignored")
-    packageTimers.plan.leaps.length = 0
-    packageTimers.plan.rivals.delete(loop)
-    packageTimers.restartWith([])
+    packageTimers.restartWith([], { leaps: [], racing: packageTimers.plan.racing.difference(new Set([loop])) })
   }
 }

@@ -302,6 +302,19 @@ it("does not take the execution that the gate has abandoned for one with a cache
   expect(outcome).toMatch(/^holds/)
 })
 
+it("notices a cache that a job fills only after the gate has abandoned the first execution", async () => {
+  const url = project({ "main.js": "" })
+  let cached: Promise<unknown> | undefined
+  const outcome = await outcomeOf(async (world) => {
+    world.server(real.postgresUrl, { reset: true })
+    await world.load(url)
+    const pool = newPool()
+    setTimeout(() => pool.query("table orders").then(() => cached ??= increment(pool)), HOUR)
+    for (const name of "ab") world.process(name, () => increment(newPool()))
+  })
+  expect(outcome).toMatch(/^unrepeatable: the same schedule led to other requests/)
+})
+
 describe("a sweeper that changes only the test's own rows", () => {
   const sweeping = (urlOf: () => Promise<string>): Scenario => async (world) => {
     const url = await urlOf()

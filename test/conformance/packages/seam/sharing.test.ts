@@ -215,8 +215,11 @@ describe("the unreduced search", () => {
     }
     const { replay, report } = await explore(scenario, { ...ISOLATED, faults: { crash: 1 } })
     expect(report).toMatch(/^violated[^]*b crashes with a/)
-    for (const options of [{}, ISOLATED]) {
-      expect((await explore(scenario, { ...options, replay: replay! })).replay).toBe(replay)
+    // An old token does not say that the search has given `isolated` up.
+    for (const token of [replay!, replay!.replace(/^10::/, "")]) {
+      for (const options of [{}, ISOLATED]) {
+        expect((await explore(scenario, { ...options, replay: token })).replay).toBe(token)
+      }
     }
   })
 })

@@ -1,14 +1,14 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { Deadline } from "../../../../model-check/simulation/base/deadline.ts"
 import { EventLoop } from "../../../../model-check/simulation/base/event-loop.ts"
-import { Sharing } from "../../../../model-check/simulation/base/sharing.ts"
 import { underControl } from "../../../../model-check/simulation/control/control.ts"
 import { Assumptions } from "../../../../model-check/simulation/execution/assumptions.ts"
 import { PackageTimers } from "../../../../model-check/simulation/execution/guessing/package-timers.ts"
 import { Warnings } from "../../../../model-check/simulation/reporting/warnings.ts"
 import type { Choice } from "../../../../model-check/simulation/scheduling/agenda.ts"
+import { Fixture } from "../../../../model-check/simulation/scheduling/fixture.ts"
 import { settingsOf } from "../../../../model-check/simulation/scheduling/options.ts"
-import { Timeline } from "../../../../model-check/simulation/scheduling/timeline.ts"
 import { byDeviations } from "../../../../model-check/simulation/search/deviation-bounding.ts"
 import { byPartialOrder } from "../../../../model-check/simulation/search/partial-order.ts"
 import { Progress } from "../../../../model-check/simulation/search/progress.ts"
@@ -33,20 +33,19 @@ const outcomesOf = (
   const scenario = isolatedScenario(program, (current) => logs = current)
   const settings = settingsOf({ faults: program.faults, isolated })
   const loop = new EventLoop()
-  const sharing = new Sharing()
-  const session = {
+  const fixture = new Fixture()
+  // Otherwise the first execution of a scenario with `runFor` would restart the search.
+  fixture.knowledge.learn({ isTimed: true })
+  const progress = new Progress({
     scenario,
     settings,
     loop,
-    assumptions: new Assumptions(settings, sharing),
+    assumptions: new Assumptions(settings, fixture.knowledge),
     warnings: new Warnings(),
-    packageTimers: new PackageTimers(),
-    // Otherwise the first execution of a scenario with `runFor` would restart the search.
-    timeline: Object.assign(new Timeline(), { isTimed: true }),
-    sharing,
-    deadline: Infinity,
-  }
-  const progress = new Progress(session, undefined)
+    packageTimers: new PackageTimers(fixture.knowledge, false),
+    fixture,
+    deadline: new Deadline(Infinity),
+  })
   return underControl(loop, async () => {
     const outcomes = new Set<string>()
     const actions = new Set<string>()
@@ -71,7 +70,7 @@ const outcomesOf = (
       fc.pre(Math.max(alternatives, progress.executions) < maxExecutions)
       if (run.ending.type !== "abandoned") outcomes.add(JSON.stringify([run.ending.type, logs]))
       deadlocksWithBudget ||= run.ending.type === "violated" && run.ending.violation.kind === "deadlock" && hasBudget
-      if (granularity.fakes !== progress.fakes) {
+      if (granularity.fakes !== progress.facts.fakes) {
         trials = enumerate(progress)
         outcomes.clear()
       }

@@ -148,7 +148,7 @@ describe("partial-order reduction", () => {
 
   slow("finds a deep violation without a needless fault, and replays it", async () => {
     const found = await simulate(forbidding(/babababa/), { isolated: true, faults: { late: 1 }, maxExecutions: 100 })
-    expect(found.replay).toMatch(/^5:4:cd:/)
+    expect(found.replay).toMatch(/^10:i?:5:4:cd:/)
     expect(found.report).not.toContain("FAULT")
     expect((await simulate(forbidding(/babababa/), { replay: found.replay! })).schedule).toEqual(found.schedule)
   })
@@ -187,6 +187,16 @@ describe("a replay token", () => {
     expect(runs).toBe(1)
   })
 
+  it("stores what the search has learned, and so needs no restart", async () => {
+    let runs = 0
+    const timed: Scenario = (world) => (runs++, world.runFor(0), counter(2, "racy")(world))
+    const { replay } = await simulate(timed, { isolated: true })
+    expect(replay).toMatch(/^10:ijt:5:/)
+    runs = 0
+    expect(await simulate(timed, { replay: replay! })).toMatchObject({ verdict: "violated", replay })
+    expect(runs).toBe(1)
+  })
+
   it("of format 1 still opens", async () => {
     const result = await simulate(counter(2, "racy"), { replay: "1:0.0.0.0.60000:2.1:1sl1mjz" })
     expect(result.verdict).toBe("violated")
@@ -208,6 +218,7 @@ describe("a replay token", () => {
     "7:t1jk-1i0g.9x--4-:5:",
     "8:t-1i0g.9x----9x.a2:5:",
     "9:t------9x:5:",
+    "10:ipjtv:7:t--1i0g.9x--:5:",
   ])(
     "is parsed or rejected, however it is damaged: %s",
     (prefix) => {

@@ -10,10 +10,10 @@
  */
 import { randomInt, randomUUID } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
-import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mixText } from "../base/hash.ts"
-import { invalid, SimulationError } from "../base/simulation-error.ts"
-import type { Timeline } from "../scheduling/timeline.ts"
+import { invalid } from "../base/simulation-error.ts"
+import { Restart } from "../scheduling/facts.ts"
+import type { Fixture } from "../scheduling/fixture.ts"
 import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { discard, NO_TIMEOUTS } from "./guardian.ts"
 
@@ -26,7 +26,7 @@ import { discard, NO_TIMEOUTS } from "./guardian.ts"
 type State = "runs" | "claims" | "resets" | "waits"
 
 /** Another simulation that may use the same tables. */
-interface Rival {
+interface OtherSimulation {
   readonly id: string
   readonly state: State
 }
@@ -41,7 +41,7 @@ const ARRIVAL = 250
 const POLL = 500
 
 /** A setup may create a database in each execution. Nobody shares those, and the server has few connections. */
-const MAX_PRESENCES = 8
+const MAX_REGISTRATIONS = 8
 
 /** Dropping, renaming or copying a database fails unless all of its sessions end within five seconds. */
 const HELD_UP = `select from pg_locks join pg_database on (classid, objid) = (pg_database.tableoid, pg_database.oid)
@@ -55,26 +55,46 @@ const TABLES = /^select '\[(.*)\]'/
 
 const ignore = (): void => {}
 
-const ids = new WeakMap<Timeline, string>()
+const excludes = ({ state }: OtherSimulation): boolean => state === "claims" || state === "resets"
 
-const idOf = (timeline: Timeline): string =>
-  getOrInsert(ids, timeline, () => `${process.pid}-${randomUUID().slice(0, 8)}`)
+/** The registrations of one simulation. */
+export class Registrations {
+  readonly id: string = `${process.pid}-${randomUUID().slice(0, 8)}`
+  /** Those of its current search. */
+  readonly joined = new Set<Registration>()
 
-/** The `application_name` of a session of a simulation. */
-export const sessionName = (timeline: Timeline, state: State): string => `touchstone ${idOf(timeline)} ${state}`
+  /** The `application_name` of one of its sessions. */
+  sessionName(state: State): string {
+    return `touchstone ${this.id} ${state}`
+  }
 
-const excludes = ({ state }: Rival): boolean => state === "claims" || state === "resets"
+  /** Its next statement joins again. */
+  async leave(): Promise<void> {
+    for (const registration of this.joined) await registration.leave()
+  }
 
-/** The simulations that have found another one resetting their database. */
-export const metReset: WeakSet<Timeline> = new WeakSet()
+  /** Is called at the end of a search. */
+  async end(): Promise<void> {
+    await this.leave()
+    this.joined.clear()
+  }
 
-/** The presences of each simulation's current search. */
-const joined = new WeakMap<Timeline, Set<Presence>>()
+  /** After a failure while another simulation used the same tables, the search runs again without that one. */
+  async restartIfDisturbed(isError: boolean): Promise<Restart | undefined> {
+    const registrations = [...this.joined]
+    // A single write causes an error. It cannot cause a violation, which has been repeated.
+    if (isError && registrations.length > 0) await sleep(ARRIVAL)
+    const disturbed = await Promise.all(registrations.map((registration) => registration.wasDisturbed()))
+    const registration = registrations.find((_, index) => disturbed[index])
+    return registration && new Restart("otherSimulation", {}, () => registration.waitUntil("claims"))
+  }
+}
 
 /** The part of one simulation in the use of a database. */
-export class Presence {
+export class Registration {
   readonly #pool: RealPool
-  readonly #timeline: Timeline
+  readonly #fixture: Fixture
+  readonly #all: Registrations
   /** Hashes of the tables. Until they are known, it may use any. */
   #tables: Set<string> | undefined
   #state: State = "runs"
@@ -82,20 +102,21 @@ export class Presence {
   /** Settles when the session is idle again. */
   #idle: Promise<void> = Promise.resolve()
   #joining: Promise<void> | undefined
-  /** The rivals that were waiting when the search began, and so cannot have disturbed it. */
+  /** The simulations that were waiting when the search began, and so cannot have disturbed it. */
   #waiting: ReadonlySet<string> = new Set()
-  #hasMetRival = false
+  #hasMetOther = false
 
-  constructor(pool: RealPool, timeline: Timeline) {
+  constructor(pool: RealPool, fixture: Fixture) {
     this.#pool = pool
-    this.#timeline = timeline
+    this.#fixture = fixture
+    this.#all = fixture.part(Registrations)
   }
 
   /** Is called before a statement is sent. A server without a spare connection must not fail the simulation. */
   join(): Promise<void> {
-    const presences = getOrInsert(joined, this.#timeline, () => new Set())
-    if (presences.size < MAX_PRESENCES) presences.add(this)
-    if (presences.has(this) && this.#joining === undefined) {
+    const registrations = this.#all.joined
+    if (registrations.size < MAX_REGISTRATIONS) registrations.add(this)
+    if (registrations.has(this) && this.#joining === undefined) {
       this.#joining = this.#announce("runs").catch(ignore)
       void this.#leaveIfInTheWay()
     }
@@ -107,56 +128,59 @@ export class Presence {
     const hashes = tables.map((table) => (mixText(0, table) >>> 8).toString(36))
     if (this.#joining === undefined || (this.#tables && hashes.every((hash) => this.#tables!.has(hash)))) return
     this.#tables = new Set([...this.#tables ?? [], ...hashes])
-    const rivals = await this.#announce(this.#state).then(() => this.#rivals(), () => [])
-    this.#hasMetRival ||= rivals.some(({ state }) => state === "runs")
-    if (rivals.some(excludes)) this.#timeline.restartAfter(() => this.waitUntil(this.#state))
+    const others = await this.#announce(this.#state).then(() => this.#others(), () => [])
+    this.#hasMetOther ||= others.some(({ state }) => state === "runs")
+    if (!others.some(excludes)) return
+    this.#fixture.knowledge.request(new Restart("otherSimulation", {}, () => this.waitUntil(this.#state)))
   }
 
   /** Whether another simulation may have changed the data during the search. */
   async wasDisturbed(): Promise<boolean> {
     if (this.#joining === undefined) return false
-    const rivals = await this.#rivals().catch(() => [])
-    return this.#hasMetRival || rivals.some(({ id, state }) => state !== "waits" || !this.#waiting.has(id))
+    const others = await this.#others().catch(() => [])
+    return this.#hasMetOther || others.some(({ id, state }) => state !== "waits" || !this.#waiting.has(id))
   }
 
   /**
    * Announces a state before it looks, so of two that claim together at least one sees the other, and backs off. All
-   * presences of a search change together: one that kept its state could hold up the rival for which another waits.
+   * registrations of a search change together: one that kept its state could hold up the simulation for which another waits.
    */
   async waitUntil(state: State): Promise<void> {
     const deadline = Date.now() + PATIENCE
-    const siblings = joined.get(this.#timeline)
-    const presences = siblings?.has(this) ? [...siblings].filter((one) => one.#joining !== undefined) : [this]
-    const announce = (next: State) => Promise.all(presences.map((one) => one.#announce(next)))
-    const rivalsOfAll = async () => (await Promise.all(presences.map((one) => one.#rivals()))).flat()
-    const waitFor = async (isInTheWay: (rival: Rival) => boolean): Promise<ReadonlyArray<Rival>> => {
+    const siblings = this.#all.joined
+    const registrations = siblings.has(this) ? [...siblings].filter((one) => one.#joining !== undefined) : [this]
+    const announce = (next: State) => Promise.all(registrations.map((one) => one.#announce(next)))
+    const othersOfAll = async () => (await Promise.all(registrations.map((one) => one.#others()))).flat()
+    const waitFor = async (
+      isInTheWay: (other: OtherSimulation) => boolean,
+    ): Promise<ReadonlyArray<OtherSimulation>> => {
       for (;; await sleep(randomInt(10, 50))) {
-        const rivals = await rivalsOfAll()
-        const rival = rivals.find(isInTheWay)
-        if (rival === undefined) return rivals
+        const others = await othersOfAll()
+        const other = others.find(isInTheWay)
+        if (other === undefined) return others
         if (Date.now() < deadline) continue
         throw invalid(
-          `another simulation ("touchstone ${rival.id}" in pg_stat_activity) has used the same tables for ten minutes; ` +
+          `another simulation ("touchstone ${other.id}" in pg_stat_activity) has used the same tables for ten minutes; ` +
             "give each test file its own database",
         )
       }
     }
-    for (await announce(state); (await rivalsOfAll()).some(excludes); await announce(state)) {
+    for (await announce(state); (await othersOfAll()).some(excludes); await announce(state)) {
       await announce("waits")
       await sleep(randomInt(50))
       await waitFor(excludes)
     }
-    const rivals = await waitFor((rival) => state === "claims" && rival.state === "runs")
-    for (const one of presences) {
-      one.#waiting = new Set(rivals.filter((rival) => rival.state === "waits").map(({ id }) => id))
-      one.#hasMetRival = false
+    const others = await waitFor((other) => state === "claims" && other.state === "runs")
+    for (const one of registrations) {
+      one.#waiting = new Set(others.filter((other) => other.state === "waits").map(({ id }) => id))
+      one.#hasMetOther = false
     }
   }
 
   async leave(): Promise<void> {
     const client = this.#client
     this.#client = this.#joining = this.#tables = undefined
-    this.#hasMetRival = false
+    this.#hasMetOther = false
     await this.#idle
     await client?.then(discard, ignore)
   }
@@ -173,7 +197,7 @@ export class Presence {
 
   async #announce(state: State): Promise<void> {
     this.#state = state
-    await this.#send(`set application_name = '${sessionName(this.#timeline, state)}'; ${NO_TIMEOUTS}`)
+    await this.#send(`set application_name = '${this.#all.sessionName(state)}'; ${NO_TIMEOUTS}`)
   }
 
   /** Every query of the session starts with the tables. */
@@ -185,46 +209,14 @@ export class Presence {
     return rows
   }
 
-  async #rivals(): Promise<ReadonlyArray<Rival>> {
+  async #others(): Promise<ReadonlyArray<OtherSimulation>> {
     const own = this.#tables
     return (await rowsOf<{ name: string; query: string }>(this.#pool, OTHERS)).flatMap(({ name, query }) => {
       const [, id, state] = name.split(" ")
       const overlaps = own === undefined || (TABLES.exec(query)?.[1].split(" ").some((hash) => own.has(hash)) ?? true)
-      if (!overlaps || id === idOf(this.#timeline)) return []
-      if (state === "resets") metReset.add(this.#timeline)
+      if (!overlaps || id === this.#all.id) return []
+      if (state === "resets") this.#fixture.hasMetReset = true
       return [{ id, state: state as State }]
     })
-  }
-}
-
-/** Ends the presences of a simulation's current search. Its next statement joins again. */
-export const leaveAll = async (timeline: Timeline): Promise<void> => {
-  for (const presence of joined.get(timeline) ?? []) await presence.leave()
-}
-
-/** A mistake in the use of the API does not depend on the data. */
-const mayDependOnData = (error: unknown): boolean =>
-  !(error instanceof SimulationError) || error.reason === "unrepeatable" || error.reason === "stalled"
-
-/** Repeats a search that has failed while another simulation used the same tables, without that one. */
-export const undisturbed = async <A>(
-  timeline: Timeline,
-  search: () => Promise<A>,
-  hasFailed: (result: A) => boolean,
-): Promise<A> => {
-  try {
-    for (;;) {
-      const outcome = search()
-      const failure = await outcome.then((result) => hasFailed(result), (error) => mayDependOnData(error) && "error")
-      const presences = failure ? [...joined.get(timeline) ?? []] : []
-      // A single write causes an error. It cannot cause a violation, which has been repeated.
-      if (failure === "error" && presences.length > 0) await sleep(ARRIVAL)
-      const disturbed = await Promise.all(presences.map((presence) => presence.wasDisturbed()))
-      if (!disturbed.includes(true)) return await outcome
-      await presences[disturbed.indexOf(true)].waitUntil("claims")
-    }
-  } finally {
-    await leaveAll(timeline)
-    joined.delete(timeline)
   }
 }

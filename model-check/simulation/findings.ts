@@ -1,0 +1,312 @@
+/**
+ * Turns the end of a search into a verdict and a report.
+ *
+ * @module
+ */
+import type { SpaceTime } from "../report/diagram/space-time.ts"
+import { legible } from "../report/text/string.ts"
+import type { SimulatedViolation } from "./base/ending.ts"
+import type { SimulatedFault } from "./base/simulated-fault.ts"
+import type { SimulationAssumption } from "./base/simulation-assumption.ts"
+import { invalid } from "./base/simulation-error.ts"
+import type { SimulationWarning } from "./base/simulation-warning.ts"
+import type { Execution, Session } from "./execution/execution.ts"
+import { adviceOnGuess } from "./execution/guessing/guess.ts"
+import { conflictLines } from "./reporting/conflicts.ts"
+import { count, diagramOf, scheduleLines } from "./reporting/report.ts"
+import { summaryLines } from "./reporting/summary.ts"
+import { isObstacle } from "./scheduling/facts.ts"
+import type { EditedDefinition, Fixture } from "./scheduling/fixture.ts"
+import { FAULTS } from "./scheduling/options.ts"
+import { rejectSavedReads } from "./search/first-schedule.ts"
+import type { Progress, SearchEnd } from "./search/progress.ts"
+import { tokenOf } from "./search/replay-token.ts"
+import { deviationsOf, type Executed, repeated, type Run, unreviewed } from "./search/schedule.ts"
+
+/**
+ * The result of a simulation.
+ *
+ * @category Running simulations
+ */
+export interface SimulationResult {
+  /**
+   * - `holds`: every schedule within the fault budgets ran to its end without a violation;
+   * - `violated`: one has a violation, and repeated it when run again;
+   * - `incomplete`: none was found, but a limit was reached, the search was random or a replay, or no process
+   *   called any remote.
+   */
+  readonly verdict: "holds" | "violated" | "incomplete"
+  /** Why a search is `incomplete`. */
+  readonly reason?: string
+  /** The executions of the search, not counting those for shrinking and for the report. */
+  readonly executions: number
+  /** The steps of all executions. */
+  readonly steps: number
+  /** The number of executions that were cut off. */
+  readonly cut: number
+  /** How many faults of each kind were injected, in all executions. */
+  readonly faults: { readonly [Kind in SimulatedFault["kind"]]?: number }
+  /** The steps of a violation or a replay, as the report lists them. */
+  readonly schedule?: ReadonlyArray<string>
+  /** The data for the space-time diagram of a violation. */
+  readonly diagram?: SpaceTime
+  /** All schedules with at most this many deviations have passed. Absent if no such bound was completed. */
+  readonly bound?: number
+  /** Present if the verdict is `violated`. */
+  readonly violation?: SimulatedViolation
+  /** The value for the option `replay` that reruns the violation, or else the first execution that was cut off. */
+  readonly replay?: string
+  /** The assumptions that excluded schedules from a search without a violation. Absent if there are none. */
+  readonly assumed?: ReadonlyArray<SimulationAssumption>
+  /** The messages of `assumed`. */
+  readonly assumptions?: ReadonlyArray<string>
+  /** The gaps that could hide a bug from this search, and that the simulation cannot detect. Absent if there are none. */
+  readonly limits?: ReadonlyArray<string>
+  /** The signs that the search has tested less than its scenario suggests. Absent if there are none. */
+  readonly warnings?: ReadonlyArray<SimulationWarning>
+  /** The message of a warning of the kind `noInterleaving`, or else `nullCheck`. */
+  readonly warning?: string
+  /** The definitions in PostgreSQL that were edited for virtual time, and then restored. Absent if there are none. */
+  readonly edited?: ReadonlyArray<EditedDefinition>
+  /** A readable report of the verdict. For a violation, it lists the schedule. */
+  readonly report: string
+}
+
+/** A result, with the extra data that assertions need. */
+export interface Findings {
+  readonly result: SimulationResult
+  /** The executions that ran to their end without a violation. */
+  readonly passed: number
+  /** Whether delayed work may have hidden a violation. No test must accept such a result. */
+  readonly isSuspect?: boolean
+  /** The violation of a result that is `incomplete` because a real clock may have caused it. */
+  readonly excused?: SimulatedViolation
+}
+
+const CLOCK_REMEDY = "Connect as the owner of a default, function or view; drop any other such definition from the " +
+  "test database; or, if time does not matter to the SQL, pass { virtualTime: false }"
+
+const coverageOf = (
+  { bound, cuts, executions, faults, steps }: Progress,
+  warnings: ReadonlyArray<SimulationWarning>,
+): Omit<SimulationResult, "verdict" | "report"> => ({
+  executions,
+  steps,
+  cut: cuts,
+  faults,
+  ...bound !== undefined && { bound },
+  ...warnings.length > 0 && { warnings },
+})
+
+/** The lines of a report of conflicting statements. At least half of them are for the schedule. */
+const REPORT_LINES = 40
+
+/** The headline, the replay token, and the name of the page. */
+const FIXED_LINES = 3
+
+const linesOf = (session: Session, { trace }: Execution, message = "", advice = 0): ReadonlyArray<string> => {
+  const [{ maxLines }, { steps }] = [session.settings, trace!]
+  const others = FIXED_LINES + advice + message.split("\n").length + session.warnings.list(false).length
+  const room = Math.max(REPORT_LINES - others, REPORT_LINES / 2)
+  const conflicts = maxLines === undefined && steps.length > room ? conflictLines(steps, room) : undefined
+  const isLimited = maxLines !== undefined && maxLines < Infinity
+  return (conflicts ?? (isLimited ? summaryLines(steps, maxLines, message) : scheduleLines(steps)))
+    .map((line) => legible(line))
+}
+
+const warningLines = (warnings: ReadonlyArray<SimulationWarning>): ReadonlyArray<string> =>
+  warnings.map(({ message }) => `Warning: ${message}`)
+
+/**
+ * Keeps the code from being blamed for stored SQL that stayed real. Until virtual time passes, the real clock is nearly
+ * right, so a violation stands if it happens both with that clock slightly behind and with it slightly ahead.
+ */
+const confirmed = async (session: Session, run: Run, findings: Findings): Promise<Findings> => {
+  const { timeline } = session.fixture
+  const { realReading } = timeline.usage
+  const repeats = (): Promise<boolean> => repeated(unreviewed(session), run).then(() => true, () => false)
+  if (realReading === undefined || (!realReading.isLate && await timeline.withoutLead(repeats))) return findings
+  const { diagram: _, violation, ...result } = findings.result
+  const reason = `an execution fails, perhaps because ${realReading.name} uses the real clock. ${CLOCK_REMEDY}`
+  const report = `incomplete: ${reason}.\nIf the clock is not the cause, it is ${result.report}`
+  return { result: { ...result, verdict: "incomplete", reason, report }, passed: 0, excused: violation! }
+}
+
+const violated = (progress: Progress, { execution, run }: Executed, replay: string): Promise<Findings> => {
+  const { executions, session } = progress
+  const { violation } = run.ending as Extract<Run["ending"], { readonly type: "violated" }>
+  const { message, property } = violation
+  const advice = adviceOnGuess(execution, violation)
+  const schedule = linesOf(session, execution, message, advice.length)
+  const diagram = diagramOf(execution.trace!.steps)
+  const size = run.sample ? count(execution.faults.length, "fault") : count(deviationsOf(run), "deviation")
+  const warnings = session.warnings.list(false)
+  const report = [
+    `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
+    ...schedule,
+    property === undefined ? message : `${property} is violated: ${message}`,
+    ...advice,
+    ...warningLines(warnings),
+    `To rerun this schedule: { replay: "${replay}" }`,
+  ].join("\n")
+  return confirmed(session, run, {
+    result: { verdict: "violated", ...coverageOf(progress, warnings), violation, replay, report, schedule, diagram },
+    passed: 0,
+  })
+}
+
+/** The findings of the traced execution of a token. */
+export const findingsOfReplay = async (progress: Progress, traced: Executed, token: string): Promise<Findings> => {
+  const [{ session }, { execution, run: { ending } }] = [progress, traced]
+  progress.count(execution)
+  if (ending.type === "violated") return violated(progress, traced, token)
+  progress.cuts = Number(ending.type === "cut")
+  const lines = linesOf(session, execution)
+  const warnings = session.warnings.list(false)
+  const reason = `one schedule was replayed, and ${ending.type === "cut" ? ending.reason : "it has no violation"}`
+  const report = [`incomplete: ${reason}`, ...lines, ...warningLines(warnings)].join("\n")
+  return {
+    result: { verdict: "incomplete", reason, ...coverageOf(progress, warnings), report, schedule: lines },
+    passed: Number(ending.type === "passed"),
+  }
+}
+
+/** The largest number of faults of each kind that happened in one execution. */
+const peakFaultsOf = ({ peakFaults }: Progress): string =>
+  [...FAULTS, "partition" as const].flatMap((fault) => peakFaults[fault] ? `${fault}: ${peakFaults[fault]}` : [])
+    .join(", ")
+
+/** @param reason - why the search is incomplete, if it is. */
+const headline = (progress: Progress, reason: string | undefined): string => {
+  const executions = count(progress.executions, "execution")
+  return reason === undefined
+    ? `holds in all schedules (${executions}; ${peakFaultsOf(progress) || "no faults"})`
+    : `incomplete: no violation in ${executions}, but ${reason}`
+}
+
+const unusedBudgets = ({ faults, session: { settings } }: Progress): ReadonlyArray<SimulationWarning> =>
+  FAULTS.filter((fault) => settings.faults[fault] > 0 && faults[fault] === undefined).map((target) => ({
+    kind: "unusedBudget",
+    target,
+    message: `faults.${target} is ${settings.faults[target]}, but that fault happened in no execution. ` +
+      "It spares reliable processes, and needs a call or a timer to act on.",
+  }))
+
+const OBSTACLES = {
+  faults: "a fault may affect all processes that share a connection",
+  busy: "processes share a connection during a statement or a transaction, or while it holds a lock",
+}
+
+/** A larger estimate only says that the search will not end. */
+const MAX_ESTIMATE = 1e6
+
+/** Tells the user of a slow application whether a higher limit is worth the wait. */
+const estimateLines = ({ executions, hasFibers, remaining, session }: Progress): ReadonlyArray<string> => {
+  // Faults and fibers add further rounds, which the estimate does not cover. A pooled search has no faults.
+  if (session.fixture.knowledge.facts.sharing !== "pooled" || hasFibers || remaining === 0) return []
+  const total = executions + remaining
+  if (total > MAX_ESTIMATE) return ["A complete search may need over a million executions; race fewer requests."]
+  const unit = 10 ** Math.floor(Math.log10(total))
+  const rounded = (Math.ceil(total / unit) * unit).toLocaleString("en-US")
+  return [`A complete search needs roughly ${rounded} executions; raise the limit to match, or race fewer requests.`]
+}
+
+/** The coverage of an incomplete search, with advice on how to complete it. */
+const coverageLines = (progress: Progress): ReadonlyArray<string> => {
+  const { bound, cut, session: { assumptions, fixture, settings } } = progress
+  const lines = bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`]
+  const faults = peakFaultsOf(progress)
+  if (faults !== "") lines.push(`The most faults in one execution were ${faults}.`)
+  if (settings.search !== "exhaustive" || cut !== undefined) return lines
+  const { sharing } = fixture.knowledge.facts
+  if (isObstacle(sharing)) return [...lines, `Partial-order reduction is off, because ${OBSTACLES[sharing]}.`]
+  lines.push(...estimateLines(progress))
+  const handlers = assumptions.undeclaredHandlers
+  if (!settings.isolated && handlers.length === 0) {
+    lines.push("If the processes share no memory, { isolated: true } needs far fewer executions.")
+  }
+  if (settings.isolated && settings.maxDeviations < Infinity) {
+    lines.push("Partial-order reduction is off because of maxDeviations.")
+  }
+  for (const name of handlers) {
+    lines.push(
+      `If the requests of ${name} share no memory, world.fetch(…, { stateless: true }) with { isolated: true } needs ` +
+        "far fewer executions.",
+    )
+  }
+  return lines
+}
+
+/** The findings of a search that has ended. */
+export const findingsOfSearch = async (progress: Progress, { limit, violation }: SearchEnd): Promise<Findings> => {
+  const { cut, passed, session } = progress
+  const { assumptions } = session
+  if (violation !== undefined) {
+    const traced = await repeated(session, violation)
+    return violated(progress, traced, tokenOf(session, traced.run))
+  }
+  rejectSavedReads(session)
+  if (session.packageTimers.undecided !== undefined) throw session.packageTimers.undecided
+  // Only a complete search shows that no schedule has a result.
+  if (progress.hasHistory && !progress.hasResults && limit === undefined && cut === undefined) {
+    throw invalid("no operation in the recorded history ever had a result; call the function that world.record returns")
+  }
+  const { isDisconnected, limits, list: assumed } = assumptions
+  const sentences = assumed.map(({ message }) => message)
+  // A scenario with fibers needs no remote, but one that has remotes must call them.
+  const vacuity = passed > 0 && (isDisconnected || !progress.hasFibers) ? assumptions.warning : undefined
+  const general = [vacuity, assumptions.checkWarning].filter((warning) => warning !== undefined)
+  const warning = general[0]?.message
+  const warnings = [...general, ...unusedBudgets(progress), ...session.warnings.list(true)]
+  const { lateReading } = session.fixture.timeline
+  const lag = lateReading && `${lateReading} stayed on the real clock while virtual time passed. ${CLOCK_REMEDY}`
+  const otherReason = isDisconnected ? assumptions.warning?.message : limit ?? lag
+  // The execution that was cut off is repeated with a trace, so that its reason can name source lines.
+  const ending = cut && (await repeated(session, cut)).run.ending
+  const reason = ending?.type === "cut" ? ending.reason : otherReason
+  const replay = cut && tokenOf(session, cut)
+  const report = [
+    headline(progress, reason),
+    // A larger search would not help a scenario that calls no remote.
+    ...reason === undefined || reason === warning || reason === lag ? [] : coverageLines(progress),
+    ...warningLines(warnings.filter(({ message }) => message !== reason)),
+    ...sentences.length === 0 ? [] : ["Assumptions:", ...sentences.map((sentence) => `  ${sentence}`)],
+    ...limits.map((sentence) => `Limit: ${sentence}`),
+    ...replay === undefined ? [] : [`To rerun that execution: { replay: "${replay}" }`],
+  ].join("\n")
+  const result: SimulationResult = {
+    verdict: reason === undefined ? "holds" : "incomplete",
+    ...reason !== undefined && { reason },
+    ...coverageOf(progress, warnings),
+    ...replay !== undefined && { replay },
+    ...sentences.length > 0 && { assumed, assumptions: sentences },
+    ...limits.length > 0 && { limits },
+    ...warning !== undefined && { warning },
+    report,
+  }
+  return { result, passed, isSuspect: session.packageTimers.isSuspect }
+}
+
+/** Adds what closed fixtures have to say about the user's data. An error loses none of it, since it may say where data is. */
+export const withDataWarnings = async (outcome: Promise<Findings>, fixtures: Iterable<Fixture>): Promise<Findings> => {
+  await outcome.catch(() => {})
+  const all = [...fixtures].flatMap(({ warnings }) => warnings)
+  const added = [...new Map(all.map((warning) => [warning.message, warning])).values()]
+  const findings = await outcome.catch((error: unknown) => {
+    for (const { message } of added) process.emitWarning(legible(message), "SimulationWarning")
+    throw error
+  })
+  if (added.length === 0) return findings
+  const { result } = findings
+  const report = [result.report, ...warningLines(added)].join("\n")
+  return { ...findings, result: { ...result, warnings: [...result.warnings ?? [], ...added], report } }
+}
+
+/** Lists the definitions that a search has edited. */
+export const withEdits = (findings: Findings, fixture: Fixture): Findings => {
+  const edited = [...fixture.edited.values()]
+  if (edited.length === 0) return findings
+  const definitions = count(edited.length, "definition")
+  const line = `Edited ${definitions} in PostgreSQL for virtual time, until the end of the search.`
+  return { ...findings, result: { ...findings.result, edited, report: `${findings.result.report}\n${line}` } }
+}

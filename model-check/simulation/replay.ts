@@ -1,0 +1,40 @@
+/**
+ * Runs the schedule of a replay token.
+ *
+ * @module
+ */
+import { invalid } from "./base/simulation-error.ts"
+import { type Findings, findingsOfReplay } from "./findings.ts"
+import { guessMissingFact } from "./old-tokens.ts"
+import { type Facts, Restart } from "./scheduling/facts.ts"
+import type { Progress } from "./search/progress.ts"
+import { checksumOf, type Replay, tokenOf } from "./search/replay-token.ts"
+import { execute, following } from "./search/schedule.ts"
+import { replaySample } from "./search/swarm.ts"
+
+/** One attempt of a replay. */
+export const replayed = async (progress: Progress, replay: Replay): Promise<Findings> => {
+  const [{ session }, { checksum, granularity, header, plan, schedule }] = [progress, replay]
+  const traced =
+    await (plan ? replaySample(session, plan) : execute(session, following(schedule, []), true, undefined, granularity))
+  const { execution, run } = traced
+  // On another day, the payloads that contain the date differ.
+  const fits = checksumOf(run) === checksum || (!execution.timeline.isRecorded && run.ending.type === "violated")
+  if (fits && run.schedule.length >= schedule.length) {
+    return findingsOfReplay(progress, traced, tokenOf(session, run, header))
+  }
+  if (replay.isOld) guessMissingFact(execution)
+  throw invalid(
+    "the replay token does not fit this scenario: the scenario has changed, or a correction in a later version of " +
+      "Touchstone removed the schedule; search again without it",
+  )
+}
+
+/** The recorded date suits code that depends on the time of day. Rows that the test has just seeded need the present. */
+export const restartAtPresent = (replay: Replay, facts: Facts, findings: Findings | undefined): Restart | undefined => {
+  if (facts.origin === "epoch" || facts.recordedStart === undefined) return undefined
+  if (findings?.result.replay === replay.token) return undefined
+  // The guesses for an old token start again too.
+  const guesses = { isVolatile: replay.facts.isVolatile === true, schedulesHandlerIo: true }
+  return new Restart("replayDate", { recordedStart: undefined, ...guesses })
+}

@@ -1,0 +1,156 @@
+/**
+ * What a search has learned about its scenario, and when it starts again.
+ *
+ * Only an execution shows what a scenario needs, such as another clock or a longer wait. So a search starts with the
+ * least intrusive {@link Facts}. An execution that finds them wrong throws a {@link Restart}, or requests one for the end
+ * of its teardown. The loop in `simulate.ts` then changes the facts, and searches again. {@link REASONS} lists all cases.
+ *
+ * @module
+ */
+
+/** Where virtual time starts. See `timeline.ts`. */
+export const ORIGINS = ["epoch", "present", "moving", "leading"] as const
+
+/** How much of PostgreSQL follows virtual time. See `timeline.ts`. */
+export const VIRTUAL_SQL = ["queries", "none", "stored"] as const
+
+/** Skips `length` milliseconds, after which the timers of that loop fire. */
+export type Leap = readonly [length: number, loop: number]
+
+/** How executions continue once only timers of packages are left. Places are hashes, which a replay token can hold. */
+export interface TimerPlan {
+  /** The longest delay of work at each place. A debouncer sets its timer again for the time that remains. */
+  readonly work: ReadonlyMap<number, number>
+  /** The timers that cause requests without end, even if other timers from their places are work. */
+  readonly endless: ReadonlySet<number>
+  /** The places whose short timeouts have kept an execution alive until `maxSteps`. */
+  readonly heartbeats: ReadonlySet<number>
+  /** For how many milliseconds all timers fire, before the first leap. */
+  readonly wait: number | undefined
+  readonly leaps: ReadonlyArray<Leap>
+  /** The loops whose work was pending together with that of another. They keep their phase in a leap, so that they can race. */
+  readonly racing: ReadonlySet<number>
+  /** The places at which cron schedulers set the timer for the next run of a job. See `suspension.ts`. */
+  readonly schedulers: ReadonlySet<number>
+}
+
+/** The settings that a search has learned. A replay token stores those that its schedule depends on. */
+export interface Facts extends TimerPlan {
+  readonly origin: typeof ORIGINS[number]
+  readonly virtualSql: typeof VIRTUAL_SQL[number]
+  /** The date at the virtual time 0, if a token has given it. */
+  readonly recordedStart: number | undefined
+  /** How far a server's clock may be ahead of `Date.now()`, which rounds down. */
+  readonly serverLead: number
+  /** Whether the first schedule has had other values when it was repeated. See `search/first-schedule.ts`. */
+  readonly isVolatile: boolean
+  /** Whether a setup has called `world.runFor`, so that the next knows that from its start. */
+  readonly isTimed: boolean
+  /** Whether `random()` in SQL is seeded. A queue draws the time of a retry with it, which executions must agree on. */
+  readonly repeatsJitter: boolean
+  /** Whether a handler's file reads and lookups are scheduled. They were not in 0.11.0. */
+  readonly schedulesHandlerIo: boolean
+  /**
+   * How the processes use connections under `isolated`:
+   *
+   * - `separate`: each has its own, and all calls of remotes depend on each other;
+   * - `pooled`: they take turns on the connections of a pool, or share one to Redis. Statements on different tables
+   *   commute, and a process may wait in memory for another;
+   * - `faults`: a fault of one would also break or hold up the connections of the others, so `isolated` has no effect;
+   * - `busy`: nor has it if a session has changed hands during a statement or a transaction, or while it held a lock.
+   */
+  readonly sharing: "separate" | "pooled" | "faults" | "busy"
+  /** The remotes that have had tasks, and done no real I/O. */
+  readonly fakes: ReadonlyArray<number>
+}
+
+/** Whether this use of connections turns the reduction off. */
+export const isObstacle = (sharing: Facts["sharing"]): sharing is "faults" | "busy" =>
+  sharing === "faults" || sharing === "busy"
+
+/** The plan with which every search starts. */
+export const NO_TIMERS: TimerPlan = {
+  work: new Map(),
+  endless: new Set(),
+  heartbeats: new Set(),
+  wait: undefined,
+  leaps: [],
+  racing: new Set(),
+  schedulers: new Set(),
+}
+
+/**
+ * Why a search starts again, and how much it discards:
+ *
+ * - `order`: only its position among the schedules. Its executions so far still count;
+ * - `executions`: these too;
+ * - `timers`: also the plan for the timers, whose work may differ now. The clock takes a new start.
+ */
+const REASONS = {
+  /** Processes share connections, or a remote is a fake, so that other steps are independent than it assumed. */
+  dependence: "order",
+  /** An execution has ended before the work of a package's timer, or has waited for a timer without work. */
+  timerPlan: "executions",
+  /** A background job is about to write to a database that needs a safety copy first. */
+  safetyCopy: "executions",
+  /** Virtual time has met real time: in SQL, in seeded rows, or in the TTL of a seeded key. */
+  clocks: "timers",
+  /** The setup has called `world.runFor`. It runs again, so that it does not matter where it does that. */
+  runFor: "timers",
+  /** The option `reset` must copy a database before the setup writes to it. */
+  reset: "timers",
+  /** The first schedule had other requests or values once the caches of the packages were full. */
+  warmUp: "timers",
+  /** Another simulation has claimed the same tables, or may have caused a failure by using them. */
+  otherSimulation: "timers",
+  /** A replay differs on its recorded date, so its rows may have been seeded anew, and need the present. */
+  replayDate: "timers",
+  /** A token of a format up to 9 does not fit, perhaps because of a fact that it lacks. See `old-tokens.ts`. */
+  oldToken: "timers",
+} as const
+
+/** Ends an attempt of a search. */
+export class Restart extends Error {
+  readonly reason: keyof typeof REASONS
+  readonly discards: typeof REASONS[keyof typeof REASONS]
+  readonly change: Partial<Facts>
+  /** Runs before the next attempt, since no execution can wait for it. Its time does not count towards `maxSeconds`. */
+  readonly prepare: (() => Promise<void>) | undefined
+
+  constructor(reason: Restart["reason"], change: Partial<Facts> = {}, prepare?: () => Promise<void>) {
+    super(`the search starts again (${reason}); do not catch this error`)
+    this.reason = reason
+    this.discards = REASONS[reason]
+    this.change = change
+    this.prepare = prepare
+  }
+}
+
+/** The owner of the facts of a simulation, or of all searches of a kit. */
+export class Knowledge {
+  facts: Facts = {
+    ...NO_TIMERS,
+    origin: "epoch",
+    virtualSql: "queries",
+    recordedStart: undefined,
+    serverLead: 1,
+    isVolatile: false,
+    isTimed: false,
+    repeatsJitter: false,
+    schedulesHandlerIo: true,
+    sharing: "separate",
+    fakes: [],
+  }
+  /** The restarts that take effect after the current execution. */
+  readonly requests: Array<Restart> = []
+
+  /** Changes the facts immediately. Apart from the loop, this is for those that invalidate no execution. */
+  learn(change: Partial<Facts>): void {
+    this.facts = { ...this.facts, ...change }
+  }
+
+  request(restart: Restart): Restart {
+    this.requests.push(restart)
+    return restart
+  }
+}
