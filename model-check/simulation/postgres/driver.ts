@@ -78,6 +78,13 @@ export const isPool = (value: unknown): value is Pool => {
 export const rowsOf = async <Row>(client: Pick<Pool, "query">, text: string): Promise<ReadonlyArray<Row>> =>
   [await client.query({ text, types: { getTypeParser: () => String } })].flat().at(-1)!.rows
 
+/** Handles an error that changes nothing, such as that of a rollback on a broken connection. */
+export const ignore = (): void => {}
+
+/** Gives a connection back to its pool, as a new session. */
+export const discard = (client: PoolClient): Promise<void> =>
+  client.query("discard all").then(() => client.release(), () => client.release(true))
+
 /** A new pool with the options of another, and some changes. */
 export const poolLike = (pool: Pool, changes: object): Pool => {
   // A subclass may take other arguments, and its methods have already run on the user's pool.

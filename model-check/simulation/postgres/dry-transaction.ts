@@ -8,7 +8,7 @@
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { DryRun } from "../base/dry-run.ts"
 import { BEGINS, ENDS } from "./clock.ts"
-import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
+import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import type { Detour, Outcome, Session } from "./session.ts"
 import { hasKeyword, outlineOf, statementsOf, type Tokens } from "./sql.ts"
 import { type Edit, edited } from "./stored-sql.ts"
@@ -78,7 +78,7 @@ export class DryTransaction {
       const status = !this.#open.has(session) ? "I" : this.#isAborted ? "E" : "T"
       return { ...outcome, state: { ...outcome.state, status } }
     })
-    this.#tail = result.catch(() => {})
+    this.#tail = result.catch(ignore)
     return result
   }
 
@@ -116,7 +116,6 @@ export class DryTransaction {
     await this.#tail
     for (const session of this.#open) session.state = { ...session.state, status: "I" }
     const client = this.#client
-    await client?.query("rollback").then(() => client.query("discard all"))
-      .then(() => client.release(), () => client.release(true))
+    await client?.query("rollback").then(() => discard(client), () => client.release(true))
   }
 }

@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
+import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 
 /** Lets a session wait, or stay idle, for as long as a search takes. Older servers lack some of these settings. */
 export const NO_TIMEOUTS = `select set_config(name, '0', false) from pg_settings where name in
@@ -20,12 +20,6 @@ const watch = (pid: number, undo: string): string => `
     while exists (select from pg_stat_get_activity(${pid})) loop perform pg_sleep(0.01); commit; end loop;
     ${undo}
   end $guardian$`
-
-const ignore = (): void => {}
-
-/** Gives a connection back to its pool, as a new session. */
-export const discard = (client: PoolClient): Promise<void> =>
-  client.query("discard all").then(() => client.release(), () => client.release(true))
 
 /**
  * Returns the function that dismisses the guardian.

@@ -14,8 +14,8 @@ import { mixText } from "../base/hash.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { Restart } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
-import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
-import { discard, NO_TIMEOUTS } from "./guardian.ts"
+import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
+import { NO_TIMEOUTS } from "./guardian.ts"
 
 /**
  * - `runs`: others may run too;
@@ -52,8 +52,6 @@ const OTHERS = `select application_name as name, query from pg_stat_activity
 
 /** The server cuts a long query off, and hides that of another role. Either then stands for all tables. */
 const TABLES = /^select '\[(.*)\]'/
-
-const ignore = (): void => {}
 
 const excludes = ({ state }: OtherSimulation): boolean => state === "claims" || state === "resets"
 

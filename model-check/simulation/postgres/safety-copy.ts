@@ -16,21 +16,10 @@ import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Network } from "../remote/connection.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { type RealPool, rowsOf } from "./driver.ts"
-import { guard } from "./guardian.ts"
-import { Registration, Registrations } from "./registration.ts"
+import { Registrations } from "./registration.ts"
 import type { Detour } from "./session.ts"
-import {
-  COPY,
-  lastRestoration,
-  LOCK_TABLES,
-  REHEARSE,
-  RELATIONS,
-  REPLACED,
-  restoration,
-  SAVE,
-  SETTINGS,
-} from "./snapshot-sql.ts"
-import { block, hasSchema, recover, remedyForRestoring, run } from "./snapshot.ts"
+import { COPY, lastRestoration, LOCK_TABLES, RELATIONS, restoration, SETTINGS } from "./snapshot-sql.ts"
+import { block, guardedCopy, hasSchema, remedyForRestoring, run, save } from "./snapshot.ts"
 
 /** What a server had at the first guess. */
 interface Horizon {
@@ -189,26 +178,16 @@ export class SafetyCopy {
 
   async #copy(horizon: string): Promise<void> {
     const [pool, fixture] = [this.#pool, this.#fixture]
-    const registration = new Registration(pool, fixture)
-    const registrations = fixture.part(Registrations)
-    const [name, replaced] = [registrations.sessionName("resets"), `${REPLACED}${Date.now()}`]
-    let dismiss: (() => Promise<void>) | undefined
+    const afterDeath = (replaced: string): string => settleAfterDeath(horizon, replaced)
     try {
       // Two simulations that both need a copy would otherwise wait for each other.
-      await registrations.leave()
-      await registration.waitUntil("claims")
-      if (await hasSchema(pool, COPY)) await recover(pool)
-      dismiss = await guard(pool, { watched: name, guardian: name }, settleAfterDeath(horizon, replaced))
-      const script = `${block(SAVE + LEDGER)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
-      await run(pool, script, "repeatable read")
+      await fixture.part(Registrations).leave()
+      const { dismiss, replaced } = await guardedCopy(pool, fixture, afterDeath, () => save(pool, LEDGER))
       this.#isSafe = Promise.resolve(true)
       this.#scripts = { start: count(horizon, replaced, true), end: repair(horizon, replaced) }
       fixture.cleanups.push(() => this.#settle(horizon, replaced).finally(dismiss))
     } catch (error) {
       this.#obstacle = (error as Error).message
-      await dismiss?.()
-    } finally {
-      await registration.leave()
     }
   }
 

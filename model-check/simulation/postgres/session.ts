@@ -5,7 +5,7 @@
  */
 import { outside } from "../base/actor.ts"
 import type { Epilogue } from "./clock.ts"
-import type { PoolClient, QueryConfig, QueryResult, RealPool } from "./driver.ts"
+import { discard, ignore, type PoolClient, type QueryConfig, type QueryResult, type RealPool } from "./driver.ts"
 import { isName, syntaxAt, type Tokens } from "./sql.ts"
 import { type Cancellation, type Timeout, Timeouts } from "./timeouts.ts"
 
@@ -43,8 +43,6 @@ const mayLock = (tokens: Tokens): boolean =>
     isName(token) && syntaxAt(tokens, index + 1) === "(" && syntaxAt(tokens, index - 1) !== "into" &&
     !HARMLESS.test(token.value)
   )
-
-const ignore = (): void => {}
 
 /** Whether a statement waits for a lock, and through others for itself. */
 export type Wait = "blocked" | "cycle" | null
@@ -159,7 +157,7 @@ export class Session {
       if (client === undefined) return
       this.isResetting = true
       if (this.state.status !== "I") await client.query("rollback").catch(ignore)
-      await client.query("discard all").then(() => client.release(), () => client.release(true))
+      await discard(client)
       this.isResetting = false
     })
   }

@@ -7,8 +7,8 @@
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import type { OtherPrograms } from "../control/other-programs.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
-import { type PoolClient, type RealPool, rowsOf } from "./driver.ts"
-import { discard, guard } from "./guardian.ts"
+import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
+import { guard } from "./guardian.ts"
 import { Registration, Registrations } from "./registration.ts"
 import {
   COPY,
@@ -43,8 +43,6 @@ const ATTEMPTS = 5
 const KEPT =
   `The original rows are in the schema ${COPY}, and the next simulation tries to restore them again. To keep ` +
   `the database as it is, run: drop schema ${COPY} cascade`
-
-const ignore = (): void => {}
 
 /** Makes a statement of PL/pgSQL. */
 export const block = (body: string): string => `do $block$ begin ${body} end $block$;`
@@ -100,7 +98,7 @@ const remedyForCopying = async (pool: RealPool, { code }: NodeJS.ErrnoException)
 }
 
 /** Restores the copy of a simulation whose guardian has died with it, as in a restart of the server. */
-export const recover = async (pool: RealPool): Promise<void> => {
+const recover = async (pool: RealPool): Promise<void> => {
   const replaced = `${REPLACED}${Date.now()}`
   await run(pool, block(keepReplaced(replaced) + FINISH)).catch((error) => {
     throw failure("restore the database after an interrupted simulation", error, remedyForRestoring(error))
@@ -152,35 +150,55 @@ const warnOfRefreshes = async (
 /** Whether the role can change anything in the database, unlike one that only logs in to `postgres`. */
 export const mayWrite = async (pool: RealPool): Promise<boolean> => (await rowsOf(pool, MAY_WRITE)).length > 0
 
-/** Waits until no other simulation uses the database, and copies it. */
+/** The id of each database of the server, by its name. */
+export const databaseIds = async (pool: RealPool): Promise<ReadonlyMap<string, string>> => {
+  const rows = await rowsOf<{ name: string; id: string }>(pool, "select datname as name, oid as id from pg_database")
+  return new Map(rows.map(({ id, name }) => [name, id]))
+}
+
+/** Makes the copy, with any further statements, and shows that it can be restored. */
+export const save = (pool: RealPool, further = ""): Promise<void> =>
+  run(pool, `${block(SAVE + further)} savepoint saved; ${block(REHEARSE)} rollback to saved;`, "repeatable read")
+
+/**
+ * Waits until no other simulation uses the database, and runs `copy`. Until `dismiss` is called, a guardian runs
+ * `afterDeath` if the program dies. `replaced` names the schema for the rows that a restoration removes.
+ */
+export const guardedCopy = async <A>(
+  pool: RealPool,
+  fixture: Fixture,
+  afterDeath: (replaced: string) => string,
+  copy: () => Promise<A>,
+): Promise<{ readonly result: A; readonly replaced: string; readonly dismiss: () => Promise<void> }> => {
+  const registration = new Registration(pool, fixture)
+  const name = fixture.part(Registrations).sessionName("resets")
+  try {
+    await registration.waitUntil("claims")
+    if (await hasSchema(pool, COPY)) await recover(pool)
+    const replaced = `${REPLACED}${Date.now()}`
+    const dismiss = await guard(pool, { watched: name, guardian: name }, afterDeath(replaced))
+    const result = await copy().catch((error) => dismiss().then(() => Promise.reject(error)))
+    return { result, replaced, dismiss }
+  } finally {
+    await registration.leave()
+  }
+}
+
+/** Copies a database for the option `reset`. */
 export const snapshotOfPostgres = async (
   pool: RealPool,
   fixture: Fixture,
   others: OtherPrograms,
 ): Promise<Snapshot> => {
-  const registration = new Registration(pool, fixture)
-  const name = fixture.part(Registrations).sessionName("resets")
-  let dismiss: (() => Promise<void>) | undefined
-  let replaced: string
-  let digests: ReadonlyMap<string, string>
-  try {
-    await registration.waitUntil("claims")
-    if (await hasSchema(pool, COPY)) await recover(pool)
-    replaced = `${REPLACED}${Date.now()}`
-    dismiss = await guard(pool, { watched: name, guardian: name }, finishAfterDeath(replaced))
-    digests = await viewDigests(pool)
+  const { dismiss, replaced, result: digests } = await guardedCopy(pool, fixture, finishAfterDeath, async () => {
+    const before = await viewDigests(pool)
     await lookFor(others, pool)
-    const script = `${block(SAVE)} savepoint saved; ${block(REHEARSE)} rollback to saved;`
-    await run(pool, script, "repeatable read").catch(async (error) => {
+    await save(pool).catch(async (error) => {
       const remedy = await remedyForCopying(pool, error)
       throw failure("copy and restore this database", error, `${remedy}; or reset the data in the setup instead`)
     })
-  } catch (error) {
-    await dismiss?.()
-    throw error
-  } finally {
-    await registration.leave()
-  }
+    return before
+  })
   const restoreOnce = async (script: typeof restoration): Promise<void> => {
     // It looks while it holds the locks, so a program that connects later cannot have written what it removes.
     if (!others.wereSeen) await run(pool, block(script()), undefined, async (client) => !await lookFor(others, client))

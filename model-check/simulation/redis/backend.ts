@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { outside } from "../base/actor.ts"
 import { shown } from "../base/payload.ts"
 import { invalid, SimulationError } from "../base/simulation-error.ts"
@@ -35,7 +36,7 @@ export class Backend {
   /** Whether the simulation itself is changing deadlines, whose keyspace events no client must see. */
   isExpiring = false
   readonly #network: Network
-  readonly #servers: Array<Server> = []
+  readonly #servers = new Map<Wire, Server>()
   readonly #clock: Clock
   #tail: Promise<unknown> = Promise.resolve()
 
@@ -51,9 +52,7 @@ export class Backend {
   }
 
   serverOf(wire: Wire): Server {
-    const server = new Server(wire, this.#clock)
-    this.#servers.push(server)
-    return server
+    return getOrInsert(this.#servers, wire, () => new Server(wire, this.#clock))
   }
 
   /** Runs a job outside of any actor. If a real connection fails, the simulation ends with an error. */
@@ -70,7 +69,7 @@ export class Backend {
         )
         await this.#expire(now)
         await job(now)
-        this.onNextDeadline?.(Math.min(...this.#servers.map(({ nextDeadline }) => nextDeadline)) - EPOCH)
+        this.onNextDeadline?.(Math.min(...this.#servers.values().map(({ nextDeadline }) => nextDeadline)) - EPOCH)
       } catch (error) {
         network.abort(
           error instanceof SimulationError
@@ -96,14 +95,14 @@ export class Backend {
       await this.#tail
       await Promise.all([
         ...this.sessions.map((session) => session.close()),
-        ...this.#servers.map((server) => server.release(now)),
+        ...this.#servers.values().map((server) => server.release(now)),
       ])
     })
   }
 
   async #expire(now: number): Promise<void> {
     this.isExpiring = true
-    for (const server of this.#servers) await server.adopt().then(() => server.expire(now))
+    for (const server of this.#servers.values()) await server.adopt().then(() => server.expire(now))
     if (this.#clock.isObserved) await this.wakeWaiters(now)
     this.isExpiring = false
   }

@@ -5,6 +5,7 @@
  */
 import type { Socket } from "node:net"
 import type { SessionClock } from "../postgres/clock.ts"
+import { ignore } from "../postgres/driver.ts"
 import type { Server } from "../postgres/server.ts"
 import { encode, Framer, type Message } from "./postgres-messages.ts"
 import { copiesFromClient, Requests } from "./postgres-requests.ts"
@@ -12,8 +13,6 @@ import { WireClient } from "./postgres-wire.ts"
 import type { Relay, Relays } from "./tap.ts"
 
 const RESET = "reset touchstone.transaction_time; reset touchstone.statement_time"
-
-const ignore = (): void => {}
 
 class PostgresRelay implements Relay {
   readonly #server: Server

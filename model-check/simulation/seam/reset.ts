@@ -7,8 +7,7 @@
  */
 import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { OtherPrograms } from "../control/other-programs.ts"
-import { type OlderDatabases, olderDatabases } from "../postgres/databases.ts"
-import { mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
+import { databaseIds, mayWrite, type Snapshot, snapshotOfPostgres } from "../postgres/snapshot.ts"
 import { addressOf } from "../remote/addresses.ts"
 import { Restart } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
@@ -31,8 +30,11 @@ interface Database {
 /** The databases that a simulation resets. */
 class Resets {
   readonly databases = new Map<string, Database>()
-  /** By the address of a PostgreSQL server. */
-  readonly older = new Map<string, OlderDatabases>()
+  /**
+   * The databases that each PostgreSQL server had when the search began, by its address. A setup may create others, and
+   * the sessions that guard a copy would keep the next setup from dropping them.
+   */
+  readonly older = new Map<string, ReadonlyMap<string, string>>()
 }
 
 /** What must end an execution before it uses a database. */
@@ -73,10 +75,15 @@ const resetEachTime = (fixture: Fixture, key: string, copy: Database["copy"]): I
   return fixture.knowledge.request(new Restart("reset", {}, () => copyInOrder(databases)))
 }
 
-// oxlint-disable-next-line no-restricted-properties -- It names a database, not a file.
-const databaseOf = (url: URL): string => decodeURI(url.pathname.slice(1))
+const protocolOf = (url: URL): "postgres" | "redis" => url.protocol.startsWith("redis") ? "redis" : "postgres"
 
-const poolOf = (url: URL, database = databaseOf(url), role = credentialsOf(url).user): WirePool => {
+const databaseOf = (url: URL): string => {
+  // oxlint-disable-next-line no-restricted-properties -- It names a database, not a file.
+  const name = decodeURI(url.pathname.slice(1))
+  return protocolOf(url) === "redis" ? name || url.searchParams.get("db") || "0" : name
+}
+
+const poolOf = (url: URL, database: string, role = credentialsOf(url).user): WirePool => {
   const { PGUSER, USER, USERNAME } = process.env
   const login = ["user", role || PGUSER || USER || USERNAME || "", "database", database]
   // The name shows other simulations that these sessions write nothing of their own.
@@ -92,47 +99,29 @@ export interface Login {
   readonly user?: string
 }
 
-/** How to reset the databases of one kind of server. */
-interface Protocol {
-  readonly name: string
-  databaseOf(url: URL): string
-  /** @param isDeclared - whether the test has named the database. */
-  copy(login: Login, fixture: Fixture, isDeclared: boolean): Promise<Snapshot>
-}
-
 const UNCHANGED: Snapshot = { restore: async () => {}, finish: async () => {} }
 
-const POSTGRES: Protocol = {
-  name: "postgres",
-  databaseOf,
-  copy: async ({ database, url, user }, fixture, isDeclared) => {
-    const pool = poolOf(url, database, user)
-    const servers = fixture.part(Resets).older
-    const address = addressOf(url.hostname, url.port)
-    if (!servers.has(address)) servers.set(address, await olderDatabases(pool))
-    if (!isDeclared && (await servers.get(address)!.wasDropped(database) || !await mayWrite(pool))) return UNCHANGED
-    return snapshotOfPostgres(pool, fixture, new OtherPrograms(url, database))
-  },
+/** @param isDeclared - whether the test has named the database. */
+const snapshotOf = async ({ database, url, user }: Login, fixture: Fixture, isDeclared: boolean): Promise<Snapshot> => {
+  if (protocolOf(url) === "redis") return snapshotOfRedis(url, database, fixture, new OtherPrograms(url, database))
+  const pool = poolOf(url, database, user)
+  const { older } = fixture.part(Resets)
+  const address = addressOf(url.hostname, url.port)
+  if (!older.has(address)) older.set(address, await databaseIds(pool))
+  // A new database may have the name of a dropped one.
+  const wasDropped = async () => (await databaseIds(pool)).get(database) !== older.get(address)!.get(database)
+  if (!isDeclared && (await wasDropped() || !await mayWrite(pool))) return UNCHANGED
+  return snapshotOfPostgres(pool, fixture, new OtherPrograms(url, database))
 }
 
-const REDIS: Protocol = {
-  name: "redis",
-  databaseOf: (url) => databaseOf(url) || url.searchParams.get("db") || "0",
-  copy: ({ database, url }, fixture) => snapshotOfRedis(url, database, fixture, new OtherPrograms(url, database)),
-}
-
-const protocolOf = (url: URL): Protocol => url.protocol.startsWith("redis") ? REDIS : POSTGRES
-
-const keyOf = ({ database, url }: Login): string =>
-  `${protocolOf(url).name}://${addressOf(url.hostname, url.port)}/${database}`
+const keyOf = ({ database, url }: Login): string => `${protocolOf(url)}://${addressOf(url.hostname, url.port)}/${database}`
 
 /** Resets the database of a URL. */
 export const resetDeclared = (fixture: Fixture, url: URL): void => {
-  const protocol = protocolOf(url)
-  const login = { database: protocol.databaseOf(url), url }
+  const login = { database: databaseOf(url), url }
   // A client may take its database from elsewhere, and a guess would undo the changes to another one.
   if (login.database === "") throw invalid("with { reset: true }, name the database in the URL of world.server")
-  const error = resetEachTime(fixture, keyOf(login), () => protocol.copy(login, fixture, true))
+  const error = resetEachTime(fixture, keyOf(login), () => snapshotOf(login, fixture, true))
   if (error !== undefined) throw error
 }
 
@@ -144,16 +133,15 @@ export const resetDeclared = (fixture: Fixture, url: URL): void => {
  * @param declared - the URLs of the server.
  */
 export const resetUsed = (fixture: Fixture, declared: ReadonlyArray<URL>, login: Login): Interruption => {
-  const protocol = protocolOf(login.url)
   const { databases, older } = fixture.part(Resets)
   if (databases.size === 0) return undefined
-  const named = declared.map((url) => ({ database: protocol.databaseOf(url), url }))
+  const named = declared.map((url) => ({ database: databaseOf(url), url }))
   // PostgreSQL's default is the database with the name of the user.
   const isNamed = named.some(({ database }) => (database || login.user) === login.database)
   const isNew = older.get(addressOf(login.url.hostname, login.url.port))?.has(login.database) === false
   if (isNamed || isNew || !named.some((one) => databases.has(keyOf(one)))) return undefined
   return resetEachTime(fixture, keyOf(login), () =>
-    protocol.copy(login, fixture, false).catch((error: Error) => {
+    snapshotOf(login, fixture, false).catch((error: Error) => {
       throw invalid(
         `a client also uses the database ${login.database}; give its URL to another world.server, with or without ` +
           `reset. ${error.message}`,
