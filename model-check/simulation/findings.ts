@@ -4,6 +4,7 @@
  * @module
  */
 import type { SpaceTime } from "../report/diagram/space-time.ts"
+import { counted } from "../report/text/count.ts"
 import { legible } from "../report/text/string.ts"
 import type { SimulatedViolation } from "./base/ending.ts"
 import type { SimulatedFault } from "./base/simulated-fault.ts"
@@ -13,7 +14,7 @@ import type { SimulationWarning } from "./base/simulation-warning.ts"
 import type { Execution, Session } from "./execution/execution.ts"
 import { adviceOnGuess } from "./execution/guessing/guess.ts"
 import { conflictLines } from "./reporting/conflicts.ts"
-import { count, diagramOf, scheduleLines } from "./reporting/report.ts"
+import { diagramOf, scheduleLines } from "./reporting/report.ts"
 import { summaryLines } from "./reporting/summary.ts"
 import { isObstacle } from "./scheduling/facts.ts"
 import type { EditedDefinition, Fixture } from "./scheduling/fixture.ts"
@@ -139,7 +140,7 @@ const violated = (progress: Progress, { execution, run }: Executed, replay: stri
   const advice = adviceOnGuess(execution, violation)
   const schedule = linesOf(session, execution, message, advice.length)
   const diagram = diagramOf(execution.trace!.steps)
-  const size = run.sample ? count(execution.faults.length, "fault") : count(deviationsOf(run), "deviation")
+  const size = run.sample ? counted(execution.faults.length, "fault") : counted(deviationsOf(run), "deviation")
   const warnings = session.warnings.list(false)
   const report = [
     `violated in execution ${executions.toLocaleString("en-US")}, with ${size}:`,
@@ -178,7 +179,7 @@ const peakFaultsOf = ({ peakFaults }: Progress): string =>
 
 /** @param reason - why the search is incomplete, if it is. */
 const headline = (progress: Progress, reason: string | undefined): string => {
-  const executions = count(progress.executions, "execution")
+  const executions = counted(progress.executions, "execution")
   return reason === undefined
     ? `holds in all schedules (${executions}; ${peakFaultsOf(progress) || "no faults"})`
     : `incomplete: no violation in ${executions}, but ${reason}`
@@ -214,7 +215,7 @@ const estimateLines = ({ executions, hasFibers, remaining, session }: Progress):
 /** The coverage of an incomplete search, with advice on how to complete it. */
 const coverageLines = (progress: Progress): ReadonlyArray<string> => {
   const { bound, cut, session: { assumptions, fixture, settings } } = progress
-  const lines = bound === undefined ? [] : [`All schedules with at most ${count(bound, "deviation")} have passed.`]
+  const lines = bound === undefined ? [] : [`All schedules with at most ${counted(bound, "deviation")} have passed.`]
   const faults = peakFaultsOf(progress)
   if (faults !== "") lines.push(`The most faults in one execution were ${faults}.`)
   if (settings.search !== "exhaustive" || cut !== undefined) return lines
@@ -306,7 +307,7 @@ export const withDataWarnings = async (outcome: Promise<Findings>, fixtures: Ite
 export const withEdits = (findings: Findings, fixture: Fixture): Findings => {
   const edited = [...fixture.edited.values()]
   if (edited.length === 0) return findings
-  const definitions = count(edited.length, "definition")
+  const definitions = counted(edited.length, "definition")
   const line = `Edited ${definitions} in PostgreSQL for virtual time, until the end of the search.`
   return { ...findings, result: { ...findings.result, edited, report: `${findings.result.report}\n${line}` } }
 }

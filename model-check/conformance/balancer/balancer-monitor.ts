@@ -5,10 +5,10 @@
  */
 import { backendPool } from "../../../src/history/objects/backend-pool.ts"
 import type { WeightedBackend } from "../../../src/history/objects/balanced.ts"
+import { counted } from "../../report/text/count.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { World } from "../../simulation/index.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import { type Async, described, type Outcome } from "../kit/outcome.ts"
 import { checkMethods } from "../kit/validation.ts"
 import { watchdog, type WatchedCall } from "../kit/watchdog.ts"
@@ -126,7 +126,7 @@ export class MonitoredBalancer {
     if (times > 0 && (isShown || wrong >= 0)) {
       const list = picked.slice(0, SHOWN_PICKS).map((backend) => backend ?? "none").join(" ")
       this.#world.note(
-        `${count(times, concurrent ? "concurrent pick" : "pick")}: ${list}${times > SHOWN_PICKS ? " …" : ""}`,
+        `${counted(times, concurrent ? "concurrent pick" : "pick")}: ${list}${times > SHOWN_PICKS ? " …" : ""}`,
       )
     }
     if (wrong < 0) return picked

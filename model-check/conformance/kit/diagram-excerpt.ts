@@ -5,7 +5,7 @@
  * @module
  */
 import type { SpaceTime } from "../../report/diagram/space-time.ts"
-import { count } from "../../simulation/reporting/report.ts"
+import { counted } from "../../report/text/count.ts"
 
 /** Keeps `margin` rows at each end of a simulation's diagram, and replaces the rest with one. */
 export const excerptOf = (diagram: SpaceTime, margin = 600): SpaceTime => {
@@ -15,7 +15,7 @@ export const excerptOf = (diagram: SpaceTime, margin = 600): SpaceTime => {
   const rowOf = (row: number): number => row < margin ? row : Math.max(margin, row - omitted + 1)
   const gap = {
     ...rows[margin + omitted - 1],
-    says: `… ${count(omitted, "step")}`,
+    says: `… ${counted(omitted, "step")}`,
     changes: [],
     lanes: [],
     isFault: false,

@@ -4,13 +4,13 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
+import { counted } from "../../report/text/count.ts"
 import { shortened } from "../../report/text/string.ts"
 import { currentActor } from "../../simulation/base/actor.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { isError } from "../../simulation/base/reflection.ts"
 import type { Execution } from "../../simulation/execution/execution.ts"
 import type { SimulationWarning } from "../../simulation/index.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import type { KitResult } from "./result.ts"
 
 /** What has happened in one execution. */
@@ -54,7 +54,7 @@ export class Incidents {
   get warnings(): ReadonlyArray<SimulationWarning> {
     return (["deadlock", "duplicateEvent"] as const).filter((kind) => this.#counts[kind] > 0).map((kind) => ({
       kind,
-      message: `In ${count(this.#counts[kind], "execution")} without any fault, ${WARNINGS[kind]}`,
+      message: `In ${counted(this.#counts[kind], "execution")} without any fault, ${WARNINGS[kind]}`,
     }))
   }
 

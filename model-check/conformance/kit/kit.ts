@@ -5,6 +5,7 @@
  */
 import { writeFailurePage } from "../../report/reporters/failure-page.ts"
 import { tracePage } from "../../report/reporters/page.ts"
+import { counted } from "../../report/text/count.ts"
 import { legible } from "../../report/text/string.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
@@ -17,7 +18,6 @@ import {
   type SimulationWarning,
   type World,
 } from "../../simulation/index.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import { isReferenceError } from "../../simulation/reporting/warnings.ts"
 import { explore } from "../../simulation/simulate.ts"
 import { Caveats } from "./caveats.ts"
@@ -226,14 +226,14 @@ export class KitRun<Case extends string> {
     const reduced = effort < 1 && verdict !== "holds" ? `, effort reduced to ${effort}` : ""
     const report = [
       `${name} ${verdict === "incomplete" ? "is incomplete" : verdict}: no violation in ${
-        count(executions, "execution")
-      } (${count(this.#steps, "step")}, seed ${seed}${reduced})`,
+        counted(executions, "execution")
+      } (${counted(this.#steps, "step")}, seed ${seed}${reduced})`,
       ...gaps.map((gap) => `  but ${gap}`),
       ...cut?.story ?? [],
       ...warningLines(warnings),
       ...listed(
         "errors without any fault",
-        errors.map((one) => `${one.message} (${count(one.executions, "execution")})`),
+        errors.map((one) => `${one.message} (${counted(one.executions, "execution")})`),
       ),
       `  properties: ${Object.keys(properties).join(", ")}`,
       ...methods ? [`  methods: ${[...methods].join(", ")}`] : [],

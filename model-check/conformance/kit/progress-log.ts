@@ -3,10 +3,10 @@
  *
  * @module
  */
+import { counted } from "../../report/text/count.ts"
 import { outside } from "../../simulation/base/actor.ts"
 import { realTime } from "../../simulation/base/event-loop.ts"
 import type { Execution } from "../../simulation/execution/execution.ts"
-import { count } from "../../simulation/reporting/report.ts"
 
 /** The real milliseconds between two lines. Most kits finish before the first. */
 const INTERVAL = 30_000
@@ -37,7 +37,7 @@ export class ProgressLog {
       const now = realTime()
       if (now - this.#writtenAt < this.#interval) return
       this.#writtenAt = now
-      const taken = `has taken ${count(steps, "step")}${
+      const taken = `has taken ${counted(steps, "step")}${
         budget < Infinity ? ` of ${budget.toLocaleString("en-US")}` : ""
       }`
       const state = isShrinking ? "has found a violation, and is shrinking it" : taken

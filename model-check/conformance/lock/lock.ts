@@ -3,8 +3,8 @@
  *
  * @module
  */
+import { counted } from "../../report/text/count.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import { type KitOptions, settingsOf } from "../kit/options.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { runClientKit, sharingLimit } from "../kit/store-clients.ts"
@@ -166,7 +166,7 @@ export const checkLock = async <Store extends object | string, Handle = any>(
     properties: {
       mutualExclusion: hasSharedMode
         ? "A client that holds the lock exclusively is its only holder."
-        : `${permits > 1 ? `At most ${count(permits, "client")}` : "No two clients"} hold the lock at the same time.`,
+        : `${permits > 1 ? `At most ${counted(permits, "client")}` : "No two clients"} hold the lock at the same time.`,
       ...subject.token && { fencing: "The token of each holder exceeds those of all earlier holders." },
       progress: "Every call ends, and a lock that was released or abandoned can be acquired.",
     },

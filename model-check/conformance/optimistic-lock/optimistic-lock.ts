@@ -8,10 +8,10 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import { counted } from "../../report/text/count.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { World } from "../../simulation/index.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import type { KitScenario } from "../kit/kit.ts"
 import { type KitOptions, MAX_DELAY, settingsOf, STORE_FAULTS } from "../kit/options.ts"
 import { type Async, described, type Outcome } from "../kit/outcome.ts"
@@ -69,7 +69,7 @@ const describePlan = (plan: Plan): string => {
   if (plan === "rival") return "a rival writes during each attempt of a; then each updates alone"
   const { sharing, times } = callersOf(plan)
   return describeSharing(sharing) +
-    times.map((updates, index) => `${clientName(index)} makes ${count(updates, "update")}`).join("; ")
+    times.map((updates, index) => `${clientName(index)} makes ${counted(updates, "update")}`).join("; ")
 }
 
 /** An update, with the result of each call that made it. */

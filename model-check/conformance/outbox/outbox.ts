@@ -5,10 +5,10 @@
  * @module
  */
 import { setTimeout as sleep } from "node:timers/promises"
+import { counted } from "../../report/text/count.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { Disk, World } from "../../simulation/index.ts"
-import { count } from "../../simulation/reporting/report.ts"
 import { currentLog } from "../kit/incidents.ts"
 import type { KitScenario } from "../kit/kit.ts"
 import { type KitOptions, type KitSettings, settingsOf } from "../kit/options.ts"
@@ -283,7 +283,7 @@ const WORKLOADS: ServiceWorkloads<Plan> = {
       servicePlans(fc, 3),
     ).map(([orders, isSpaced, hasBacklog, failures]) => ({ orders, isSpaced, hasBacklog, ...failures })),
   describe: ({ hasBacklog, orders }) =>
-    orders.map((total, index) => `${clientName(index)} writes ${count(total, "order")}`).join("; ") +
+    orders.map((total, index) => `${clientName(index)} writes ${counted(total, "order")}`).join("; ") +
     (hasBacklog ? "; then the relay starts" : ""),
 }
 

@@ -5,7 +5,7 @@
  * @module
  */
 import type { Access } from "../base/actor.ts"
-import { count, lineOf } from "./report.ts"
+import { lineOf, omissionOf } from "./report.ts"
 import type { TracedStep } from "./trace.ts"
 
 /** The lines of the lowest rank are omitted first, and those without a rank always. */
@@ -125,10 +125,6 @@ export const conflictLines = (steps: ReadonlyArray<TracedStep>, maxLines: number
   // Among lines of one rank, the later ones are nearer to the violation.
   const ranked = lines.filter(({ rank }) => rank >= RANK.write).toSorted((one, other) => one.rank - other.rank)
   const kept = new Set(ranked.slice(1 - maxLines))
-  return [
-    ...lines.filter((line) => kept.has(line)).map((line) => lineOf(line, steps)),
-    ...kept.size === lines.length
-      ? []
-      : [`  … and ${count(lines.length - kept.size, "line")} in between, which the diagram shows`],
-  ]
+  const texts = lines.filter((line) => kept.has(line)).map((line) => lineOf(line, steps))
+  return [...texts, ...omissionOf(lines.length - kept.size)]
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import type { Message, SpaceTime } from "../../report/diagram/space-time.ts"
+import { counted } from "../../report/text/count.ts"
 import type { LaneStatus } from "../../suite-definition/narration.ts"
 import type { Actor } from "../base/actor.ts"
 import type { TracedStep } from "./trace.ts"
@@ -11,15 +12,15 @@ import type { TracedStep } from "./trace.ts"
 /** A longer schedule lists only its faults, and this many steps at each end. */
 const SHOWN = 40
 
-/** A number with its noun, in the singular or the plural. */
-export const count = (number: number, noun: string): string =>
-  `${number.toLocaleString("en-US")} ${noun}${number === 1 ? "" : "s"}`
-
 /** The line of one of these steps. */
 export const lineOf = ({ place, text, time }: TracedStep, steps: ReadonlyArray<TracedStep>, repeats = ""): string => {
   const width = String(steps.at(-1)!.time).length
   return `  ${String(time).padStart(width)} ms  ${text}${repeats}${place === undefined ? "" : `  ${place}`}`
 }
+
+/** The last line of a shortened schedule, if it leaves any out. */
+export const omissionOf = (lines: number): Array<string> =>
+  lines === 0 ? [] : [`  … and ${counted(lines, "line")} in between, which the diagram shows`]
 
 /** One line for each step. Consecutive steps with the same text, as those of fibers are, share a line. */
 export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<string> => {
@@ -35,7 +36,7 @@ export const scheduleLines = (steps: ReadonlyArray<TracedStep>): ReadonlyArray<s
       omitted += times
       return []
     }
-    const gap = omitted === 0 ? [] : [`  … ${count(omitted, "step")}`]
+    const gap = omitted === 0 ? [] : [`  … ${counted(omitted, "step")}`]
     omitted = 0
     return [...gap, lineOf(step, steps, times === 1 ? "" : ` (${times} times)`)]
   })

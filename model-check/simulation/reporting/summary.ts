@@ -5,7 +5,7 @@
  * @module
  */
 import { isTimer, RANK, ranksOf } from "./relevance.ts"
-import { count, lineOf } from "./report.ts"
+import { lineOf, omissionOf } from "./report.ts"
 import type { TracedStep } from "./trace.ts"
 
 /** A step, and the later ones that are folded into it. */
@@ -78,6 +78,9 @@ const shapeOf = ({ place, text }: Line): string => `${text.replaceAll(/(?<=\b|'\
 /** Timers repeat each other even if their delays differ, as those of an election do. */
 const repetitionOf = (line: Line): string => isTimer(line) ? shapeOf(line) : `${line.text} ${line.place}`
 
+const repeatsOf = ({ time, times, until }: Line): string =>
+  times === 1 ? "" : ` (and ${times - 1} like it${until > time ? `, until ${until} ms` : ""})`
+
 /**
  * At most `maxLines` lines for a schedule.
  *
@@ -102,13 +105,6 @@ export const summaryLines = (steps: ReadonlyArray<TracedStep>, maxLines: number,
   const omitted = new Set(
     lines.slice(0, -LAST).toSorted((one, other) => one.rank - other.rank).slice(0, excess),
   )
-  const texts = lines.filter((line) => !omitted.has(line)).map((line) => {
-    const { time, times, until } = line
-    return lineOf(
-      line,
-      steps,
-      times === 1 ? "" : ` (and ${times - 1} like it${until > time ? `, until ${until} ms` : ""})`,
-    )
-  })
-  return excess === 0 ? texts : [...texts, `  … and ${count(excess, "line")} in between, which the diagram shows`]
+  const texts = lines.filter((line) => !omitted.has(line)).map((line) => lineOf(line, steps, repeatsOf(line)))
+  return [...texts, ...omissionOf(excess)]
 }

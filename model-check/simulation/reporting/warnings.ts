@@ -3,11 +3,11 @@
  *
  * @module
  */
+import { counted } from "../../report/text/count.ts"
 import { shown } from "../base/payload.ts"
 import { isError } from "../base/reflection.ts"
 import type { SimulationWarning } from "../base/simulation-warning.ts"
 import { atPlace } from "../base/source-place.ts"
-import { count } from "./report.ts"
 
 /** How a call failed: with a thrown value, or with a response that the function describes. */
 export type Failure = { readonly error: unknown } | { readonly describe: () => string }
@@ -77,11 +77,11 @@ export class Warnings {
       const { failures, first, firstMistake, mistakes, successes } = tally
       const warnings: Array<SimulationWarning> = []
       if (isFinished && successes === 0 && first !== undefined) {
-        const message = `${target} failed in each of ${count(failures, "call")}, first with ${described(first)}`
+        const message = `${target} failed in each of ${counted(failures, "call")}, first with ${described(first)}`
         warnings.push({ kind: "alwaysFails", target, message, ..."error" in first && { error: first.error } })
       }
       if (firstMistake !== undefined) {
-        const message = `${target} threw ${described(firstMistake)} (${count(mistakes, "call")})`
+        const message = `${target} threw ${described(firstMistake)} (${counted(mistakes, "call")})`
         warnings.push({ kind: "programmingError", target, message, error: firstMistake.error })
       }
       return warnings
