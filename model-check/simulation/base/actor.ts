@@ -175,8 +175,6 @@ export interface Environment {
   noteShortTimeout(site: PackageSite): boolean
   /** Whether the timers from this place are known to be those of a cron scheduler. */
   isScheduler(site: PackageSite): boolean
-  /** The date at the virtual time 0, for user code. */
-  readStart(): number
   /** Notes that user code has drawn a random number, whose other values are not explored. */
   drewNumber(): void
   /** Names, in the report, an assumption that has excluded schedules. */

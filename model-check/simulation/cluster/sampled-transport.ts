@@ -214,10 +214,8 @@ export class SampledTransport extends Transport {
   }
 
   /** Adds random nodes until the rest are a bare majority. */
-  #minority(random: RandomStream, members: Array<string>): Array<string> {
-    const rest = [...this.hosts.keys()].filter((name) => !members.includes(name))
-    while (members.length < (this.hosts.size - 1) >> 1) members.push(...rest.splice(random.below(rest.length), 1))
-    return members
+  #minority(random: RandomStream, members: ReadonlyArray<string>): ReadonlyArray<string> {
+    return random.fill((this.hosts.size - 1) >> 1, members, [...this.hosts.keys()])
   }
 
   /** A fault of a node does most harm just after the node has acted on a message. */

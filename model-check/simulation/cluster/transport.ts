@@ -8,6 +8,14 @@ import type { Delay } from "../base/delay.ts"
 import type { Controller } from "../remote/controller.ts"
 import type { Host } from "./host.ts"
 
+/** What a report says about a packet. They are empty unless the execution is traced. */
+export interface Texts {
+  readonly text: string
+  readonly label: string
+  /** The call without its callee. */
+  readonly payload?: string
+}
+
 /** A request or reply. */
 export interface Packet {
   readonly kind: "request" | "reply"
@@ -20,10 +28,7 @@ export interface Packet {
   readonly data: unknown
   readonly content: number
   readonly stack: string | undefined
-  readonly text: string
-  readonly label: string
-  /** The call without its callee. Like the other texts, it is empty unless the execution is traced. */
-  readonly payload?: string
+  readonly texts: Texts
   readonly deliver: () => void
   /** Rejects the call, unless it has settled. */
   readonly fail: () => void
@@ -81,7 +86,7 @@ export abstract class Transport {
 
   /** Schedules the arrival of a packet, or the failure of its call. */
   protected post(
-    { callee, caller, content, kind, label, serial, stack, text }: Packet,
+    { callee, caller, content, kind, serial, stack, texts: { label, text } }: Packet,
     run: () => void,
     fate?: PendingEvent["fate"],
     held?: Delay,

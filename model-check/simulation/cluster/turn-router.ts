@@ -137,7 +137,9 @@ export class TurnRouter {
       return `only the first ${prefix} of ${this.#names[from]}'s messages reach ${this.#listed(reached)}`
     }
     const receivers = reached.length === 0 ? "no node" : `only ${this.#listed(reached)}`
-    return `${this.#names[from]}'s broadcast of ${shortened(packet.payload ?? "replies", WIDTH)} reaches ${receivers}` +
+    return `${this.#names[from]}'s broadcast of ${
+      shortened(packet.texts.payload ?? "replies", WIDTH)
+    } reaches ${receivers}` +
       (isMuted ? ", and the responses are withheld" : "")
   }
 

@@ -114,10 +114,10 @@ export class Turns<M extends Message> {
    * is sent as a series, and a new type is assumed to be sent like the preceding one.
    */
   isOneShot = false
+  readonly nodes: ReadonlyArray<Node<M>>
   readonly #wires: Wires<M>
   readonly #sample: Sample
   readonly #odds: Odds<number>
-  readonly #nodes: ReadonlyArray<Node<M>>
   /** The maximum number of turns for which a withheld message is ineligible for release. */
   readonly #maxAge: number
   /** Each turn has its own stream, so that shrinking a fault away leaves the draws of later turns as they were. */
@@ -140,22 +140,12 @@ export class Turns<M extends Message> {
     this.#wires = wires
     this.#sample = sample
     this.#odds = Record.map(random.pick(MIXES), (values) => random.pick(values))
-    this.#nodes = Array.from({ length: size }, () => ({ withheld: [], broadcasts: 0, type: "", writes: 0 }))
+    this.nodes = Array.from({ length: size }, () => ({ withheld: [], broadcasts: 0, type: "", writes: 0 }))
     this.#maxAge = random.pick([0, 2])
     this.#patience = 4 * size
     this.#truncations = sample.stream("truncations")
     this.#truncationRate = this.#truncations.pick(TRUNCATION)
     this.#startTurn([])
-  }
-
-  /** The number of broadcasts of a node so far. */
-  broadcasts(node: number): number {
-    return this.#nodes[node].broadcasts
-  }
-
-  /** Whether a broadcast of a node has been truncated. */
-  wasTruncated(node: number): boolean {
-    return this.#nodes[node].wasTruncated === true
   }
 
   /** Is called after the step in which a message was handled. */
@@ -199,7 +189,7 @@ export class Turns<M extends Message> {
       if (arrives) this.#wires.deliver(message)
       else this.#withhold(message)
     }
-    this.#nodes[from].wasTruncated = true
+    this.nodes[from].wasTruncated = true
     this.#silence = 0
     this.#startTurn([], [from], { message: longest[0], reached, prefix })
     return true
@@ -213,7 +203,7 @@ export class Turns<M extends Message> {
    */
   #staggered(message: M, isReaction: boolean): ReadonlyArray<number> | undefined {
     const { from, to, type } = message
-    const node = this.#nodes[from]
+    const node = this.nodes[from]
     const { messages = [], reached } = node.series ?? {}
     if (messages[0]?.type === type && !messages.some((earlier) => earlier.to === to)) {
       messages.push(message)
@@ -239,8 +229,8 @@ export class Turns<M extends Message> {
   #broadcast(messages: ReadonlyArray<M>, isReaction: boolean, includesSender: boolean): ReadonlyArray<number> {
     const { mute, opening, reaction, sender, shift, total } = this.#odds
     const [{ from, type }] = messages
-    const size = this.#nodes.length
-    const node = this.#nodes[from]
+    const size = this.nodes.length
+    const node = this.nodes[from]
     const writes = this.#wires.writes(from)
     const isFresh = node.type !== type || node.writes !== writes
     Object.assign(node, { type, writes, broadcasts: node.broadcasts + 1 })
@@ -261,18 +251,24 @@ export class Turns<M extends Message> {
     if (!this.#strikes(isReaction ? reaction : unprompted)) return this.#quorum
 
     // A node that sends nothing to itself has acted on its own broadcast.
-    const minority = this.#fill(this.#strikes(total) ? 0 : (size - 1) >> 1, includesSender ? [] : [from], this.#quorum)
+    const minority = this.#random.fill(
+      this.#strikes(total) ? 0 : (size - 1) >> 1,
+      includesSender ? [] : [from],
+      this.#quorum,
+    )
     const isMuted = !releaseResponses(1) && this.#strikes(mute)
     for (const message of messages) message.isMuted = isMuted
     if (this.#strikes(sender)) this.#wires.restart(from)
-    const reached = isMuted && !includesSender ? this.#fill(minority.length + 1, minority, this.#except([])) : minority
+    const reached = isMuted && !includesSender
+      ? this.#random.fill(minority.length + 1, minority, this.#except([]))
+      : minority
     this.#startTurn([], minority, { message: messages[0], reached })
     return reached
   }
 
   #startTurn(members: ReadonlyArray<number>, excluded: ReadonlyArray<number> = [], tear?: Tear<M>): void {
     this.#random = this.#sample.stream(`turn ${++this.#turn}`)
-    const quorum = this.#fill((this.#nodes.length >> 1) + 1, members, this.#except(excluded))
+    const quorum = this.#random.fill((this.nodes.length >> 1) + 1, members, this.#except(excluded))
     // As a fault, the partition of a turn can be shrunk away.
     this.#quorum = this.#strikes(1) ? quorum : this.#except([])
     this.#wires.started(this.#quorum, tear)
@@ -280,7 +276,7 @@ export class Turns<M extends Message> {
 
   /** Keeps one message per sender, receiver and type. The others are lost. */
   #withhold(message: M): void {
-    const { withheld } = this.#nodes[message.to]
+    const { withheld } = this.nodes[message.to]
     message.due = this.#turn + this.#random.below(this.#maxAge + 1)
     message.isMuted = false
     this.#wires.withhold(message)
@@ -291,7 +287,7 @@ export class Turns<M extends Message> {
 
   /** Delivers withheld messages to a node, and returns whether there were any. */
   #release(to: number, rate: number, matches: (message: M) => boolean): boolean {
-    const node = this.#nodes[to]
+    const node = this.nodes[to]
     const due = node.withheld.filter((message) => message.due! <= this.#turn && matches(message) && this.#strikes(rate))
     if (due.length === 0) return false
     node.withheld = node.withheld.filter((message) => !due.includes(message))
@@ -305,15 +301,7 @@ export class Turns<M extends Message> {
   }
 
   #except(nodes: ReadonlyArray<number>): Array<number> {
-    return [...this.#nodes.keys()].filter((node) => !nodes.includes(node))
-  }
-
-  /** Adds random candidates until there are `count` members. */
-  #fill(count: number, members: ReadonlyArray<number>, candidates: ReadonlyArray<number>): ReadonlyArray<number> {
-    const filled = members.slice()
-    const rest = candidates.filter((node) => !members.includes(node))
-    while (filled.length < count && rest.length > 0) filled.push(...rest.splice(this.#random.below(rest.length), 1))
-    return filled
+    return [...this.nodes.keys()].filter((node) => !nodes.includes(node))
   }
 
   #strikes(rate: number): boolean {

@@ -36,8 +36,28 @@ const GUESSED = "Which timers have work is a guess; world.runFor says how long t
 
 const USE_A_DRIVER = "world.server, world.postgres and world.redis lift this."
 
+const GIVE_THE_CLIENT = "if the code uses it, give it the client that world.remote returns."
+
+const inOrder = (name: string): string =>
+  `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote, ` +
+  "or in the field remote of a kit's subject, lifts this."
+
+const limitedDelay = (limit: number): string =>
+  `A delay or pause may be limited to ${limit.toLocaleString("en-US")} ms, so a longer timeout or lease does not ` +
+  "expire meanwhile; a larger faults.maxDelay lifts this."
+
+const atomicCall = (name: string): string =>
+  `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
+  "that it uses behind world.remote, or return that client from a kit's store."
+
+const statelessRequests = (name: string): string =>
+  `The requests of ${name} share no memory, and a crash erases none, as { stateless: true } declares.`
+
 /** Watches all executions of a simulation. */
 export class Assumptions {
+  hasNullCheck = false
+  hasRandomNumbers = false
+  hasGuessed = false
   readonly #settings: Settings
   readonly #knowledge: Knowledge
   readonly #sentences = new Set<string>()
@@ -54,18 +74,15 @@ export class Assumptions {
   readonly #stateless = new Set<string>()
   #hasSeveralProcesses = false
   #hasSchedulingPoints = false
-  #hasNullCheck = false
   #hasServer = false
   #hasTimers = false
   /** Whether a message arrived while a timer was pending. */
   #hasBeatenTimer = false
   /** The shortest delay that had to end, although a longer one might have made a difference. */
   #delayLimit = Infinity
-  #hasRandomNumbers = false
   /** Whether explored code has read the clock, and so may have a lease without a timer. */
   #hasReadClock = false
   #hasTimePassed = false
-  #hasGuessed = false
 
   constructor(settings: Settings, knowledge: Knowledge) {
     this.#knowledge = knowledge
@@ -93,82 +110,42 @@ export class Assumptions {
 
   /** Why the final check may have passed by mistake, as `row && row.paid` does without a row. */
   get checkWarning(): SimulationWarning | undefined {
-    return this.#hasNullCheck
+    return this.hasNullCheck
       ? { kind: "nullCheck", message: "the final check returns null, which passes. To fail, return false or throw." }
       : undefined
   }
 
   /** The gaps that the simulation cannot detect, as far as they could matter to this search. */
   get limits(): ReadonlyArray<string> {
-    return [...this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : [], ...this.#hasGuessed ? [GUESSED] : []]
+    return [...this.#hasTimePassed ? [OUTSIDE_VIRTUAL_TIME] : [], ...this.hasGuessed ? [GUESSED] : []]
   }
 
   get list(): ReadonlyArray<SimulationAssumption> {
-    const each = (
-      kind: SimulationAssumption["kind"],
-      subjects: Iterable<string>,
-      sentence: (subject: string) => string,
-    ): Array<SimulationAssumption> => Array.from(subjects, (subject) => ({ kind, message: sentence(subject) }))
+    const list: Array<SimulationAssumption> = []
+    const assume = (kind: SimulationAssumption["kind"], message: string): void => void list.push({ kind, message })
     const { faults: { crash }, isolated } = this.#settings
     const { sharing } = this.#knowledge.facts
     const isSeparate = isolated && sharing === "separate"
-    return [
-      ...each(
-        "ordered",
-        this.#ordered,
-        (name) =>
-          `Concurrent calls of ${name} from one process stay in order; { ordered: false } on the remote, ` +
-          "or in the field remote of a kit's subject, lifts this.",
-      ),
-      ...each("punctual", this.#timing(), String),
-      ...each(
-        "maxDelay",
-        this.#delayLimit === Infinity ? [] : [this.#delayLimit.toLocaleString("en-US")],
-        (limit) =>
-          `A delay or pause may be limited to ${limit} ms, so a longer timeout or lease does not expire meanwhile; a ` +
-          "larger faults.maxDelay lifts this.",
-      ),
-      ...each(
-        "atomicCall",
-        this.#atomic,
-        (name) =>
-          `A call of ${name} is atomic, although it does real I/O several times; to interleave these, put the client ` +
-          "that it uses behind world.remote, or return that client from a kit's store.",
-      ),
-      ...each(
-        "uncalled",
-        this.isDisconnected ? [] : this.#declared.difference(this.#called),
-        (name) =>
-          this.#hasServer && !this.#proxied.has(name)
-            ? `${name} is never called.`
-            : `${name} is never called; if the code uses it, give it the client that world.remote returns.`,
-      ),
-      ...each("randomness", this.#hasRandomNumbers ? [FIXED_NUMBERS] : [], String),
-      ...each("isolated", isSeparate ? [ISOLATION] : [], String),
-      ...each("pooled", sharing === "pooled" ? [POOLED] : [], String),
-      ...each(
-        "isolated",
-        isSeparate || crash > 0 ? this.#stateless.intersection(this.#called) : [],
-        (name) => `The requests of ${name} share no memory, and a crash erases none, as { stateless: true } declares.`,
-      ),
-      ...each("other", this.#sentences, String),
-    ]
+    for (const name of this.#ordered) assume("ordered", inOrder(name))
+    for (const sentence of this.#timing()) assume("punctual", sentence)
+    if (this.#delayLimit < Infinity) assume("maxDelay", limitedDelay(this.#delayLimit))
+    for (const name of this.#atomic) assume("atomicCall", atomicCall(name))
+    for (const name of this.isDisconnected ? [] : this.#declared.difference(this.#called)) {
+      const mayLackClient = !this.#hasServer || this.#proxied.has(name)
+      assume("uncalled", `${name} is never called${mayLackClient ? `; ${GIVE_THE_CLIENT}` : "."}`)
+    }
+    if (this.hasRandomNumbers) assume("randomness", FIXED_NUMBERS)
+    if (isSeparate) assume("isolated", ISOLATION)
+    if (sharing === "pooled") assume("pooled", POOLED)
+    for (const name of isSeparate || crash > 0 ? this.#stateless.intersection(this.#called) : []) {
+      assume("isolated", statelessRequests(name))
+    }
+    for (const sentence of this.#sentences) assume("other", sentence)
+    return list
   }
 
   add(sentence: string): void {
     this.#sentences.add(sentence)
-  }
-
-  checkReturnedNull(): void {
-    this.#hasNullCheck = true
-  }
-
-  guessed(): void {
-    this.#hasGuessed = true
-  }
-
-  drewNumber(): void {
-    this.#hasRandomNumbers = true
   }
 
   /** Notes a timer or call of an actor that should be standing still, but that another has woken through a promise. */

@@ -131,7 +131,6 @@ export class Execution implements Controller {
   readonly gate: Gate = new Gate(this)
   isLookingAhead = false
   dryRun: DryRun | undefined
-  /** Whether the scenario has ended the execution early. */
   isStopped = false
   /** Whether the strategy gave up in the middle of a step. */
   isAbandoned = false
@@ -147,7 +146,7 @@ export class Execution implements Controller {
     this.watchdog = new Watchdog(this, session.settings.maxStepsPerInstant)
     this.agenda = new Agenda(session.settings, granularity.delaysAnyEvent)
     this.periods = new Periods(this.agenda)
-    this.population = new Population(this, (actor) => this.#returned(actor))
+    this.population = new Population(this)
     this.realTime = new RealTime(
       session.loop,
       this.agenda,
@@ -345,10 +344,6 @@ export class Execution implements Controller {
     return this.session.packageTimers.isScheduler(site)
   }
 
-  readStart(): number {
-    return this.timeline.readStart()
-  }
-
   readElapsed(): number {
     this.agenda.mayHaveLease = true
     this.session.assumptions.delayEnded(this.agenda.shortestDelay)
@@ -356,7 +351,7 @@ export class Execution implements Controller {
   }
 
   drewNumber(): void {
-    if (this.sample === undefined) this.session.assumptions.drewNumber()
+    if (this.sample === undefined) this.session.assumptions.hasRandomNumbers = true
   }
 
   threw(actor: Actor, error: unknown, how = "throws"): void {
@@ -458,14 +453,6 @@ export class Execution implements Controller {
     this.population.cluster.recover()
   }
 
-  fail(property: string, message: string): void {
-    this.violation ??= { kind: "property", property, message }
-  }
-
-  stop(): void {
-    this.isStopped = true
-  }
-
   /** Makes the pending tasks of some actors part of the current step, and returns whether there were any. */
   deferTasks(applies: (actor: Actor) => boolean): boolean {
     const tasks = this.agenda.events.filter(({ actor, kind }) => kind === "task" && applies(actor))
@@ -481,7 +468,7 @@ export class Execution implements Controller {
     if (this.current !== undefined) addStep(history, this.current, this.now)
   }
 
-  #returned(actor: Actor): void {
+  returned(actor: Actor): void {
     this.watchdog.running(actor, this.current)
     if (actor.status === "running") actor.status = "returned"
   }

@@ -53,7 +53,7 @@ const runCheck = async (execution: Execution, check: () => unknown): Promise<voi
     }
   } else if (outcome.value === false) {
     execution.violation ??= { kind: "check", message: `the final check returns false${advice}` }
-  } else if (outcome.value === null) execution.session.assumptions.checkReturnedNull()
+  } else if (outcome.value === null) execution.session.assumptions.hasNullCheck = true
 }
 
 /** @param idleness - present if unreferenced timers kept firing. */
@@ -163,7 +163,7 @@ const runPhases = async (execution: Execution, probe: Probe | undefined): Promis
   else if (hasFinished) execution.unfired = agenda.events.filter(isPackageTimer)
   else if (stop === "cut" && population.haveEnded) session.packageTimers.findHeartbeats(execution.shortTimeouts)
   if (hasFinished) { for (const line of execution.addresses.lines) line.checkForLeak() }
-  if (execution.settledAt !== undefined && !execution.isStopped) assumptions.guessed()
+  if (execution.settledAt !== undefined && !execution.isStopped) assumptions.hasGuessed = true
   assumptions.ended(population, agenda, execution.faults)
   execution.isScheduling = false
 

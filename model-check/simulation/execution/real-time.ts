@@ -225,12 +225,9 @@ export class RealTime {
   }
 
   #nextTimer(): PendingTimer | undefined {
-    const timers = this.#agenda.events.filter((event) => event.kind === "timer").filter((event) =>
-      !this.suspended.includes(event)
-    )
-    return timers.filter(({ actor }) => actor.kind !== "process").toSorted((one, other) =>
-      one.timer.due - other.timer.due
-    )[0]
+    return this.#agenda.events.filter((event) => event.kind === "timer")
+      .filter((event) => event.actor.kind !== "process" && !this.suspended.includes(event))
+      .toSorted((one, other) => one.timer.due - other.timer.due)[0]
   }
 
   #run(actor: Actor, callback: () => void): void {

@@ -118,7 +118,7 @@ export class Scheduler {
   /** Likewise under `world.runFor`, where the steps of idle instants do not count towards `maxSteps`. */
   #chooseInPeriod(): Stop | undefined {
     const [execution, instants] = [this.#execution, this.#instants]
-    const { agenda, faults, periods, population, session, trace } = execution
+    const { agenda, faults, periods, population, session: { settings: { maxSteps } }, trace } = execution
     const isBusy = !population.haveEnded
     instants.observe()
     const choices = periods.limit(agenda.choices(population.crashable), isBusy, faults.length)
@@ -126,12 +126,8 @@ export class Scheduler {
     if (choices.length === 0) return "deadlock"
     // A process that waits for nothing but pollers may wait forever.
     if (isBusy && !agenda.events.some(isSleepOfProcess)) this.idleness.observe(this.#waited++, agenda, trace)
-    if (instants.busySteps >= session.settings.maxSteps) return "cut"
-    if (this.#waited >= session.settings.maxSteps) {
-      return this.idleness.isDeadlock(this.#waited, agenda)
-        ? "idle"
-        : "cut"
-    }
+    if (instants.busySteps >= maxSteps) return "cut"
+    if (this.#waited >= maxSteps) return this.idleness.isDeadlock(this.#waited, agenda) ? "idle" : "cut"
     if (++this.#steps > MAX_TIMED_STEPS) return (execution.abort(invalid(tooLong(agenda.now))), "abandoned")
     const choice = instants.shows(choices) ? this.#ask(choices) : choices[0]
     if (choice === undefined) return "abandoned"
@@ -190,7 +186,7 @@ export class Scheduler {
     if (event === undefined) {
       if (action === "pause") return execution.pause(actor, agenda.delay())
       execution.crash(actor)
-      if (actor.service === undefined) execution.population.cluster.crashed(actor)
+      if (actor.service === undefined) execution.population.cluster.hosts.get(actor.name)?.restartAsChosen()
     } else if (action === "late") event.held = agenda.delay()
     else if (action === "prolong") agenda.prolong(event)
     else if (action === "drop" && event.kind === "request") {

@@ -25,8 +25,13 @@ local function hex(bytes)
   return (string.gsub(bytes, ".", function(byte) return string.format("%02x", string.byte(byte)) end))
 end`
 
-/** A field is empty if there is none, and otherwise starts with a dot. */
-export const fieldOf = (text: string): Buffer | undefined => text === "" ? undefined : Buffer.from(text.slice(1), "hex")
+/** Parses what a script reports. A field is empty if there is none, and otherwise starts with a dot. */
+export const deadlineOf = (key: string, at: string, database: string, field: string): Deadline => ({
+  key: Buffer.from(key, "hex"),
+  field: field === "" ? undefined : Buffer.from(field.slice(1), "hex"),
+  at: Number(at),
+  database,
+})
 
 const READ = `${HEX}
 local rows = {}
@@ -52,13 +57,7 @@ export const readDeadlines = async (
   // A user may lack the right to run scripts, and need none.
   return (Array.isArray(rows) ? rows : []).map((row) => {
     const [key, field, at, remaining] = String(row).split(" ")
-    return {
-      key: Buffer.from(key, "hex"),
-      field: fieldOf(field),
-      at: Number(at),
-      remaining: Number(remaining),
-      database: "",
-    }
+    return { ...deadlineOf(key, at, "", field), remaining: Number(remaining) }
   })
 }
 

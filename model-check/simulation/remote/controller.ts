@@ -30,7 +30,9 @@ export interface Controller extends Network {
   /** Whether the setup has ended. */
   readonly isSetUp: boolean
   /** The first violation. */
-  readonly violation: SimulatedViolation | undefined
+  violation: SimulatedViolation | undefined
+  /** Whether the scenario has ended the execution early. */
+  isStopped: boolean
   readonly trace: Trace | undefined
   /** Present in a swarm search. */
   readonly sample: Sample | undefined
@@ -44,8 +46,8 @@ export interface Controller extends Network {
   crash(actor: Actor): void
   pause(actor: Actor, interval: Delay): void
   endFaults(): void
-  fail(property: string, message: string): void
-  stop(): void
+  /** Is called when the body of a process has returned. */
+  returned(actor: Actor): void
 }
 
 /** The execution of an actor. The layer of actors knows only a part of it. */

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mix, mixText } from "../base/hash.ts"
 import { type FaultProfile, NO_FAULTS, type Rates } from "./fault-profile.ts"
 
@@ -57,6 +58,14 @@ export class RandomStream {
   pick<A>(values: ReadonlyArray<A>): A {
     return values[this.below(values.length)]
   }
+
+  /** Adds random candidates until there are `count` members. */
+  fill<A>(count: number, members: ReadonlyArray<A>, candidates: ReadonlyArray<A>): ReadonlyArray<A> {
+    const filled = members.slice()
+    const rest = candidates.filter((candidate) => !members.includes(candidate))
+    while (filled.length < count && rest.length > 0) filled.push(...rest.splice(this.below(rest.length), 1))
+    return filled
+  }
 }
 
 /** Makes the decisions of a plan, and records those that can be shrunk. */
@@ -82,9 +91,7 @@ export class Sample {
   }
 
   stream(name: string): RandomStream {
-    let stream = this.#streams.get(name)
-    if (stream === undefined) this.#streams.set(name, stream = new RandomStream(mixText(this.plan.seed, name)))
-    return stream
+    return getOrInsert(this.#streams, name, () => new RandomStream(mixText(this.plan.seed, name)))
   }
 
   /** Draws the rates from a profile. */

@@ -114,7 +114,8 @@ const snapshotOf = async ({ database, url, user }: Login, fixture: Fixture, isDe
   return snapshotOfPostgres(pool, fixture, new OtherPrograms(url, database))
 }
 
-const keyOf = ({ database, url }: Login): string => `${protocolOf(url)}://${addressOf(url.hostname, url.port)}/${database}`
+const keyOf = ({ database, url }: Login): string =>
+  `${protocolOf(url)}://${addressOf(url.hostname, url.port)}/${database}`
 
 /** Resets the database of a URL. */
 export const resetDeclared = (fixture: Fixture, url: URL): void => {

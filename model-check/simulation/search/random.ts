@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { mix } from "../base/hash.ts"
 import type { Strategy } from "../execution/execution.ts"
 import type { Choice } from "../scheduling/agenda.ts"
@@ -47,11 +48,8 @@ const strategyOf = (plan: Plan, prolongsDelays: boolean): Strategy => {
   let lowest = 0
   let streak = { thread: undefined as object | undefined, steps: 0 }
   const threadOf = ({ actor, event }: Choice): object => event?.thread ?? actor!
-  const priorityOf = (choice: Choice): number => {
-    const thread = threadOf(choice)
-    if (!priorities.has(thread)) priorities.set(thread, plan.priorities[priorities.size % THREADS])
-    return priorities.get(thread)!
-  }
+  const priorityOf = (choice: Choice): number =>
+    getOrInsert(priorities, threadOf(choice), () => plan.priorities[priorities.size % THREADS])
 
   return (choices, { now, step }) => {
     const draw = (salt: number, count: number): number =>

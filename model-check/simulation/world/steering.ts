@@ -55,7 +55,7 @@ export const steeringOf = (controller: Controller): Steering => {
     fail: (property, message) => {
       expect(typeof property === "string" && typeof message === "string", "world.fail needs a property and a message")
       // A node that crashes in the middle of a step may still run a catch clause, or the rest of its microtasks.
-      if (!currentActor()?.hasCrashedInStep) controller.fail(property, message)
+      if (!currentActor()?.hasCrashedInStep) controller.violation ??= { kind: "property", property, message }
     },
     note: (text) => {
       // Only a traced execution calls the function, so its use of the clock must not change the choices.
@@ -65,7 +65,7 @@ export const steeringOf = (controller: Controller): Steering => {
     },
     stop: () => {
       expect(controller.isScheduling, "world.stop is called in the setup or the final check; call it from a process")
-      controller.stop()
+      controller.isStopped = true
     },
     runFor: (length, options = {}) => {
       expect(!controller.isSetUp, "world.runFor is called too late; call it in the setup")

@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Record } from "effect"
 import { types } from "node:util"
 import { isSameValue } from "../../../src/model/values/encoding.ts"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isJudgedObject } from "../../oracle/histories/consistency.ts"
 import { interceptPool } from "../adapters/postgres-pool.ts"
 import { interceptRedis, watchRealClock } from "../adapters/redis-client.ts"
@@ -83,6 +84,16 @@ export const performed = (network: Network, subject: string, result: unknown): u
   return Effect.isEffect(result) ? runFiber(result as Effect.Effect<unknown, unknown>) : result
 }
 
+/** A mistake ends the simulation, even if it is made in a process, where it would look like a violation. */
+const validated = <Methods extends { [name: string]: Function }>(network: Network, methods: Methods): Methods =>
+  Record.map(methods, (method) => (...args: Array<unknown>) => {
+    try {
+      return method(...args)
+    } catch (error) {
+      throw network.abort(error as SimulationError)
+    }
+  }) as never
+
 /** The getters of a world. In an object literal, V8 would redefine them for each execution, which is slow. */
 class Readings {
   readonly #network: Controller
@@ -128,128 +139,114 @@ export class Population {
   readonly #probes: Array<Actor> = []
   readonly #definitions: Array<ProcessDefinition> = []
   readonly applications: Array<StartedApplication> = []
-  readonly #returned: (actor: Actor) => void
 
-  /** @param returned - is called when the body of a process has returned. */
-  constructor(network: Controller, returned: (actor: Actor) => void) {
+  constructor(network: Controller) {
     this.#network = network
-    this.#returned = returned
     this.scenario = new Actor(network, "scenario", "the scenario", { history: this.shared, order: 2 ** 20 })
     this.cluster = new Cluster(network)
-    this.world = Object.assign(new Readings(network), this.#definers, steeringOf(network))
+    this.world = Object.assign(new Readings(network), validated(network, this.#definers), steeringOf(network))
   }
 
   readonly #definers: Omit<World, keyof ReturnType<typeof steeringOf> | "now" | "faults"> = {
-    process: (name, body, options = {}) =>
-      this.#validated(() => {
-        this.#checkNew("process", name)
-        checkTypes(`process ${name}`, options, PROCESS_OPTIONS)
-        if (options.probe) checkNotIsolated(this.#network, "a probe")
-        if (typeof body !== "function" && !Effect.isEffect(body)) {
-          throw invalid(`process ${name} is ${shown(body)}; give a function, such as () => work(), or an Effect`)
-        }
-        const order = this.processes.length
-        this.#definitions.push({ body, ...options })
-        const traits = { history: new SequenceHash(), order, isDaemon: options.daemon, isReliable: options.reliable }
-        this.processes.push(new Actor(this.#network, "process", name, traits))
-      }),
-    remote: (name, target, options = {}) =>
-      this.#validated(() => {
-        checkName("remote", name)
-        checkTypes(`remote ${name}`, options, REMOTE_OPTIONS)
-        if (Object(target) !== target || target instanceof Promise) {
-          throw invalid(`remote ${name} is ${shown(target)}; give an object with methods, or a function`)
-        }
-        if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
-        const remote = this.#remoteNamed(name)
-        this.proxied.add(remote)
-        if (options.blocked !== undefined) remote.isReal = true
-        this.caveats.push(...pgliteCaveats(name, target))
-        watchRealClock(this.#network, name, target)
-        return new Client(this.#network, remote, options).proxy(target, name)
-      }),
-    fetch: (handler, options = {}) =>
-      this.#validated(() => {
-        checkTypes("fetch", options, FETCH_OPTIONS)
-        const started = this.applications.find(({ server }) => server === handler)
-        return serve(this.#network, (name, traits) => this.#serviceNamed(name, traits), handler, started, options)
-      }),
-    postgres: (pool, options = {}) =>
-      this.#validated(() => {
-        checkTypes("postgres", options, POSTGRES_OPTIONS)
-        const real = interceptPool(this.#network, (name) => this.#remoteNamed(name), pool, options)
-        if (real) tapFinalCheck(this.#network, real.address, postgresRelays(() => real.server))
-        return pool
-      }),
-    redis: (client, options = {}) =>
-      this.#validated(() => {
-        checkTypes("redis", options, { name: "string", volatile: "boolean", shared: "boolean", resend: "boolean" })
-        const real = interceptRedis(this.#network, (name) => this.#remoteNamed(name), client, options)
-        if (real) tapFinalCheck(this.#network, real.address, redisRelays(this.#network, real.remote, false))
-        return client
-      }),
-    server: (url, options = {}) =>
-      this.#validated(() => {
-        checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean", reset: "boolean" })
-        // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
-        for (const owner of this.isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
-          this.caveats.push(`The timers that ${owner} has set before world.server never fire.`)
-        }
-        declareServer(this.#network, (name) => this.#remoteNamed(name), (actor) => this.#roleOf(actor), url, options)
-      }),
-    load: (url) => (this.hasPrograms = true, loadProgram(this.#network, (actor) => this.#roleOf(actor), url)),
+    process: (name, body, options = {}) => {
+      this.#checkNew("process", name)
+      checkTypes(`process ${name}`, options, PROCESS_OPTIONS)
+      if (options.probe) checkNotIsolated(this.#network, "a probe")
+      if (typeof body !== "function" && !Effect.isEffect(body)) {
+        throw invalid(`process ${name} is ${shown(body)}; give a function, such as () => work(), or an Effect`)
+      }
+      const order = this.processes.length
+      this.#definitions.push({ body, ...options })
+      const traits = { history: new SequenceHash(), order, isDaemon: options.daemon, isReliable: options.reliable }
+      this.processes.push(new Actor(this.#network, "process", name, traits))
+    },
+    remote: (name, target, options = {}) => {
+      checkName("remote", name)
+      checkTypes(`remote ${name}`, options, REMOTE_OPTIONS)
+      if (Object(target) !== target || target instanceof Promise) {
+        throw invalid(`remote ${name} is ${shown(target)}; give an object with methods, or a function`)
+      }
+      if (options.methods?.length === 0) throw invalid(`remote ${name} has an empty list of methods`)
+      const remote = this.#remoteNamed(name)
+      this.proxied.add(remote)
+      if (options.blocked !== undefined) remote.isReal = true
+      this.caveats.push(...pgliteCaveats(name, target))
+      watchRealClock(this.#network, name, target)
+      return new Client(this.#network, remote, options).proxy(target, name)
+    },
+    fetch: (handler, options = {}) => {
+      checkTypes("fetch", options, FETCH_OPTIONS)
+      const started = this.applications.find(({ server }) => server === handler)
+      return serve(this.#network, this.#serviceNamed, handler, started, options)
+    },
+    postgres: (pool, options = {}) => {
+      checkTypes("postgres", options, POSTGRES_OPTIONS)
+      const real = interceptPool(this.#network, this.#remoteNamed, pool, options)
+      if (real) tapFinalCheck(this.#network, real.address, postgresRelays(() => real.server))
+      return pool
+    },
+    redis: (client, options = {}) => {
+      checkTypes("redis", options, { name: "string", volatile: "boolean", shared: "boolean", resend: "boolean" })
+      const real = interceptRedis(this.#network, this.#remoteNamed, client, options)
+      if (real) tapFinalCheck(this.#network, real.address, redisRelays(this.#network, real.remote, false))
+      return client
+    },
+    server: (url, options = {}) => {
+      checkTypes("server", options, { name: "string", volatile: "boolean", virtualTime: "boolean", reset: "boolean" })
+      // The test's own pool would close its real sockets in a step, and only in the execution that has opened them.
+      for (const owner of this.isSetUp ? [] : VirtualTimer.clearEarly(this.scenario)) {
+        this.caveats.push(`The timers that ${owner} has set before world.server never fire.`)
+      }
+      declareServer(this.#network, this.#remoteNamed, this.#roleOf, url, options)
+    },
+    load: (url) => (this.hasPrograms = true, loadProgram(this.#network, this.#roleOf, url)),
     start: (url) => {
       this.hasPrograms = true
-      return startProgram(this.#network, (actor) => this.#roleOf(actor), url, this.applications)
+      return startProgram(this.#network, this.#roleOf, url, this.applications)
     },
-    record: (object) =>
-      this.#validated(() => {
-        if (typeof object !== "object" || !isJudgedObject(object)) {
-          throw invalid(`record needs an object such as mutex(), but got ${shown(object)}`)
-        }
-        const recording = new Recording(this.#network, object)
-        this.recordings.push(recording)
-        return recording.call
-      }),
-    teardown: (cleanup) =>
-      this.#validated(() => {
-        if (typeof cleanup !== "function") throw invalid(`teardown needs a function, but got ${shown(cleanup)}`)
-        this.teardowns.push(cleanup)
-      }),
-    node: (name, start) =>
-      this.#validated(() => {
-        this.#checkNew("node", name)
-        checkNotIsolated(this.#network, "a node")
-        if (typeof start !== "function") {
-          throw invalid(`node ${name} is ${shown(start)}; give a function that creates it`)
-        }
-        return this.cluster.add(name, start)
-      }),
+    record: (object) => {
+      if (typeof object !== "object" || !isJudgedObject(object)) {
+        throw invalid(`record needs an object such as mutex(), but got ${shown(object)}`)
+      }
+      const recording = new Recording(this.#network, object)
+      this.recordings.push(recording)
+      return recording.call
+    },
+    teardown: (cleanup) => {
+      if (typeof cleanup !== "function") throw invalid(`teardown needs a function, but got ${shown(cleanup)}`)
+      this.teardowns.push(cleanup)
+    },
+    node: (name, start) => {
+      this.#checkNew("node", name)
+      checkNotIsolated(this.#network, "a node")
+      if (typeof start !== "function") {
+        throw invalid(`node ${name} is ${shown(start)}; give a function that creates it`)
+      }
+      return this.cluster.add(name, start)
+    },
     cluster: <Methods extends object>(
       prefix: string,
       size: number,
       start: (context: NodeContext<Methods>) => Methods,
-    ) =>
-      this.#validated(() => {
-        checkName("cluster", prefix)
-        if (!Number.isSafeInteger(size) || size < 1 || typeof start !== "function") {
-          throw invalid(`cluster ${prefix} needs a positive number of nodes, and a function that creates one`)
-        }
-        const member = (id: number): SimulatedNode<Methods> =>
-          this.world.node(`${prefix}${id}`, ({ disk }) => start({ id, disk, peers: nodes.map(({ remote }) => remote) }))
-        const nodes = Array.from({ length: size }, (_, id) => member(id))
-        for (const { name } of nodes) this.cluster.hosts.get(name)!.role = `${prefix}*`
-        return nodes.slice()
-      }),
-    partition: (side, other) =>
-      this.#validated(() => {
-        const { hosts, transport } = this.cluster
-        const namesOf = (nodes: typeof side): Array<string> => {
-          if (Array.isArray(nodes) && nodes.every((node) => hosts.has(node?.name))) return nodes.map(({ name }) => name)
-          throw invalid(`a side of a partition is ${shown(nodes)}; give a list of nodes`)
-        }
-        transport.partition(namesOf(side), other && namesOf(other))
-      }),
+    ) => {
+      checkName("cluster", prefix)
+      if (!Number.isSafeInteger(size) || size < 1 || typeof start !== "function") {
+        throw invalid(`cluster ${prefix} needs a positive number of nodes, and a function that creates one`)
+      }
+      const member = (id: number): SimulatedNode<Methods> =>
+        this.world.node(`${prefix}${id}`, ({ disk }) => start({ id, disk, peers: nodes.map(({ remote }) => remote) }))
+      const nodes = Array.from({ length: size }, (_, id) => member(id))
+      for (const { name } of nodes) this.cluster.hosts.get(name)!.role = `${prefix}*`
+      return nodes.slice()
+    },
+    partition: (side, other) => {
+      const { hosts, transport } = this.cluster
+      const namesOf = (nodes: typeof side): Array<string> => {
+        if (Array.isArray(nodes) && nodes.every((node) => hosts.has(node?.name))) return nodes.map(({ name }) => name)
+        throw invalid(`a side of a partition is ${shown(nodes)}; give a list of nodes`)
+      }
+      transport.partition(namesOf(side), other && namesOf(other))
+    },
     heal: () => this.cluster.transport.heal(),
   }
 
@@ -320,18 +317,15 @@ export class Population {
     return { history: this.shared, order: this.scenario.order + 1 + this.remotes.size + this.services.size }
   }
 
-  #roleOf(actor: Actor): ReturnType<Role> {
+  readonly #roleOf: Role = (actor) => {
     if (!this.processes.includes(actor)) return undefined
     return actor.isReliable || actor.restarts > 0 || this.#definitions[actor.order].probe ? "must run" : "crashes"
   }
 
-  #remoteNamed(name: string): Actor {
-    const remote = this.remotes.get(name) ?? new Actor(this.#network, "remote", name, this.#nextPlace)
-    this.remotes.set(name, remote)
-    return remote
-  }
+  readonly #remoteNamed = (name: string): Actor =>
+    getOrInsert(this.remotes, name, () => new Actor(this.#network, "remote", name, this.#nextPlace))
 
-  #serviceNamed(name: string, traits: ServiceTraits): Service {
+  readonly #serviceNamed = (name: string, traits: ServiceTraits): Service => {
     const service = this.services.get(name) ?? new Service(this.#network, name, this.#nextPlace, traits)
     if (!isSameValue(service.traits, traits)) {
       throw invalid(`two handlers are named ${name}, but differ in reliable, restart or stateless; rename one`)
@@ -361,19 +355,10 @@ export class Population {
           Promise.resolve(performed(network, `process ${actor.name}`, result))
         // An async function may return an Effect too.
         const settle = (value: unknown): unknown =>
-          Effect.isEffect(value) ? perform(value).then(settle, fail) : this.#returned(actor)
+          Effect.isEffect(value) ? perform(value).then(settle, fail) : network.returned(actor)
         const fail = (error: unknown): void => network.threw(actor, error)
         void perform(Effect.isEffect(body) ? body : body()).then(settle, fail)
       },
     })
-  }
-
-  /** A mistake ends the simulation, even if it is made in a process, where it would look like a violation. */
-  #validated<A>(define: () => A): A {
-    try {
-      return define()
-    } catch (error) {
-      throw this.#network.abort(error as SimulationError)
-    }
   }
 }
