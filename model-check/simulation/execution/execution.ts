@@ -100,6 +100,8 @@ export class Execution implements Controller {
   /** The events that the last step scheduled and did not cancel. */
   fresh: Array<PendingEvent> = []
   tableUses: Array<ReadonlyArray<TableUse>> = []
+  readonly redisParts = { client: new Map<unknown, number>(), server: new Map<unknown, number>() }
+  hasSessionSetting = false
   isScheduling = false
   isOver = false
   /** Whether explored code has run fibers. */

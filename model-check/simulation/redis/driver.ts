@@ -3,8 +3,7 @@
  *
  * @module
  */
-import { currentActor } from "../base/actor.ts"
-import type { Actor } from "../base/actor.ts"
+import { type Actor, currentActor } from "../base/actor.ts"
 import type { Interception } from "../control/interception.ts"
 
 /** A command, whose first argument is its name. */

@@ -24,9 +24,6 @@ const changesSession = (tokens: Tokens): boolean =>
 const selectsTenant = (tokens: Tokens): boolean =>
   tokens.slice(1, 4).some(({ value }) => /^(?:role|authorization|search_path|schema)$|\./.test(value))
 
-/** The executions in which it matters which connection a request gets, since one has a setting of its own. */
-const withSettings = new WeakSet<Network>()
-
 /** Reports the uses of one session by the steps that run the client's code. */
 export class SessionUses {
   readonly #network: Network
@@ -44,7 +41,7 @@ export class SessionUses {
   sent(statements: ReadonlyArray<Tokens>, isGreeting: boolean): void {
     if (!this.#network.isPooled || !this.#network.isScheduling) return
     this.#hasSetting ||= statements.some((tokens) => changesSession(tokens) && (!isGreeting || selectsTenant(tokens)))
-    if (this.#hasSetting) withSettings.add(this.#network)
+    this.#network.hasSessionSetting ||= this.#hasSetting
   }
 
   /** Notes a response that leaves the session idle. */
@@ -52,7 +49,7 @@ export class SessionUses {
     const { isPooled, step, tableUses } = this.#network
     if (!isPooled) return
     // The order in which connections return to a pool decides which one it lends next.
-    if (!isInTransaction && withSettings.has(this.#network)) tableUses.push(["borrow"])
+    if (!isInTransaction && this.#network.hasSessionSetting) tableUses.push(["borrow"])
     if (!isInTransaction && !this.#hasSetting) return
     this.#pause = { step, uses: ["lend"] }
     tableUses.push(this.#pause.uses)

@@ -54,24 +54,17 @@ const entriesIn = (keys: ReadonlyArray<string>, replies: ReadonlyArray<any>): Re
     return value === null ? [] : [[key, value.toString("base64"), remaining, Number(deadline)]]
   })
 
+const restoring = (key: string, value: string, time: number, ...options: Array<string>): Command["args"] => {
+  return ["RESTORE", binary(key), String(time), binary(value), ...options, "REPLACE"]
+}
+
 /** Every execution starts with the same TTLs. */
-const withRemainingTime = ([key, value, remaining]: Entry): Command["args"] => [
-  "RESTORE",
-  binary(key),
-  String(remaining < 0 ? 0 : Math.max(remaining, 1)),
-  binary(value),
-  "REPLACE",
-]
+const withRemainingTime = ([key, value, remaining]: Entry): Command["args"] =>
+  restoring(key, value, remaining < 0 ? 0 : Math.max(remaining, 1))
 
 /** Afterwards, a key expires when it would have without the search. */
-const withDeadline = ([key, value, , deadline]: Entry): Command["args"] => [
-  "RESTORE",
-  binary(key),
-  String(Math.max(deadline, 0)),
-  binary(value),
-  "ABSTTL",
-  "REPLACE",
-]
+const withDeadline = ([key, value, , deadline]: Entry): Command["args"] =>
+  restoring(key, value, Math.max(deadline, 0), "ABSTTL")
 
 /** Names its connection before it looks, so of two that start together at least one sees the other, and backs off. */
 const waitUntilAlone = async (send: Send, name: string, fixture: Fixture): Promise<void> => {

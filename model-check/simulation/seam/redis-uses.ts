@@ -33,12 +33,8 @@ export const OPAQUE: ReadonlyArray<TableUse> = [{ table: "redis", how: "write" }
 /** Each key makes every footprint longer, and one script may use thousands. */
 const MAX_SUBJECTS = 256
 
-type Side = "client" | "server"
-
-const numbers: Record<Side, WeakMap<Network, Map<unknown, number>>> = { client: new WeakMap(), server: new WeakMap() }
-
-const partOf = (network: Network, side: Side, subject: unknown): TableUse => {
-  const known = getOrInsert(numbers[side], network, () => new Map<unknown, number>())
+const partOf = (network: Network, side: "client" | "server", subject: unknown): TableUse => {
+  const known = network.redisParts[side]
   return { table: `redis ${side} ${getOrInsert(known, subject, () => known.size)}`, how: "write" }
 }
 
@@ -50,8 +46,8 @@ export const usesOfWrite = (network: Network, connection: object): ReadonlyArray
 
 /** The uses of the server's turn for a connection or a key. */
 export const usesOfServer = (network: Network, subject: object | string): ReadonlyArray<TableUse> => {
-  const known = numbers.server.get(network)
-  if (known !== undefined && known.size >= MAX_SUBJECTS && !known.has(subject)) return OPAQUE
+  const known = network.redisParts.server
+  if (known.size >= MAX_SUBJECTS && !known.has(subject)) return OPAQUE
   return [{ table: "redis", how: "read" }, partOf(network, "server", subject)]
 }
 
