@@ -164,11 +164,8 @@ export const nodeRedis: Driver<Client> = {
     }
     // The real connection watches nothing, so the client must not remember that it does.
     for (const key of client === origin ? ["WATCH", "watch"] : []) {
-      interception.substitute(
-        client,
-        key,
-        (_, args, original) => original(...args).finally(() => failTransaction(client).catch(() => {})),
-      )
+      const forget = (): Promise<unknown> => failTransaction(client).catch(() => {})
+      interception.substitute(client, key, (_, args, original) => original(...args).finally(forget))
     }
   },
 
@@ -181,13 +178,11 @@ export const nodeRedis: Driver<Client> = {
     }
   },
 
-  wireOf: (client) =>
-    wireOf(
-      client,
-      ({ args, decoding }) =>
-        client.sendCommand(args, { typeMapping: decoding, timeout: undefined, abortSignal: undefined }),
-      nodeRedis,
-    ),
+  wireOf: (client) => {
+    const send = ({ args, decoding }: Command): Promise<unknown> =>
+      client.sendCommand(args, { typeMapping: decoding, timeout: undefined, abortSignal: undefined })
+    return wireOf(client, send, nodeRedis)
+  },
 }
 
 /** In legacy mode, the client's own `sendCommand` takes a callback. */
@@ -245,16 +240,11 @@ export const nodeRedis4: Driver<Client> = {
     }
     // It would uncork the real socket in a virtual immediate.
     interception.substitute(socket, "cork", () => {})
-    interception.substitute(
-      queue,
-      "addCommand",
-      (actor, [args, options], original) => {
-        const { chainId, returnBuffers, signal } = options ?? {}
-        return signal?.aborted
-          ? original(args, options)
-          : port.send(actor, { args, decoding: { returnBuffers } }, chainId)
-      },
-    )
+    interception.substitute(queue, "addCommand", (actor, [args, options], original) => {
+      const { chainId, returnBuffers, signal } = options ?? {}
+      if (signal?.aborted) return original(args, options)
+      return port.send(actor, { args, decoding: { returnBuffers } }, chainId)
+    })
   },
 
   observe: (client, interception, observer) =>

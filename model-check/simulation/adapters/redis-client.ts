@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { type Actor, outside } from "../base/actor.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { Interception } from "../control/interception.ts"
@@ -59,11 +60,10 @@ export const interceptRedis = (
   const obstacle = driver.obstacle(client)
   if (obstacle !== undefined) throw invalid(`Redis: ${obstacle}`)
 
-  if (!connections.has(client)) {
-    const wire = outside(() => driver.wireOf(client))
-    connections.set(client, { wire, spares: new SpareWires(wire) })
-  }
-  const { spares, wire } = connections.get(client)!
+  const { spares, wire } = getOrInsert(connections, client, () => {
+    const own = outside(() => driver.wireOf(client))
+    return { wire: own, spares: new SpareWires(own) }
+  })
   const remote = remoteNamed(name)
   remote.isReal = true
   const backend = backendOf(network, remote)

@@ -94,18 +94,7 @@ export abstract class Transport {
     lane?: Lane,
   ): void {
     const message = { remote: callee.actor, ordinal: Number(kind === "reply"), label: () => label, lose }
-    this.controller.schedule({
-      kind,
-      actor: caller,
-      serial,
-      content,
-      stack,
-      run,
-      describe: () => text,
-      message,
-      fate,
-      held,
-      lane,
-    })
+    const describe = (): string => text
+    this.controller.schedule({ kind, actor: caller, serial, content, stack, run, describe, message, fate, held, lane })
   }
 }

@@ -8,6 +8,7 @@
  */
 import { type Agent, ClientRequest, createServer, type IncomingMessage, type ServerResponse } from "node:http"
 import { isIPv6, type Socket } from "node:net"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor } from "../base/actor.ts"
 import { controllerOf } from "../remote/controller.ts"
 import { assumeWholeBody, exchange, type HttpServer, type Upload } from "../remote/http-call.ts"
@@ -112,11 +113,8 @@ const connect = (route: Route, request: Request, agent: AnyAgent, closed: () => 
 const enqueue = (route: Route, request: Request, agent: AnyAgent): void => {
   const limit = Math.min(agent.maxSockets ?? Infinity, agent.maxTotalSockets ?? Infinity)
   if (limit === Infinity) return connect(route, request, agent, () => {})
-  const { actor, url: { origin } } = route
-  const byAgent = queues.get(actor) ?? new Map<AnyAgent, Map<string, Array<() => void>>>()
-  const byOrigin = byAgent.get(agent) ?? new Map<string, Array<() => void>>()
-  const queue = byOrigin.get(origin) ?? []
-  queues.set(actor, byAgent.set(agent, byOrigin.set(origin, queue)))
+  const byAgent = getOrInsert(queues, route.actor, () => new Map())
+  const queue = getOrInsert(getOrInsert(byAgent, agent, () => new Map()), route.url.origin, () => [])
   const start = inCurrentContext(() =>
     connect(route, request, agent, () => {
       queue.splice(queue.indexOf(start), 1)

@@ -207,16 +207,8 @@ export abstract class Call implements OpenCall {
     const { connection: { network, remote }, request: { stack } } = this
     const timer = { due: network.now + delay, delay }
     const describe = (): string => `${this.name}: ${text}`
-    const event: PendingTimer = {
-      kind: "timer",
-      actor: remote,
-      serial: remote.nextSerial(),
-      timer,
-      isBackground,
-      stack,
-      describe,
-      run,
-    }
+    const serial = remote.nextSerial()
+    const event: PendingTimer = { kind: "timer", actor: remote, serial, timer, isBackground, stack, describe, run }
     network.schedule(event)
     return event
   }
