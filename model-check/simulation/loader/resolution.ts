@@ -8,6 +8,8 @@ import { realpathSync } from "node:fs"
 import { createRequire, isBuiltin } from "node:module"
 import { relative } from "node:path"
 import { fileURLToPath } from "node:url"
+import { parseArgs } from "node:util"
+import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { resolveAsTypeScript } from "../../project/typescript-imports.ts"
 
 /** Selects among the `exports` of a package. */
@@ -35,11 +37,29 @@ export const isSingleton = (path: string): boolean =>
 /** Whether a module is no file of the project. */
 export const isExternal = (path: string): boolean => /[\\/]node_modules[\\/]/.test(path) || isSingleton(path)
 
+const builtIn = (name: string): string => name.replace(/^(?:node:)?/, "node:")
+
+/** Node splits this variable at the spaces outside of double quotes. */
+const NODE_OPTIONS = process.env["NODE_OPTIONS"]?.match(/(?:"(?:\\.|[^"])*"|[^ ])+/g) ?? []
+
+/** Vitest starts its workers with the conditions of its configuration, so that they apply to packages too. */
+const { values: { conditions = [], "no-addons": hasNoAddons } } = parseArgs({
+  args: [...NODE_OPTIONS.map((option) => option.replaceAll("\"", "")), ...process.execArgv],
+  options: { conditions: { type: "string", short: "C", multiple: true } },
+  strict: false,
+})
+
+/** The conditions of an import in this process, which Node does not expose. `require.resolve` has its own. */
+const CONDITIONS = new Set(
+  ["node", "import", "module-sync", hasNoAddons ? [] : "node-addons", conditions].flat().map(String),
+)
+
 const search = (specifier: string, from: string, condition: Condition): string => {
   let failure: unknown
   const asImport = (): string | undefined => {
     try {
-      return fileURLToPath(moduleResolve(specifier, new URL(from), new Set(["node", "import", "module-sync"])))
+      const url = moduleResolve(specifier, new URL(from), CONDITIONS)
+      return url.protocol === "node:" ? url.href : fileURLToPath(url)
     } catch (error) {
       return void (failure = error)
     }
@@ -60,7 +80,8 @@ const search = (specifier: string, from: string, condition: Condition): string =
   if (own !== undefined && !isExternal(own)) return own
   const path = (condition === "import" ? asImport() ?? asRequire() : asRequire() ?? asImport()) ?? asTypeScript()
   if (path === undefined) throw new ModuleNotFound(specifier, from, condition, failure)
-  return path
+  // The `imports` of a package may name a module of Node.
+  return isBuiltin(path) ? builtIn(path) : path
 }
 
 const cache = new Map<string, string>()
@@ -70,9 +91,7 @@ const cache = new Map<string, string>()
  *
  * @param from - the URL of the importing file.
  */
-export const resolve = (specifier: string, from: string, condition: Condition): string => {
-  if (isBuiltin(specifier)) return specifier.replace(/^(?:node:)?/, "node:")
-  const key = `${condition} ${from} ${specifier}`
-  if (!cache.has(key)) cache.set(key, search(specifier, from, condition))
-  return cache.get(key)!
-}
+export const resolve = (specifier: string, from: string, condition: Condition): string =>
+  isBuiltin(specifier)
+    ? builtIn(specifier)
+    : getOrInsert(cache, `${condition} ${from} ${specifier}`, () => search(specifier, from, condition))

@@ -136,6 +136,8 @@ export interface World {
    *
    * Packages are evaluated only once, and so are the files that they import: give an ORM its entities as classes. A
    * process with `restart` calls `load` itself.
+   *
+   * Imports follow Node's `--conditions`. Vitest sets those from `ssr.resolve.conditions`, by default to `development`.
    */
   readonly load: <Exports = any>(url: string | URL) => Promise<Exports>
   /**

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process"
 import { mkdirSync, symlinkSync } from "node:fs"
 import { setImmediate as nextTurn } from "node:timers/promises"
 import { fileURLToPath } from "node:url"
-import { describe, expect, it } from "vitest"
+import { describe, expect, it, onTestFinished, vi } from "vitest"
 import { simulate } from "../../../../model-check/simulation/index.ts"
 import { collectGarbage } from "../../../support/garbage.ts"
 import { type Files, project, resultsOf } from "../project.ts"
@@ -21,6 +21,49 @@ const node = (url: URL, ...args: Array<string>): string => {
   const { stderr, stdout } = spawnSync(process.execPath, args, { cwd: new URL(".", url), encoding: "utf8" })
   return stdout + stderr
 }
+
+const VITEST = [fileURLToPath(new URL("node_modules/vitest/vitest.mjs", ROOT)), "run", "--reporter=verbose"]
+const VITEST_OPTIONS = "{ globals: true, testTimeout: 0, server: { deps: { external: [/model-check/] } } }"
+
+describe("the conditions of an import", () => {
+  const CONDITIONS = ["node-addons", "development", "short", "long", "joined", "two words", "browser"]
+  /** Prints the conditions that apply: first to the test's own import, then in the loader. */
+  const conditional = (): URL =>
+    project({
+      "app.js": CONDITIONS.map((_, at) => `import is${at} from "#${at}"`).join("\n") +
+        `\nexport default ${JSON.stringify(CONDITIONS)}.filter((_, at) => [${
+          CONDITIONS.map((_, at) => `is${at}`)
+        }][at])`,
+      "yes.js": "export default true",
+      "no.js": "export default false",
+      "package.json": {
+        type: "module",
+        imports: Object.fromEntries(
+          CONDITIONS.map((name, at) => [`#${at}`, { [name]: "./yes.js", default: "./no.js" }]),
+        ),
+      },
+      "main.js": `import { simulate } from ${SIMULATION}; import own from "./app.js"
+        await simulate(async (world) => {
+          console.log(\`test: \${own}; loader: \${(await world.load(new URL("./app.js", import.meta.url))).default}.\`)
+          world.process("a", () => {})
+        })`,
+      "main.test.js": `test("main", () => import("./main.js"))`,
+      "vitest.config.js":
+        `export default { ssr: { resolve: { conditions: ["development", "long"] } }, test: ${VITEST_OPTIONS} }`,
+    })
+
+  it("are those of Node's flags and of NODE_OPTIONS", () => {
+    vi.stubEnv("NODE_OPTIONS", `--conditions=joined  -C "two words"`)
+    onTestFinished(() => void vi.unstubAllEnvs())
+    const expected = "node-addons,short,long,joined,two words"
+    expect(node(conditional(), "-C", "short", "--conditions", "long", "main.js"))
+      .toContain(`test: ${expected}; loader: ${expected}.`)
+  })
+
+  it("are those that Vitest gives its workers", () => {
+    expect(node(conditional(), ...VITEST)).toMatch(/test: .*development,long; loader: node-addons,development,long\./)
+  })
+})
 
 describe("world.load", () => {
   it.each<[string, object, Files, unknown]>([
@@ -70,16 +113,9 @@ describe("world.load", () => {
           const store = world.remote("store", { read: () => {} })
           world.process("a", () => App.run(store))
         })).report))`,
-      "vitest.config.js":
-        "export default { test: { globals: true, testTimeout: 0, server: { deps: { external: [/model-check/] } } } }",
+      "vitest.config.js": `export default { test: ${VITEST_OPTIONS} }`,
     })
-    const output = node(
-      url,
-      fileURLToPath(new URL("node_modules/vitest/vitest.mjs", ROOT)),
-      "run",
-      "--reporter=verbose",
-    )
-    expect(output).toMatch(/store\.read\(\) {2}app\.ts:6\n[^]*a throws at app\.ts:7/)
+    expect(node(url, ...VITEST)).toMatch(/store\.read\(\) {2}app\.ts:6\n[^]*a throws at app\.ts:7/)
   })
 
   it("frees the modules of past executions, even if a package keeps one of them", async () => {

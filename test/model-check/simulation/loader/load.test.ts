@@ -50,6 +50,12 @@ describe("world.load", () => {
       "package.json": { type: "module", imports: { "#lib/*": "./lib/*" } },
       "tsconfig.json": { compilerOptions: { paths: { "@/*": ["./lib/*"] } } },
     }, [1, 1]],
+    ["an alias for a module of Node", {
+      "a.js": `import { sep } from "#path"; import b from "./b.cjs"
+        export const result = [sep, b.sep, (await import("#path")).sep, import.meta.resolve("#path")]`,
+      "b.cjs": `module.exports = require("#path")`,
+      "package.json": { type: "module", imports: { "#path": { node: "path/posix", default: "./absent.js" } } },
+    }, ["/", "/", "/", "node:path/posix"]],
     ["packages as an ES module sees them", {
       "a.ts": `import dual from "dual"; import marked from "marked"; export const result = [dual, marked.default]`,
       "node_modules/marked/index.js": "exports.__esModule = true; exports.default = 1",
