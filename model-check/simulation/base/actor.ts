@@ -167,8 +167,12 @@ export interface Environment {
   defer(actor: Actor, callback: () => void): void
   /** Runs a callback as the last part of the current step. */
   atEndOfStep(actor: Actor, callback: () => void): void
-  /** Keeps the current step from ending, in real time, until the returned function is called. */
-  holdStep(): () => void
+  /**
+   * Keeps the current step from ending, in real time, until the returned function is called.
+   *
+   * @param giveUp - is called after `stallSeconds`, and must end the wait. Without it, the simulation has stalled.
+   */
+  holdStep(giveUp?: () => void): () => void
   /** Virtual time for user code, which must not busy-wait on it. */
   readClock(actor: Actor): number
   /** Counts a short timeout of a package, and returns whether it belongs to a heartbeat. */

@@ -20,6 +20,10 @@ export class Deadline {
     return this.#signal?.aborted === true || realTime() >= this.#end
   }
 
+  extend(milliseconds: number): void {
+    this.#end += milliseconds
+  }
+
   /** The wait for a database, or for another simulation, is no part of the search. */
   async excluding(wait: () => Promise<void>): Promise<void> {
     const remaining = this.#end - realTime()

@@ -10,15 +10,15 @@
  */
 import { createHook } from "node:async_hooks"
 import { promiseHooks } from "node:v8"
-import { type Actor, currentActor, outside, resumeAs } from "../base/actor.ts"
+import { type Actor, currentActor, resumeAs } from "../base/actor.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
 import { type Interception, realProcess } from "./interception.ts"
 import { inCurrentContext } from "./tasks.ts"
 
-/** How long the setup waits for a resource before it takes it for a subscription, in real milliseconds. */
-const PATIENCE = 5_000
-
-/** The types of the resources that have outlasted that wait, as a file watcher or the logger of an engine does. */
+/**
+ * The types of the resources that are taken for subscriptions, since one has outlasted `stallSeconds` outside a step,
+ * as a file watcher or the logger of an engine does.
+ */
 const subscriptions = new Set<string>()
 
 const { then } = Promise.prototype
@@ -32,7 +32,6 @@ class AddonCall {
   isControlled = false
   readonly #type: string
   readonly #complete: (callback: () => void) => void
-  readonly #patience: NodeJS.Timeout | undefined
   readonly #watched = new Set<Promise<unknown>>()
   readonly #settled = new Set<Promise<unknown>>()
   readonly #turn = Promise.withResolvers<void>()
@@ -40,9 +39,8 @@ class AddonCall {
   constructor(actor: Actor, id: number, type: string) {
     this.actor = actor
     this.#type = type
-    this.#complete = startBackgroundWork(actor, `the native call ${type}`, true)
-    const giveUp = (): void => (subscriptions.add(type), finish(id))
-    if (!actor.environment.explores(actor)) this.#patience = outside(() => setTimeout(giveUp, PATIENCE).unref())
+    const giveUp = actor.environment.explores(actor) ? undefined : (): void => (subscriptions.add(type), finish(id))
+    this.#complete = startBackgroundWork(actor, `the native call ${type}`, true, giveUp)
   }
 
   /** Delays the reactions to a promise, if it turns out that this call settles it. */
@@ -63,7 +61,6 @@ class AddonCall {
   }
 
   finish(): void {
-    clearTimeout(this.#patience)
     if (!this.isControlled && !subscriptions.has(this.#type)) {
       this.actor.environment.assume(
         `The native call ${this.#type} completes within the step that starts it; to lift this, load its package ` +
@@ -106,9 +103,7 @@ const completions = createHook({
 /** Takes control of a resource that an addon has created. */
 export const interceptAddonCall = (actor: Actor, id: number, type: string): void => {
   if (subscriptions.has(type)) {
-    return actor.environment.assume(
-      `The native call ${type} is not scheduled, since one has lasted more than ${PATIENCE / 1_000} s.`,
-    )
+    return actor.environment.assume(`The native call ${type} is not scheduled, since one has outlasted stallSeconds.`)
   }
   if (!isUnderTest(actor) && !actor.environment.explores(actor)) return actor.environment.didIo(actor, `calls ${type}`)
   const before = latestPromise

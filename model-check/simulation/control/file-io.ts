@@ -13,7 +13,7 @@ import { types } from "node:util"
 import type { Actor } from "../base/actor.ts"
 import { controllerOf } from "../remote/controller.ts"
 import { isUnderTest } from "./background-work.ts"
-import { bindingOf, type Interception } from "./interception.ts"
+import { bindingOf, type Interception, requestIn } from "./interception.ts"
 import { isLogFile, noteDescriptor, noteLogging, opensLog, readsLog } from "./log-files.ts"
 import { isLog } from "./logging.ts"
 import { failsAloud, type Operation, refusalOf } from "./refusal.ts"
@@ -51,8 +51,6 @@ const mutates = (name: string, [file, flags]: Array<any>): boolean =>
     : name !== "readFile" && (typeof file !== "number" || !isLog(file))
 
 const DELETIONS = new Set(["rm", "rmdir", "unlink"])
-
-const requestIn = (args: Array<any>): any => args.find((arg) => typeof arg?.oncomplete === "function")
 
 const isLogging = (actor: Actor, name: string, args: Array<any>): boolean => {
   const [file] = args

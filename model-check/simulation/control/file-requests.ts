@@ -9,9 +9,10 @@ import fs from "node:fs"
 import { types } from "node:util"
 import { type Actor, outside } from "../base/actor.ts"
 import { captureStack } from "../base/source-place.ts"
+import { controllerOf } from "../remote/controller.ts"
 import { programOf } from "../remote/program.ts"
 import { isUnderTest, startBackgroundWork } from "./background-work.ts"
-import { bindingOf, type Interception } from "./interception.ts"
+import { bindingOf, type Interception, requestIn } from "./interception.ts"
 
 const REQUESTS = new Set(["DIRHANDLE", "FILEHANDLE", "FILEHANDLECLOSEREQ", "FSREQCALLBACK", "FSREQPROMISE"])
 
@@ -25,6 +26,14 @@ const AUXILIARY = /^(?:close|fstat|fsync|fdatasync)$/
 const STREAM_WRITE = "A write to an open log completes within the step that starts it; no option lifts this."
 
 const LISTING = "A call of opendir completes within the step that starts it; use readdir to lift this."
+
+/**
+ * Whether a package reads its own version, as ioredis 5 does for its first client. Like an import, that happens in the
+ * first execution only, and so takes no step. A started program has fresh packages, whose reads are always steps.
+ */
+const readsManifest = (actor: Actor, file: unknown): boolean =>
+  typeof file === "string" && /[\\/]node_modules[\\/].+[\\/]package\.json$/.test(file) &&
+  !controllerOf(actor).hasStartedProgram
 
 /** An append to a log is one step: its write if that returns a promise, and otherwise its `open`. */
 const isStep = (key: string, flags: unknown, isPromise: boolean): boolean => {
@@ -51,11 +60,12 @@ export const interceptFileRequests = (interception: Interception): void => {
   const intercept = (holder: object, key: string): void =>
     interception.substitute(holder, key, (actor, args, original) => {
       const result = original(...args)
-      const request = args.find((arg) => typeof arg?.oncomplete === "function")
+      const request = requestIn(args)
       const isAsynchronous = request !== undefined || types.isPromise(result)
       if (!isAsynchronous || !(isUnderTest(actor) || isStartingClients(actor))) return result
       if (request !== undefined && key.startsWith("write")) actor.environment.assume(STREAM_WRITE)
-      const complete = startBackgroundWork(actor, "a file operation", isStep(key, args[1], request === undefined))
+      const takesStep = !readsManifest(actor, args[0]) && isStep(key, args[1], request === undefined)
+      const complete = startBackgroundWork(actor, "a file operation", takesStep)
       if (request === undefined) return result.finally(() => new Promise<void>(complete))
       const { oncomplete } = request
       request.oncomplete = (...results: Array<unknown>) => {

@@ -38,12 +38,12 @@ export const interceptLookup = (interception: Interception): void => {
     const [answer, callback] = [answerTo(actor, args[0]), args.at(-1)]
     if (answer === undefined || typeof callback !== "function") return original(...args)
     const results = args[1]?.all ? [[answer]] : [answer.address, answer.family]
-    return startBackgroundWork(actor, "a DNS lookup", true)(() => callback(null, ...results))
+    return startBackgroundWork(actor, "a DNS lookup")(() => callback(null, ...results))
   })
   interception.substitute(dns.promises, "lookup", (actor, args, original) => {
     const answer = answerTo(actor, args[0])
     if (answer === undefined) return original(...args)
-    const complete = startBackgroundWork(actor, "a DNS lookup", true)
+    const complete = startBackgroundWork(actor, "a DNS lookup")
     return new Promise((resolve) => complete(() => resolve(args[1]?.all ? [answer] : answer)))
   })
 }

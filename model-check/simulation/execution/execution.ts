@@ -149,12 +149,7 @@ export class Execution implements Controller {
     this.agenda = new Agenda(session.settings, granularity.delaysAnyEvent)
     this.periods = new Periods(this.agenda)
     this.population = new Population(this)
-    this.realTime = new RealTime(
-      session.loop,
-      this.agenda,
-      session.settings,
-      () => this.hasFailed && !this.isTearingDown,
-    )
+    this.realTime = new RealTime(session, this.agenda, () => this.hasFailed && !this.isTearingDown)
     this.trace = isTraced ? new Trace(this) : undefined
   }
 
@@ -192,6 +187,10 @@ export class Execution implements Controller {
 
   get hasServer(): boolean {
     return this.addresses.servers.size > 0
+  }
+
+  get hasStartedProgram(): boolean {
+    return this.population.applications.length > 0
   }
 
   get isSetUp(): boolean {
@@ -285,8 +284,8 @@ export class Execution implements Controller {
     this.realTime.atEndOfStep(actor, callback)
   }
 
-  holdStep(): () => void {
-    return this.realTime.hold()
+  holdStep(giveUp?: () => void): () => void {
+    return this.realTime.hold(giveUp)
   }
 
   wake(): void {

@@ -5,6 +5,7 @@
  * @module
  */
 import { type Actor, keepsAlive, type PendingEvent, type PendingTimer } from "../base/actor.ts"
+import type { Deadline } from "../base/deadline.ts"
 import type { EventLoop } from "../base/event-loop.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import type { OpenCall } from "../remote/connection.ts"
@@ -12,6 +13,12 @@ import type { Agenda } from "../scheduling/agenda.ts"
 import type { Settings } from "../scheduling/options.ts"
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown }
+
+interface Session {
+  readonly loop: EventLoop
+  readonly settings: Settings
+  readonly deadline: Deadline
+}
 
 /** A query of whether this many open calls are all blocked. */
 interface Probe {
@@ -57,6 +64,7 @@ export class RealTime {
   hasWaited = false
   /** The timers that it does not fire. */
   suspended: ReadonlyArray<PendingEvent> = []
+  readonly #session: Session
   readonly #loop: EventLoop
   readonly #agenda: Agenda
   readonly #limit: number
@@ -66,14 +74,15 @@ export class RealTime {
   readonly #closing: Array<readonly [Actor, () => void]> = []
   #callbacks = 0
   /** The computations in progress on the thread pool. No callback runs before all have ended. */
-  #holds = 0
+  readonly #holds = new Set<{ readonly giveUp: (() => void) | undefined }>()
   /** Whether all calls of real servers were seen to be blocked since the last step. */
   #areBlocked = false
 
-  constructor(loop: EventLoop, agenda: Agenda, { stallSeconds }: Settings, hasFailed: () => boolean) {
-    this.#loop = loop
+  constructor(session: Session, agenda: Agenda, hasFailed: () => boolean) {
+    this.#session = session
+    this.#loop = session.loop
     this.#agenda = agenda
-    this.#limit = stallSeconds * 1_000
+    this.#limit = session.settings.stallSeconds * 1_000
     this.#hasFailed = hasFailed
   }
 
@@ -94,17 +103,18 @@ export class RealTime {
   }
 
   /** Waits for a computation, until the returned function is called. */
-  hold(): () => void {
-    this.#holds++
+  hold(giveUp?: () => void): () => void {
+    const hold = { giveUp }
+    this.#holds.add(hold)
     return () => {
-      this.#holds--
+      this.#holds.delete(hold)
       this.#loop.wake()
     }
   }
 
   /** Runs the next deferred callback, and returns whether there was one. */
   runDeferred(): boolean {
-    const next = this.#holds > 0 ? undefined : this.#deferred.shift() ?? this.#closing.shift()
+    const next = this.#holds.size > 0 ? undefined : this.#deferred.shift() ?? this.#closing.shift()
     if (next !== undefined) this.#run(...next)
     return next !== undefined
   }
@@ -153,7 +163,7 @@ export class RealTime {
 
   /** Whether a real server or the thread pool may still be working, so that it is not known which events are enabled. */
   awaitsServer(calls: ReadonlySet<OpenCall>): boolean {
-    return this.#holds > 0 || (calls.size > 0 && !this.#areBlocked && calls.values().some(isInProgress))
+    return this.#holds.size > 0 || (calls.size > 0 && !this.#areBlocked && calls.values().some(isInProgress))
   }
 
   /** Waits until every call of a real server has completed or is blocked. */
@@ -219,8 +229,14 @@ export class RealTime {
   async #drained(): Promise<void> {
     for (let waited = 0;; waited += await this.#loop.sleep(SLICE)) {
       await this.#loop.repeat(() => this.runDeferred() ? undefined : true)
-      if (this.#holds === 0) return
-      if (waited >= this.#limit) throw this.#stalled("a server, or a crypto or zlib operation, has not finished")
+      if (this.#holds.size === 0) return
+      if (waited < this.#limit) continue
+      const optional = [...this.#holds].flatMap(({ giveUp }) => giveUp ?? [])
+      if (optional.length === 0) throw this.#stalled("a server, or a crypto or zlib operation, has not finished")
+      for (const giveUp of optional) giveUp()
+      // Only the first execution waits in vain, so that is no part of the search.
+      this.#session.deadline.extend(waited)
+      waited = 0
     }
   }
 

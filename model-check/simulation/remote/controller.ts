@@ -29,6 +29,8 @@ export interface Controller extends Network {
   readonly timedOut: Set<Actor>
   /** Whether the setup has ended. */
   readonly isSetUp: boolean
+  /** Whether the scenario has called `world.start`. */
+  readonly hasStartedProgram: boolean
   /** The first violation. */
   violation: SimulatedViolation | undefined
   /** Whether the scenario has ended the execution early. */

@@ -57,7 +57,10 @@ export interface SimulationOptions {
    * a report that would exceed 40 lines keeps the statements on which requests conflict, if there are any.
    */
   readonly maxLines?: number
-  /** Real time that one call of a real server, the setup or the final check may take. The default is 20. */
+  /**
+   * Real time that one call of a real server, the setup or the final check may take. The default is 20. If a native
+   * addon subscribes to something while a program starts, as a file watcher does, the first setup waits this long.
+   */
   readonly stallSeconds?: number
   /**
    * Declares that the processes share no memory, and interact only through remotes. The search then skips schedules

@@ -2,6 +2,7 @@ import { Redis } from "ioredis"
 import { once } from "node:events"
 import { writeFileSync } from "node:fs"
 import { readFile } from "node:fs/promises"
+import { createRequire } from "node:module"
 import { type AddressInfo, createServer, type Socket } from "node:net"
 import { setTimeout as sleep } from "node:timers/promises"
 import { beforeAll, describe, expect, it } from "vitest"
@@ -98,7 +99,9 @@ it("rejects a URL that it cannot serve", async () => {
 })
 
 it("advises world.server for an undeclared address", async () => {
-  expect(await outputOf(real.redisUrl, real.postgresUrl)).toMatch(/^escaped: a connects to.*address with world.server/)
+  expect(await outputOf(real.redisUrl, real.postgresUrl)).toMatch(
+    /^escaped: a connects to.*address with world.server.*world.start/,
+  )
 })
 
 describe("a client that outlives an execution", () => {
@@ -125,8 +128,23 @@ describe("a client that outlives an execution", () => {
     await expect(explore((world) => {
       redis ??= newRedis()
       for (const name of "ab") world.process(name, () => redis!.incr("n"))
-    })).rejects.toThrow(/of an earlier execution is used.*world\.load/)
+    })).rejects.toThrow(/of an earlier execution is used.*world\.load.*a package keeps.*world\.start/)
   })
+})
+
+it("lets a process create the first client of ioredis 5, which alone reads the package's version", async () => {
+  const require = createRequire(import.meta.url)
+  // Another test of this worker may have created a client.
+  for (const path in require.cache) if (path.includes("ioredis5")) delete require.cache[path]
+  const Redis5: typeof Redis = require("ioredis5")
+  const search = () =>
+    explore((world) => {
+      for (const name of "ab") world.process(name, () => new Redis5(real.redisUrl).incr("n"))
+      return async () => await real.keys.get("n") === "2"
+    })
+  const { executions, report } = await search()
+  expect(report).toMatch(/^holds/)
+  expect((await search()).executions).toBe(executions)
 })
 
 it("lets a client finish the file reads that the setup does not await", async () => {

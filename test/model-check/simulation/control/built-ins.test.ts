@@ -142,3 +142,16 @@ it("follows a process into the iterator and the mapper of Array.fromAsync", asyn
   })
   expect([...results]).toEqual(["4,10"])
 })
+
+it("takes a native call of the setup for a subscription once it has outlasted stallSeconds", async () => {
+  // Like the resource of an addon, it is no instance of AsyncResource.
+  const url = project({
+    "app.js": `import { AsyncResource } from "node:async_hooks"
+      export const watcher = Reflect.construct(AsyncResource, ["EndlessWatcher"], Object)`,
+  })
+  const { report } = await simulate(async (world) => {
+    await world.load(url)
+    world.process("a", () => world.load(url))
+  }, { stallSeconds: 0.05 })
+  expect(report).toMatch(/^holds[^]*EndlessWatcher is not scheduled, since one has outlasted stallSeconds/)
+})
