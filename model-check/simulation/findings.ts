@@ -202,9 +202,9 @@ const OBSTACLES = {
 const MAX_ESTIMATE = 1e6
 
 /** Tells the user of a slow application whether a higher limit is worth the wait. */
-const estimateLines = ({ executions, hasFibers, remaining, session }: Progress): ReadonlyArray<string> => {
-  // Faults and fibers add further rounds, which the estimate does not cover. A pooled search has no faults.
-  if (session.fixture.knowledge.facts.sharing !== "pooled" || hasFibers || remaining === 0) return []
+const estimateLines = ({ executions, facts, hasFibers, remaining, session }: Progress): ReadonlyArray<string> => {
+  // Faults and fibers add further rounds, which the estimate does not cover.
+  if (facts.sharing !== "pooled" || hasFibers || session.settings.faults.crash > 0 || remaining === 0) return []
   const total = executions + remaining
   if (total > MAX_ESTIMATE) return ["A complete search may need over a million executions; race fewer requests."]
   const unit = 10 ** Math.floor(Math.log10(total))

@@ -38,9 +38,10 @@ export const simulatedClient = ({ Client, options }: Pool, endpoint: Endpoint): 
   const { network, remote } = endpoint.connection
   return class Simulated extends Client {
     static readonly handleOf = (client: Simulated): Handle => client.#handle
-    readonly #link = new Link(endpoint, {
+    readonly #link: Link = new Link(endpoint, {
       onOutcome: (outcome) => this.#receive(outcome),
       onLoss: (error) => this.#lose(error),
+      onUser: (actor) => endpoint.shared || actor.onCrash(() => this.#link.close(actor)),
     })
     /** The queued queries; the first is in progress. */
     readonly #queue: Array<Query & { readonly callback: Callback }> = []

@@ -124,7 +124,7 @@ interface Message {
     readonly shape: string
     /** Describes it, even in an execution that is not traced. */
     readonly summary: string
-    /** Whether the end of its connection has reached the server first, so that it will never run. */
+    /** Present if the end of its connection can reach the server first: whether it has, so that it will never run. */
     readonly isUnsent?: boolean
   }
 }

@@ -63,7 +63,7 @@ export const whyStarved = (execution: Stopped, isStuck: boolean): string | undef
   const suspects = isStuck ? waitingIn(execution).map(({ actor }) => actor) : [...execution.timedOut]
   const starved = suspects.find((actor) =>
     actor !== crashed &&
-    (!execution.isIsolated || actor.history === crashed.history) &&
+    (!execution.isIsolated || execution.isPooled || actor.history === crashed.history) &&
     !lines.some(({ holder, isOpen }) => holder === actor && (isOpen || !isStuck))
   )
   const remedy = crashed.service === undefined

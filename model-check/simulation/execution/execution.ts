@@ -321,9 +321,10 @@ export class Execution implements Controller {
     if (this.isIsolated && this.isScheduling) this.touch(this.population.shared)
   }
 
-  noteSharing(isBusy: boolean): void {
+  noteSharing(isBusy: boolean, crashesAlone = false): void {
     if (!this.isIsolated) return
-    const hasFaults = FAULTS.some((fault) => this.session.settings.faults[fault] > 0)
+    const { faults } = this.session.settings
+    const hasFaults = FAULTS.some((fault) => faults[fault] > 0 && !(fault === "crash" && crashesAlone))
     this.fixture.knowledge.learn({ sharing: hasFaults ? "faults" : isBusy ? "busy" : "pooled" })
   }
 

@@ -57,6 +57,8 @@ export const controllerOf = ({ environment }: Actor): Controller => environment 
 
 /** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
 export const checkNotIsolated = (controller: Controller, feature: string): void => {
+  // With crashes, this turns the reduction off: released tests rely on that.
+  if (controller.isPooled) controller.noteSharing(false)
   if (!controller.isIsolated) return
   throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
 }

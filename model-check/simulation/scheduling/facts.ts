@@ -55,7 +55,7 @@ export interface Facts extends TimerPlan {
    *
    * - `separate`: each has its own, and all calls of remotes depend on each other;
    * - `pooled`: they take turns on the connections of a pool, or share one to Redis. Statements on different tables
-   *   commute, and a process may wait in memory for another;
+   *   commute, and a process may wait in memory for another. Only stateless requests that never wait may crash;
    * - `faults`: a fault of one would also break or hold up the connections of the others, so `isolated` has no effect;
    * - `busy`: nor has it if a session has changed hands during a statement or a transaction, or while it held a lock.
    */

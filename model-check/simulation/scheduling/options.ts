@@ -65,7 +65,8 @@ export interface SimulationOptions {
   /**
    * Declares that the processes share no memory, and interact only through remotes. The search then skips schedules
    * that only reorder independent steps. A variable that the test itself updates from several processes is shared
-   * memory too.
+   * memory too. If processes share connections, faults turn this off, except crashes of `stateless` requests that
+   * use only PostgreSQL, and never wait for its pool.
    */
   readonly isolated?: boolean
   /**

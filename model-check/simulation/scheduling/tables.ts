@@ -26,6 +26,12 @@ interface PlainUse {
  */
 export type TableUse = PlainUse | "borrow" | "lend"
 
+/** Even a query without tables may see the effect of an opaque one. */
+export const SERVER: TableUse = { table: "postgres", how: "read" }
+
+/** The uses of an opaque request to PostgreSQL. Like any other, it commutes with the code of clients, and with Redis. */
+export const OPAQUE: ReadonlyArray<TableUse> = [{ table: "postgres", how: "write" }]
+
 /**
  * The order of the writes to a shared Redis connection decides that of the commands, and of their replies. This
  * conflicts with a write to any connection.

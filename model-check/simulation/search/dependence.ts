@@ -1,6 +1,6 @@
 /**
  * What each step of isolated processes depends on. A step uses the state of its actor. It also uses the shared state if
- * it is a request, or calls `touchShared`. If the processes share connections (`sharing.ts`), more rules apply:
+ * it is a request, or calls `touchShared`. If the processes share connections (`facts.ts`), more rules apply:
  *
  * - A request to a server uses only the tables or keys that the server reports (`tables.ts`).
  * - While a process waits in memory, as for a connection or a lock, all steps that run code depend on each other. If
@@ -16,7 +16,7 @@ import type { Choice } from "../scheduling/agenda.ts"
 import { EVERYTHING, type Footprint } from "../scheduling/happens-before.ts"
 import { allTables, isRedisWrite, memoryOf, REDIS_WRITE, TableParts } from "../scheduling/tables.ts"
 import { callOf } from "./pool-demand.ts"
-import { hasWaiter, leavesWaiting } from "./waiting.ts"
+import { leavesWaiting, waitersIn } from "./waiting.ts"
 
 /** A step that has been taken. Other steps are given by their positions in the execution. */
 export interface Step {
@@ -44,6 +44,10 @@ const footprintOf = ({ actor, event }: Choice, execution: Execution): Footprint 
   if (!isAwaited && (needed === undefined || !keepsAlive(needed))) return EVERYTHING
   return actor.history === population.shared ? sharedIn(execution) : 2n << BigInt(actor.order)
 }
+
+/** Dropping the statement of a crashed process is redundant if the end of its connection can overtake it instead. */
+export const isRedundant = ({ action, actor, event }: Choice, { isPooled }: Execution): boolean =>
+  isPooled && action === "drop" && actor.status === "crashed" && event.message?.call?.isUnsent !== undefined
 
 /** Follows the executions of one depth-first search. */
 export class Dependence {
@@ -77,7 +81,7 @@ export class Dependence {
     const causes = [this.#scheduledAt.get(event) ?? -1].filter((position) => position >= 0)
     const isProcess = actor !== undefined && actor.history !== shared
     const runsCode = execution.isPooled && !isStatement(choice)
-    const mayWake = runsCode && (this.#hasHiddenWait || hasWaiter(execution))
+    const mayWake = runsCode && (this.#hasHiddenWait || waitersIn(execution).length > 0)
     const own = footprintOf(choice, execution)
     const finish = (): Step => {
       const isFlush = this.#isFlush(choice, execution, step)

@@ -21,7 +21,7 @@ import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Actor, PendingEvent } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import type { Execution } from "../execution/execution.ts"
-import { hasWaiter } from "./waiting.ts"
+import { waitersIn } from "./waiting.ts"
 
 type History = Actor["history"]
 
@@ -39,11 +39,15 @@ interface Usage {
   readonly total: number
 }
 
-/** The requests and replies in flight, and the statements that wait for a lock. */
-const callsIn = ({ agenda, openCalls }: Execution): Array<PendingEvent> => [
-  ...agenda.events.filter(({ message }) => message !== undefined),
-  ...openCalls.values().filter(({ connection }) => connection.options.blocked).map(({ request }) => request),
-]
+/** The requests and replies in flight, and the statements that wait for a lock, unless their caller has crashed. */
+const callsIn = ({ agenda, openCalls }: Execution): Array<PendingEvent> =>
+  [
+    ...agenda.events.filter(({ message }) => message !== undefined),
+    ...openCalls.values().filter(({ connection }) => connection.options.blocked).map(({ request }) => request),
+  ].filter(({ actor }) => actor.status !== "crashed")
+
+const awaitsFake = ({ history }: Actor, { openCalls }: Execution): boolean =>
+  openCalls.values().some(({ remote, request }) => request.actor.history === history && remote.history !== history)
 
 /** Whether a process can send further statements without receiving a reply first. */
 const isRunnable = ({ history }: Actor, { agenda: { events, now } }: Execution): boolean =>
@@ -102,7 +106,8 @@ export class PoolDemand {
     let hadWaiter = false
     return (execution) => {
       const calls = callsIn(execution)
-      const hasIdleProcess = hasWaiter(execution)
+      const waiters = waitersIn(execution)
+      const hasIdleProcess = waiters.length > 0
       const servers = Array.from(execution.addresses.servers, ([server, { lines }]) => ({
         server,
         holders: lines.filter(({ isBusy }) => isBusy).map(({ holder }) => holder.history),
@@ -133,6 +138,8 @@ export class PoolDemand {
         }
       }
       hadWaiter = usages.some((usage) => this.#isFull(usage) && (hasIdleProcess || this.#isBelowDemand(usage)))
+      // A crashed request keeps its connection, or its place in the queue. So with crashes, a wait ends the reduction.
+      if (this.#contended.size > 0 || waiters.some((one) => !awaitsFake(one, execution))) execution.noteSharing(false)
       return usages
     }
   }

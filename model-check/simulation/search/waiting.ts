@@ -22,8 +22,8 @@ export const leavesWaiting = ({ actor }: Choice, execution: Execution): boolean 
   return process !== undefined && isIdle(process, execution, ({ timer }) => timer !== undefined)
 }
 
-/** Whether a process waits for nothing but memory. A pool may serve it in a step of another, and under that name. */
-export const hasWaiter = (execution: Execution): boolean =>
-  execution.population.processes.some((process) =>
+/** The processes that wait for nothing but memory or a fake. A pool may serve them in the step and name of another. */
+export const waitersIn = (execution: Execution): ReadonlyArray<Actor> =>
+  execution.population.processes.filter((process) =>
     !process.isDaemon && isIdle(process, execution, (event) => event.timer !== undefined && !keepsAlive(event))
   )

@@ -234,12 +234,13 @@ it("runs the test of the guide, which fails until the application is fixed", asy
   )
   await admin.query(block("sql"))
   vi.stubEnv("TEST_DATABASE_URL", urlOf(admin)).stubEnv("DATABASE_URL", "the development database")
-  const run = (main: string): Promise<unknown> => {
+  const test = block("js buy.test.mjs")
+  const run = (main: string, source = test): Promise<unknown> => {
     const index = new URL("../../../model-check/simulation/index.ts", import.meta.url)
     const url = project({
-      "buy.test.mjs": block("js buy.test.mjs").replace("touchstone/simulation", index.href)
+      "buy.test.mjs": source.replace("touchstone/simulation", index.href)
         .replace(`import { test } from "node:test"`, "export let body; const test = (_, given) => body = given")
-        .replace("{ isolated: true }", JSON.stringify(OPTIONS)),
+        .replace("}, { ", `}, { ...${JSON.stringify(LIMITS)}, `),
       "main.mjs": main,
     })
     symlinkSync(`${import.meta.dirname}/node_modules`, fileURLToPath(new URL("node_modules", url)))
@@ -250,5 +251,13 @@ it("runs the test of the guide, which fails until the application is fixed", asy
   const steps = (text: string): Array<string> => text.match(/^ +\d+ ms .*? [←→] .*?(?= {2}|$)/gm) ?? []
   expect(steps(report)).toEqual(steps(block("text")))
   expect(report).toMatch(/main.mjs:\d+[^]*the final check fails/)
-  await run(main.replace(removed, () => added))
+  const fixed = main.replace(removed, () => added)
+  await run(fixed)
+
+  const crashing = test.slice(0, test.indexOf("    for (")) + block("js")
+  await expect(run(fixed, crashing)).rejects.toThrow(/FAULT http \(\w+\) crashes[^]*0 == 1/)
+  const atomic = fixed.replaceAll("pool.query", "db.query")
+    .replace("  const { rowCount }", `  const db = await pool.connect()\n  await db.query("begin")\n$&`)
+    .replaceAll(/response.sendStatus\(\d+\)/g, `await db.query("commit").then(() => (db.release(), $&))`)
+  await run(atomic, crashing.replace("isolated: true", "$&, maxExecutions: 250"))
 })

@@ -7,12 +7,16 @@
  *
  * @module
  */
+import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished } from "vitest"
+import { reaching, sameCount } from "../../support/reaching.ts"
+import { long } from "../../support/slow.ts"
 import { useServers } from "../packages/seam/servers.ts"
 import {
   type Block,
   checkRandomPrograms,
   CONTENTS,
+  crashingProgram,
   demandOf,
   DRIVERS,
   lengthOf,
@@ -29,7 +33,7 @@ const { explore, newPool, newRedis, real } = useServers(SCHEMA)
 /** Even a reference that is cut short has outcomes that the reduction must find. */
 const MAX_EXECUTIONS = 150
 
-const search = async (program: PooledProgram, isShared: boolean, isolated: boolean) => {
+const search = async (program: PooledProgram, isShared: boolean, isolated: boolean, maxExecutions = MAX_EXECUTIONS) => {
   const outcomes = new Set<string>()
   const result = await explore(async (world) => {
     await real.sql.query(RESET)
@@ -37,7 +41,7 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
     return async () => {
       outcomes.add(JSON.stringify([logs, (await real.sql.query(CONTENTS)).rows, await real.keys.mget("n", "m")]))
     }
-  }, { isolated, maxExecutions: MAX_EXECUTIONS })
+  }, { isolated, maxExecutions, faults: { crash: program.crash ?? 0 } })
   expect(result.report).not.toMatch(/^violated/)
   return { ...result, outcomes }
 }
@@ -205,3 +209,81 @@ it("finds every outcome of random requests", async () => {
   })
   await expect(checked).resolves.toBeUndefined()
 }, 3_600_000)
+
+describe("with crashes", () => {
+  const isPooled = async (program: PooledProgram): Promise<boolean> =>
+    (await search({ ...program, hasHandler: true }, true, true, 20)).assumed!.some(({ kind }) => kind === "pooled")
+
+  /**
+   * Returns the number of outcomes, if the reduction applies and both searches end. In the reference each request has
+   * its own pool, and is a process, unless the customers crash too.
+   */
+  const crashOutcomesOf = async (program: PooledProgram, isUnreduced = false): Promise<number | undefined> => {
+    const reduced = await search({ ...program, hasHandler: true }, true, true, 400)
+    if (reduced.verdict !== "holds" || !reduced.assumed!.some(({ kind }) => kind === "pooled")) return undefined
+    const separate = { ...program, max: 10, hasHandler: program.customers === "crash" }
+    const reference = await search(separate, false, !isUnreduced, 1_000)
+    expect(reference.outcomes.difference(reduced.outcomes)).toEqual(new Set())
+    if (reference.verdict !== "holds") return undefined
+    expect(reduced.outcomes).toEqual(reference.outcomes)
+    return reduced.outcomes.size
+  }
+
+  const READ = { statements: ["select n from one where id = 1"] }
+  const WRITE = { statements: ["update one set n = ? where id = 1"] }
+  const LOCK = { statements: ["select n from one where id = 1 for update nowait"] }
+  const TRANSACTION: Block = { ...WRITE, level: "read committed" }
+
+  const programOf = (blocks: ReadonlyArray<Block>, traits?: Partial<PooledProgram>): PooledProgram => (
+    { driver: "simple", max: 10, crash: 1, requests: blocks.map((block) => [block]), ...traits }
+  )
+
+  it("finds the outcomes of the unreduced search", async () => {
+    expect(await crashOutcomesOf(programOf([WRITE, READ]), true)).toBeGreaterThan(2)
+  })
+
+  it.each<[string, PooledProgram]>([
+    ["a lock that outlives its request", programOf([TRANSACTION, LOCK])],
+    ["a statement that waits for such a lock", programOf([TRANSACTION, WRITE])],
+    ["three requests", programOf([WRITE, READ, READ])],
+    ["two crashes", programOf([WRITE, WRITE], { crash: 2 })],
+    ["a retry", programOf([{ statements: ["update one set n = n + 1"] }, READ], { customers: "retry" })],
+    ["customers that crash too", programOf([WRITE, READ], { customers: "crash" })],
+  ])("finds every outcome of %s", async (_, program) => {
+    expect(await crashOutcomesOf(program)).toBeGreaterThan(2)
+  })
+
+  it.each<[string, PooledProgram]>([
+    ["a pool of one", programOf([WRITE, READ], { max: 1 })],
+    ["three requests for two connections", programOf([WRITE, READ, READ], { max: 2 })],
+    [
+      "a hidden wait",
+      programOf([WRITE, { statements: [...READ.statements, "select 1"], isConcurrent: true }], { max: 2 }),
+    ],
+    ["a client of Redis", programOf([WRITE, { statements: ["select 1", "INCR n"] }])],
+  ])("falls back to the unreduced search for %s", async (_, program) => {
+    expect(await isPooled(program)).toBe(false)
+  })
+
+  long("finds every outcome of random requests", async () => {
+    const traits = ["transaction", "concurrent", "three requests", "two crashes", "retry", "crash", "small pool"]
+    const seen: { [trait: string]: number } = {}
+    const property = fc.asyncProperty(crashingProgram, async (program) => {
+      const { crash, customers, max, requests } = program
+      fc.pre(max === 10 || await isPooled(program))
+      const outcomes = await crashOutcomesOf(program) ?? 0
+      const blocks = requests.flat()
+      const has = [
+        blocks.some(({ level }) => level),
+        demandOf(blocks) > 1,
+        requests.length === 3,
+        crash === 2,
+        customers === "retry",
+        customers === "crash",
+        max < 10,
+      ]
+      for (const trait of traits.filter((_, at) => has[at] && outcomes > 1)) seen[trait] = (seen[trait] ?? 0) + 1
+    })
+    await fc.assert(property, reaching(30, sameCount(traits, 1), () => seen))
+  }, 3_600_000)
+})

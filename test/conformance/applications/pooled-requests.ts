@@ -117,8 +117,15 @@ export const startRequests = async (
   if (program.hasHandler) {
     world.fetch(async ({ url }) => (await serve(Number(url.at(-1))), new Response()), { stateless: true })
   }
+  const { customers, hasHandler } = program
+  const request = (index: number): Promise<unknown> =>
+    fetch(`http://shop.test/${index}`).catch((error) => {
+      if (!program.crash) throw error
+      return customers === "retry" && request(index)
+    })
   for (const index of program.requests.keys()) {
-    world.process("abc"[index], () => program.hasHandler ? fetch(`http://shop.test/${index}`) : serve(index))
+    if (hasHandler) world.process("abc"[index], () => request(index), { reliable: customers !== "crash" })
+    else world.process("abc"[index], () => serve(index), { restart: customers === "retry" })
   }
   return logs
 }

@@ -103,6 +103,10 @@ export interface PooledProgram {
   /** Whether the requests go through a stateless handler. Otherwise each is a process. */
   readonly hasHandler?: boolean
   readonly requests: ReadonlyArray<ReadonlyArray<Block>>
+  /** The budget of crashes. */
+  readonly crash?: number
+  /** By default, a customer is reliable, and gives up if its request crashes. */
+  readonly customers?: "retry" | "crash" | undefined
 }
 
 /** The number of round trips of a request. */
@@ -148,6 +152,29 @@ const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "
     max: fc.constant(2),
     requests: fc.tuple(fc.tuple(rival), fc.tuple(concurrent)),
   })
+})
+
+/** Requests to a handler that are so short that a search with crashes ends. */
+export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
+  fc.constantFrom("rows", "trigger", "foreignKey", "rowLock", "unique", "advisoryLock"),
+  // The numbers of requests, crashes and round trips.
+  fc.constantFrom([2, 1, 5], [2, 1, 4], [2, 1, 4], [2, 2, 3], [3, 1, 3]),
+).chain(([theme, [count, crash, length]]) => {
+  const block = fc.record({
+    statements: fc.array(fc.constantFrom(...THEMES[theme]), { minLength: 1, maxLength: 2 }),
+    level: fc.constantFrom(undefined, undefined, LEVELS[0], ...LEVELS),
+    isConcurrent: fc.boolean(),
+  })
+  return fc.record({
+    driver: fc.constantFrom(...DRIVERS),
+    max: fc.constantFrom(1, 2, 3, 10, 10, 10),
+    crash: fc.constant(crash),
+    customers: fc.constantFrom(undefined, undefined, undefined, "retry", "crash"),
+    requests: fc.array(fc.tuple(block), { minLength: count, maxLength: count })
+      .filter((requests) => lengthOf(requests.flat()) <= length),
+  })
+    // A retry multiplies the schedules.
+    .filter(({ customers, requests }) => customers !== "retry" || lengthOf(requests.flat()) + crash <= 4)
 })
 
 /**
