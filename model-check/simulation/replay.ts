@@ -34,7 +34,7 @@ export const replayed = async (progress: Progress, replay: Replay): Promise<Find
 export const restartAtPresent = (replay: Replay, facts: Facts, findings: Findings | undefined): Restart | undefined => {
   if (facts.origin === "epoch" || facts.recordedStart === undefined) return undefined
   if (findings?.result.replay === replay.token) return undefined
-  // The guesses for an old token start again too.
-  const guesses = { isVolatile: replay.facts.isVolatile === true, schedulesHandlerIo: true }
-  return new Restart("replayDate", { recordedStart: undefined, ...guesses })
+  // The facts of the other date no longer hold, except for the connections that the processes share.
+  const learned = { schedulesHandlerIo: true, ...replay.facts, sharing: facts.sharing }
+  return new Restart("replayDate", { ...learned, recordedStart: undefined })
 }

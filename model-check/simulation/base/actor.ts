@@ -70,7 +70,7 @@ interface EventFields {
   /** Whether the execution may end while the event is pending, as with an unreferenced timer. */
   isBackground?: boolean
   /** Present for a timer that may only do a package's housekeeping. See `execution/guessing`. */
-  readonly housekeeper?: Housekeeper | undefined
+  readonly packageSite?: TimerSite | undefined
   /** Present for a late message, and for the end of a pause or downtime. */
   held?: Delay | undefined
   /** The fault injected into a message between nodes, for the report. */
@@ -80,7 +80,7 @@ interface EventFields {
 }
 
 /** The place that has set a timer which may only do housekeeping. */
-export interface Housekeeper extends PackageSite {
+export interface TimerSite extends PackageSite {
   /** In the look-ahead, whether it is a timeout that a package has set on its own, as a cron scheduler does. */
   readonly isRearmed?: boolean
   /** Present if that package is known to be such a scheduler. */
@@ -202,8 +202,8 @@ export interface Environment {
 }
 
 /** Whether a pending event keeps its execution alive. */
-export const keepsAlive = ({ actor, housekeeper, isBackground, timer }: PendingEvent): boolean =>
-  !isBackground && housekeeper === undefined && !(actor.isDaemon && timer !== undefined)
+export const keepsAlive = ({ actor, packageSite, isBackground, timer }: PendingEvent): boolean =>
+  !isBackground && packageSite === undefined && !(actor.isDaemon && timer !== undefined)
 
 /** The actor whose code an event runs. */
 export const receiverOf = ({ actor, kind, message }: PendingEvent): Actor => kind === "request" ? message.remote : actor

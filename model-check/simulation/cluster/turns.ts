@@ -60,7 +60,7 @@ interface Odds<A> {
   /** The responses to a torn broadcast are withheld. */
   readonly mute: A
   /** A withheld request follows a fresh one of the same type. */
-  readonly rival: A
+  readonly competing: A
   /** The receiver of a fresh message restarts. */
   readonly receiver: A
   /** The sender of a torn broadcast restarts. */
@@ -74,19 +74,19 @@ const PLAIN = {
   shift: [0],
   total: [0],
   mute: [0],
-  rival: [0],
+  competing: [0],
   receiver: [0],
   sender: [0],
 }
 
 /** As in swarm testing, an execution stresses few kinds of faults, since the others would keep it from getting far. */
 const MIXES: ReadonlyArray<Odds<ReadonlyArray<number>>> = [
-  { ...PLAIN, rival: [0, 1, 1] },
-  { ...PLAIN, reaction: [0.4, 0.6], shift: [0.5, 0.9], total: [0.7], rival: [1] },
+  { ...PLAIN, competing: [0, 1, 1] },
+  { ...PLAIN, reaction: [0.4, 0.6], shift: [0.5, 0.9], total: [0.7], competing: [1] },
   { ...PLAIN, reaction: [0.9], mute: [0.7] },
   { ...PLAIN, opening: [0.4], reaction: [0.1, 0.25], mute: [1], sender: [0, 0.5] },
-  { ...PLAIN, opening: [0, 0.25], rival: [1], receiver: [0.4] },
-  { ...PLAIN, rival: [0, 1], sender: [0.5] },
+  { ...PLAIN, opening: [0, 0.25], competing: [1], receiver: [0.4] },
+  { ...PLAIN, competing: [0, 1], sender: [0.5] },
 ]
 
 /** The probability that a broadcast is torn if it is not fresh. */
@@ -152,7 +152,7 @@ export class Turns<M extends Message> {
   received({ isFresh, to, type }: M): void {
     if (!isFresh) return
     if (this.#strikes(this.#odds.receiver)) this.#wires.restart(to)
-    this.#release(to, this.#odds.rival, (other) => other.respondsTo === undefined && other.type === type)
+    this.#release(to, this.#odds.competing, (other) => other.respondsTo === undefined && other.type === type)
   }
 
   /** Routes the messages that one node has sent in one step, in which it may have received `cause`. */

@@ -20,8 +20,8 @@ export class Idleness {
 
   /** Called before each step. The timers of a remote stand for a server's, which nothing needs to keep alive. */
   observe(step: number, { events, now }: Agenda, trace: Trace | undefined): void {
-    const isIdle = events.every(({ actor, housekeeper, isBackground }) =>
-      (isBackground || housekeeper) && actor.kind !== "remote"
+    const isIdle = events.every(({ actor, packageSite, isBackground }) =>
+      (isBackground || packageSite) && actor.kind !== "remote"
     )
     this.#since = isIdle ? this.#since ?? { step, time: now, lines: trace?.steps.length ?? 0 } : undefined
   }

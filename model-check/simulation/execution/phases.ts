@@ -28,7 +28,7 @@ const POOLS = /^(?:(?:pg|sequelize|generic)-pool|tarn)$/
 /** Explains a check that may have run earlier than its author expects. */
 const whyEarly = ({ agenda, hasServer, isStopped, openCalls, population }: Execution): string => {
   const sleeps = (actor: Actor): boolean =>
-    agenda.events.some((event) => event.actor === actor && event.timer && !event.isBackground && !event.housekeeper) ||
+    agenda.events.some((event) => event.actor === actor && event.timer && !event.isBackground && !event.packageSite) ||
     openCalls.values().some(({ request }) => request.actor === actor)
   const daemon = population.processes.find((actor) => actor.isDaemon && !actor.isReliable && sleeps(actor))
   return daemon === undefined || isStopped || !hasServer
@@ -66,7 +66,7 @@ const reportDeadlock = async (execution: Execution, idleness: Idleness | undefin
     for (let waited = 0; waited < GRACE;) waited += await session.loop.sleep(GRACE)
     const woken = waiting.find(({ actor }) =>
       actor.hasEnded || [...agenda.events, ...arrivals].some((event) =>
-        event.actor === actor && !event.isBackground && !event.housekeeper
+        event.actor === actor && !event.isBackground && !event.packageSite
       )
     ) ?? (execution.hasFailed ? waiting[0] : undefined)
     if (woken !== undefined) {
@@ -114,7 +114,7 @@ const checkHistories = (execution: Execution): string | undefined => {
 
 /** The test's own pool outlives an execution. Its idle timeout would close a real socket, in some executions only. */
 const keepPooledConnections = ({ agenda }: Execution): void => {
-  for (const event of agenda.events.filter(({ housekeeper }) => POOLS.test(housekeeper?.name ?? ""))) {
+  for (const event of agenda.events.filter(({ packageSite }) => POOLS.test(packageSite?.name ?? ""))) {
     agenda.remove(event)
   }
 }
@@ -122,7 +122,7 @@ const keepPooledConnections = ({ agenda }: Execution): void => {
 /** Otherwise a slow final check or teardown would let the timers fire that are due after `world.runFor`. */
 const dropTimers = (execution: Execution): void => {
   const timers = execution.agenda.events.filter(({ kind }) => kind === "timer")
-  const owners = [...new Set(timers.flatMap(({ housekeeper }) => housekeeper?.name ?? []))].toSorted().join(", ")
+  const owners = [...new Set(timers.flatMap(({ packageSite }) => packageSite?.name ?? []))].toSorted().join(", ")
   const examples = owners === "" ? "" : `, such as those of ${owners},`
   if (timers.length > 0) execution.assume(`Timers that are due after the time of world.runFor${examples} do not fire.`)
   for (const timer of timers) execution.agenda.remove(timer)
@@ -222,8 +222,8 @@ export const runExecution = async (execution: Execution, probe?: Probe): Promise
     if (preparation && !probe && requests.length === 0) requests.push(new Restart("safetyCopy", {}, preparation))
     if (requests.length > 0) execution.abort(requests[0])
     if (execution.session.error !== undefined) throw execution.session.error
-    // A teardown may fail because of the violation, and must not hide it.
-    if (violation === undefined && errors.length > 0) throw errors[0]
+    // A teardown may fail because of the violation, and must not hide it; or because the gate has withheld a request.
+    if (violation === undefined && !preparation && errors.length > 0) throw errors[0]
     if (execution.isAbandoned) return { type: "abandoned" }
     if (starvation !== undefined) return { type: "cut", reason: starvation }
     return violation === undefined ? ending : { type: "violated", violation }

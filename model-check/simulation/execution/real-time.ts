@@ -48,8 +48,8 @@ const isOwnTimer = (event: PendingEvent): boolean =>
 const isOwnMessage = ({ actor, message }: PendingEvent): boolean => message !== undefined && actor.kind === "scenario"
 
 /** A poller that is nearly due gets a whole period, or it would run its job during the I/O of the final check. */
-const realWaitFor = ({ housekeeper, timer: { delay, due } }: PendingTimer, now: number): number =>
-  Math.max(due - now, housekeeper === undefined ? 0 : Math.min(delay, MAX_PERIOD))
+const realWaitFor = ({ packageSite, timer: { delay, due } }: PendingTimer, now: number): number =>
+  Math.max(due - now, packageSite === undefined ? 0 : Math.min(delay, MAX_PERIOD))
 
 const areAllBlocked = async (calls: ReadonlyArray<OpenCall>): Promise<boolean> => {
   for (const { connection } of calls) if (!await connection.options.blocked!()) return false

@@ -84,9 +84,9 @@ export class Scheduler {
     const { comparesValues } = execution.fixture
     // If each execution has its own date, a cron scheduler's idle ticks differ in number.
     const isCompared = this.#instants.hasShownStep || execution.timeline.isRepeatable
-    for (const { actor, content = 0, housekeeper, kind } of isCompared ? execution.fresh : []) {
+    for (const { actor, content = 0, packageSite, kind } of isCompared ? execution.fresh : []) {
       // The test's own pool sets its timers in some setups only.
-      if (housekeeper !== undefined && execution.step === 0) continue
+      if (packageSite !== undefined && execution.step === 0) continue
       execution.signature = mix(mix(execution.signature, actor.id + kind.length), comparesValues ? content : 0)
     }
 

@@ -23,10 +23,10 @@ export class SilentRounds {
   /** Is called after each step. */
   observe({ agenda: { events, now }, current, fresh }: Execution): void {
     if (current?.action === "advance") return
-    const place = current?.action === "run" ? current.event.housekeeper?.place : undefined
+    const place = current?.action === "run" ? current.event.packageSite?.place : undefined
     const isNear = ({ timer }: PendingEvent): boolean =>
       timer !== undefined && timer.due - now <= MAX_ROUNDS * fresh[0].timer!.delay
-    this.#isSilent = place !== undefined && fresh.length === 1 && fresh[0].housekeeper?.place === place &&
+    this.#isSilent = place !== undefined && fresh.length === 1 && fresh[0].packageSite?.place === place &&
       events.some((event) => event.actor.kind === "process" && keepsAlive(event) && isNear(event))
     if (this.#isSilent && this.#isCounted) this.steps += 2
   }
@@ -37,7 +37,7 @@ export class SilentRounds {
    */
   hides(choices: ReadonlyArray<Choice>, { session, step }: Execution): boolean {
     const [{ action, event }] = choices
-    const isForced = choices.length === 1 && (action === "advance" || event?.housekeeper !== undefined)
+    const isForced = choices.length === 1 && (action === "advance" || event?.packageSite !== undefined)
     const isHidden = this.#isSilent && isForced && step >= session.settings.maxSteps && this.#hidden < 2 * MAX_ROUNDS
     if (isHidden) this.#hidden++
     this.#isCounted = !isHidden && step < session.settings.maxSteps

@@ -58,15 +58,15 @@ const excludes = ({ state }: OtherSimulation): boolean => state === "claims" || 
 /** The registrations of one simulation. */
 export class Registrations {
   readonly id: string = `${process.pid}-${randomUUID().slice(0, 8)}`
-  /** Those of its current search. */
+  /** The registrations of the current search. */
   readonly joined = new Set<Registration>()
 
-  /** The `application_name` of one of its sessions. */
+  /** The `application_name` of a session of the simulation. */
   sessionName(state: State): string {
     return `touchstone ${this.id} ${state}`
   }
 
-  /** Its next statement joins again. */
+  /** Ends them all. The next statement registers again. */
   async leave(): Promise<void> {
     for (const registration of this.joined) await registration.leave()
   }

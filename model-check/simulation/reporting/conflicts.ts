@@ -80,11 +80,13 @@ const raise = ({ line }: Statement, rank: number): void => void (line.rank = Mat
 
 /** Ranks the statements that name one table, and returns whether any of them conflict. */
 const rankConflicts = (reads: ReadonlyArray<Statement>, writes: ReadonlyArray<Statement>): boolean => {
-  const rivalsOf = ({ sender }: Statement): Array<Statement> => writes.filter((write) => write.sender !== sender)
+  const conflictsOf = ({ sender }: Statement): Array<Statement> => writes.filter((write) => write.sender !== sender)
   const overwritersOf = (read: Statement): Array<Statement> =>
-    rivalsOf(read).filter(({ position }) => position > read.position)
-  const conflicting = [...reads, ...writes].filter((statement) => rivalsOf(statement).length > 0)
-  for (const statement of conflicting) for (const one of [statement, ...rivalsOf(statement)]) raise(one, RANK.conflict)
+    conflictsOf(read).filter(({ position }) => position > read.position)
+  const conflicting = [...reads, ...writes].filter((statement) => conflictsOf(statement).length > 0)
+  for (const statement of conflicting) {
+    for (const one of [statement, ...conflictsOf(statement)]) raise(one, RANK.conflict)
+  }
   const overwritten = reads.filter((read) => overwritersOf(read).length > 0)
   for (const same of Map.groupBy(overwritten, ({ subject }) => subject).values()) {
     // A request decides by the last of its repeated reads.

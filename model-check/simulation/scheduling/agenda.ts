@@ -138,7 +138,7 @@ export class Agenda {
 
   /**
    * Clears the next `length` milliseconds of timers, so that the clock advances past them in one step. Those that are
-   * woken become ordinary timers, and are due then. Their racing skip whole rounds, and are woken too if one ends then.
+   * woken become ordinary timers, and are due then. The racing ones skip whole rounds, and are woken too if one ends then.
    * The others keep the time that they have left, as in a suspension.
    */
   leap(length: number, woken: ReadonlyArray<PendingEvent>, racing: ReadonlyArray<PendingEvent>): void {
@@ -146,11 +146,11 @@ export class Agenda {
     this.hasLeapt = true
     for (const event of this.events) {
       const { timer } = event
-      const [isWoken, isRival] = [woken.includes(event), racing.includes(event)]
+      const [isWoken, isRacing] = [woken.includes(event), racing.includes(event)]
       if (timer === undefined || (timer.due > end && !isWoken)) continue
-      const skipped = isRival ? Math.ceil((end - timer.due) / timer.delay) * timer.delay : length
+      const skipped = isRacing ? Math.ceil((end - timer.due) / timer.delay) * timer.delay : length
       Object.assign(timer, { due: isWoken ? end : timer.due + skipped })
-      if ((isWoken || isRival) && timer.due === end) Object.assign(event, { housekeeper: undefined })
+      if ((isWoken || isRacing) && timer.due === end) Object.assign(event, { packageSite: undefined })
     }
   }
 

@@ -4,6 +4,7 @@
  * Only an execution shows what a scenario needs, such as another clock or a longer wait. So a search starts with the
  * least intrusive {@link Facts}. An execution that finds them wrong throws a {@link Restart}, or requests one for the end
  * of its teardown. The loop in `simulate.ts` then changes the facts, and searches again. {@link REASONS} lists all cases.
+ * The reduction may also backtrack to its root (`pool-demand.ts`), which concerns no other part of the search.
  *
  * @module
  */

@@ -45,7 +45,7 @@ export class Fixture {
     return this.timeline.isRepeatable && !this.knowledge.facts.isVolatile
   }
 
-  /** Its one instance of a class of a higher layer. */
+  /** The state that a higher layer keeps in the fixture, as one instance of a class. */
   part<A>(Part: new(fixture: Fixture) => A): A {
     return getOrInsert(this.#parts, Part, () => new Part(this)) as A
   }

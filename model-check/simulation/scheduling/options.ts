@@ -44,7 +44,7 @@ export interface SimulationOptions {
   readonly maxDeviations?: number
   /** The default is no limit, or 1,000 for a search that samples and has no `maxTotalSteps`. */
   readonly maxExecutions?: number
-  /** Real time for the whole search, with its restarts but without its waits for a database. The default is 60. */
+  /** Real time for the whole search, with its restarts, but without the time lost to a database or another simulation. The default is 60. */
   readonly maxSeconds?: number
   /** Cuts off an execution after this many steps. The default is 5,000. */
   readonly maxSteps?: number

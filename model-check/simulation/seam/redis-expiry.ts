@@ -12,7 +12,7 @@ export const isKeyspaceChannel = (channel: unknown): boolean => String(channel).
 
 /** Keeps a timer at the next deadline of a server. It is awaited if a subscriber receives its event. */
 export const announceExpiry = ({ network, remote }: Host, backend: Backend): void => {
-  const housekeeper = { name: `${remote.name} expiry`, place: EXPIRY }
+  const packageSite = { name: `${remote.name} expiry`, place: EXPIRY }
   let pending: { readonly due: number; readonly event: PendingTimer } | undefined
   const run = (): void => {
     pending = undefined
@@ -26,7 +26,7 @@ export const announceExpiry = ({ network, remote }: Host, backend: Backend): voi
     if (due === Infinity) return
     const timer = { due, delay: Math.max(1, Math.ceil(due - network.now)) }
     const describe = (): string => `${remote.name}: a TTL ends`
-    pending = { due, event: { kind: "timer", actor: remote, serial: -1, timer, housekeeper, describe, run } }
+    pending = { due, event: { kind: "timer", actor: remote, serial: -1, timer, packageSite, describe, run } }
     // It stays out of the signature, so that the tokens of 0.11.0 still fit.
     network.agenda.add(pending.event)
   }

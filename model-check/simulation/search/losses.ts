@@ -16,7 +16,7 @@ export class Losses {
   /** Is called for each step. */
   note({ action, actor, event }: Choice): void {
     if (event?.kind === "request") this.#requests.add(event)
-    if (action === "run" && event.kind === "request" && actor.status === "crashed") this.#noteOrphan(event)
+    if (action === "run" && event.kind === "request" && actor.status === "crashed") this.#noteLastRequest(event)
     if (action !== "lost" && action !== "crash" && action !== "drop") return
     const serial = event?.serial ?? actor.progress
     this.#losses.push(() =>
@@ -35,7 +35,7 @@ export class Losses {
    * The damage of a crash depends on whether its last request arrives at all, and whether it arrives before those of
    * the successor, which may take its job.
    */
-  #noteOrphan(request: PendingMessage): void {
+  #noteLastRequest(request: PendingMessage): void {
     const { actor, message } = request
     if (message.call?.isUnsent) return void this.#losses.push(() => `unsent ${this.#positionOf(actor, request.serial)}`)
     const before = [...this.#requests].filter((one) => one.actor !== actor && one.actor.name === actor.name)

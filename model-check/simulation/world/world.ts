@@ -297,7 +297,7 @@ export class Population {
     return this.processes.filter((actor) =>
       !actor.isReliable && (actor.status === "running" ||
         (actor.status === "returned" &&
-          events.some((event) => event.actor === actor && !event.isBackground && !event.housekeeper)))
+          events.some((event) => event.actor === actor && !event.isBackground && !event.packageSite)))
     ).concat(
       this.cluster.running,
       ...[...this.services.values(), ...this.applications].map(({ crashable }) => crashable),

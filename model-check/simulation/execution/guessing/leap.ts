@@ -45,7 +45,7 @@ const WHOLE_YEAR: Interval = { idle: 0, busy: YEAR, wasQuiet: false }
 const narrowed = async (execution: Execution, first: PackageTimer, known: Interval): Promise<Work | undefined> => {
   const { now: start, session: { packageTimers } } = execution
   const routine = codeIn(packageTimers.idleOf(first))
-  const fireRound = packageTimers.recoverers.has(first.housekeeper.place) ? fireWithPollers : fire
+  const fireRound = packageTimers.recoverers.has(first.packageSite.place) ? fireWithPollers : fire
   let isRare = first.timer.delay > HORIZON
   let { idle, wasQuiet } = known
   let timer: PackageTimer | undefined = first
@@ -62,12 +62,12 @@ const narrowed = async (execution: Execution, first: PackageTimer, known: Interv
     if (work.size > 0) {
       const isSweep = runsRoutine && isRare && !work.has(FAILED_ATTEMPT)
       // In the last pass, a scheduler may have run another job at this time, or none. Now it makes up for a skipped run.
-      const isMadeUp = timer === first && callsFirst && (wasQuiet || first.housekeeper.job !== undefined)
+      const isMadeUp = timer === first && callsFirst && (wasQuiet || first.packageSite.job !== undefined)
       if (timer !== first || known.idle === 0 || isMadeUp) {
         return { idle, busy: time - start, wasQuiet, effects, isExact: skipped === 0 || isMadeUp, isSweep }
       }
       // This time was idle in the last pass. So the cause is the gap itself, as when a heartbeat loses its lease.
-      packageTimers.punctual.add(first.housekeeper.name)
+      packageTimers.punctual.add(first.packageSite.name)
       return void packageTimers.addIdle(first, work)
     }
     // A scheduler may tick each second, and call its job once an hour.

@@ -119,7 +119,7 @@ const follow = async (
   await rollBack(execution)
   const active = [first, ...near.filter(hasEffects).map(({ timer }) => timer)]
   const loop = pending().find((timer) =>
-    active.some(({ housekeeper }) => housekeeper.place === timer.housekeeper.place)
+    active.some(({ packageSite }) => packageSite.place === timer.packageSite.place)
   )
   return { first, near, next: loop ?? (near.length >= MAX_TIMERS ? pending()[0] : undefined) }
 }
@@ -139,7 +139,7 @@ const followFar = async (execution: Execution, chain: Chain, start: number): Pro
     far.push(await fire(execution, timer, start + YEAR * (far.length + 1), start + HORIZON))
     const isDone = far.length >= YEARS.all && !needsMoreRounds(execution, first, far)
     // A scheduler may run all its jobs from one timer, in turns.
-    const idleRounds = first.housekeeper.job === undefined ? YEARS.idle : Math.ceil(far.length / 2)
+    const idleRounds = first.packageSite.job === undefined ? YEARS.idle : Math.ceil(far.length / 2)
     if (isDone) addIdle(execution, chain, effectsOf(far.slice(-idleRounds)))
     if (isDone || workOf(execution, first, [...near, ...far]).length === 0) break
     timer = far.at(-1)!.timers[0]
@@ -157,27 +157,27 @@ const newScheduler = (chains: ReadonlyArray<Chain>): PackageSite | undefined => 
   const rounds = chains.flatMap(({ near }) => near.slice(1))
   const polls = ({ place }: PackageSite): boolean =>
     rounds.some(({ callsFirst, timer }) =>
-      timer.housekeeper.place === place && !callsFirst && timer.timer.delay < MINUTE
+      timer.packageSite.place === place && !callsFirst && timer.timer.delay < MINUTE
     )
   const isJob = ({ first, near, next }: Chain): boolean =>
-    first.housekeeper.job === undefined && next?.housekeeper.isRearmed === true &&
-    next.housekeeper.place === first.housekeeper.place &&
+    first.packageSite.job === undefined && next?.packageSite.isRearmed === true &&
+    next.packageSite.place === first.packageSite.place &&
     near.some(({ callsFirst }) => callsFirst)
-  return chains.filter(isJob).map(({ first }) => first.housekeeper).find((site) => !polls(site))
+  return chains.filter(isJob).map(({ first }) => first.packageSite).find((site) => !polls(site))
 }
 
-/** The round in which a chore frees the job of a crashed worker within a day, if it does. */
+/** The round in which a maintenance timer frees the job of a crashed worker within a day, if it does. */
 const findRecovery = async (
   execution: Execution,
   first: PackageTimer,
-  chore: PackageTimer,
+  rare: PackageTimer,
   start: number,
 ): Promise<Round | undefined> => {
-  Object.assign(chore.timer, { due: start + DAY })
-  const round = await fireWithPollers(execution, chore, start, start + HORIZON)
+  Object.assign(rare.timer, { due: start + DAY })
+  const round = await fireWithPollers(execution, rare, start, start + HORIZON)
   await rollBack(execution)
   if (!round.effects.has(RECOVERY)) return undefined
-  execution.session.packageTimers.recoverers.add(first.housekeeper.place)
+  execution.session.packageTimers.recoverers.add(first.packageSite.place)
   return round
 }
 
@@ -192,17 +192,17 @@ const findWork = async (execution: Execution): Promise<Work> => {
   if (scheduler !== undefined) packageTimers.addScheduler(scheduler)
   const work: Work = { finite: [], polled: new Map() }
   /** The current timer of each loop that is rarer than a poller. */
-  const chores = new Map<PackageTimer, PackageTimer>()
+  const rareTimers = new Map<PackageTimer, PackageTimer>()
   for (const chain of chains) {
     const { first, near, next } = chain
-    const { name } = first.housekeeper
+    const { name } = first.packageSite
     if (next === undefined && !packageTimers.isEndless(first)) {
       work.finite.push(...near.slice(0, near.findLastIndex(hasEffects) + 1).map(({ timer }) => timer))
     } else {
       const far = await followFar(execution, chain, now)
       const rounds = workOf(execution, first, [...near, ...far])
-      const chore = far.some(hasEffects) ? far.at(-1)!.timers.at(0) : undefined
-      if (chore !== undefined && chore.timer.delay > HORIZON) chores.set(first, chore)
+      const rare = far.some(hasEffects) ? far.at(-1)!.timers.at(0) : undefined
+      if (rare !== undefined && rare.timer.delay > HORIZON) rareTimers.set(first, rare)
       if (rounds.length > 0) work.polled.set(first, rounds)
     }
     if (packageTimers.isEndless(first)) {
@@ -214,9 +214,9 @@ const findWork = async (execution: Execution): Promise<Work> => {
       execution.assume(`Executions end before the timers of ${name} that cause no request.`)
     }
   }
-  for (const [first, chore] of mayStrandJob(execution) && work.finite.length === 0 ? chores : []) {
-    if (work.polled.size > 0 || !execution.agenda.events.includes(chore)) continue
-    const round = await findRecovery(execution, first, chore, now)
+  for (const [first, rare] of mayStrandJob(execution) && work.finite.length === 0 ? rareTimers : []) {
+    if (work.polled.size > 0 || !execution.agenda.events.includes(rare)) continue
+    const round = await findRecovery(execution, first, rare, now)
     if (round !== undefined) work.polled.set(first, [round])
   }
   return work
@@ -258,7 +258,7 @@ export const fireAll = (execution: Execution): Promise<void> =>
   lookingAhead(execution, async () => {
     const { agenda, faults, session: { packageTimers }, unfired } = execution
     if (packageTimers.cronJobs === "optional" && faults.length === 0) {
-      for (const job of unfired) if (job.housekeeper.job !== undefined) agenda.remove(job)
+      for (const job of unfired) if (job.packageSite.job !== undefined) agenda.remove(job)
     }
     for (const timer of unfired.toSorted(byDueTime)) await follow(execution, timer, agenda.now, {})
     // A timer may have made work for one that was followed before it, as a relay does for a worker.

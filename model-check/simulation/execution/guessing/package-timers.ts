@@ -12,7 +12,7 @@
  * @module
  */
 import { getOrInsert } from "../../../../src/model/values/lookup.ts"
-import { EXPIRY, type Housekeeper, type PendingEvent, type PendingTimer } from "../../base/actor.ts"
+import { EXPIRY, type PendingEvent, type PendingTimer, type TimerSite } from "../../base/actor.ts"
 import type { Ending } from "../../base/ending.ts"
 import { mix, mixText } from "../../base/hash.ts"
 import type { SimulationError } from "../../base/simulation-error.ts"
@@ -27,14 +27,14 @@ export const MAX_TIMERS = 25
 export const HORIZON = 10_000
 
 /** A timer that may only do a package's housekeeping. */
-export type PackageTimer = PendingTimer & { readonly housekeeper: Housekeeper }
+export type PackageTimer = PendingTimer & { readonly packageSite: TimerSite }
 
 /** Whether an event is such a timer, and would keep Node alive. */
 export const isPackageTimer = (event: PendingEvent): event is PackageTimer =>
-  event.housekeeper !== undefined && !event.isBackground && !event.actor.isDaemon
+  event.packageSite !== undefined && !event.isBackground && !event.actor.isDaemon
 
 /** Whether it expires a key of Redis. Its only work is an event for a subscriber, which the look-ahead cannot miss. */
-export const isExpiry = ({ housekeeper }: PackageTimer): boolean => housekeeper.place === EXPIRY
+export const isExpiry = ({ packageSite }: PackageTimer): boolean => packageSite.place === EXPIRY
 
 /** What a timer has caused: its requests, their findings, its errors, and the places of the user's code that have run. */
 export type Effects = ReadonlySet<string>
@@ -48,21 +48,21 @@ export const codeIn = (effects: Effects): Effects => new Set(effects.values().fi
 const hashOf = ({ place }: Pick<PackageSite, "place">): number => mixText(0, withoutFolder(place)) >>> 0
 
 /** The delay of a cron job depends on the time of day, so its id takes the place of that. */
-const rhythmOf = ({ housekeeper, timer }: PackageTimer): number => housekeeper.job?.id ?? timer.delay
+const rhythmOf = ({ packageSite, timer }: PackageTimer): number => packageSite.job?.id ?? timer.delay
 
 /** Equal for the timers of one loop. */
-export const keyOf = (timer: PackageTimer): number => mix(hashOf(timer.housekeeper), rhythmOf(timer)) >>> 0
+export const keyOf = (timer: PackageTimer): number => mix(hashOf(timer.packageSite), rhythmOf(timer)) >>> 0
 
 /** Equal for the pollers that a leap wakes together. They may race, even if they run different code. */
-export const loopOf = (timer: PackageTimer): number => mixText(rhythmOf(timer), timer.housekeeper.name) >>> 0
+export const loopOf = (timer: PackageTimer): number => mixText(rhythmOf(timer), timer.packageSite.name) >>> 0
 
 /** The timers that a leap to the time `end` wakes. Cron jobs with the same next run may race, as two instances of one do. */
 export const wokenAmong = (timers: ReadonlyArray<PackageTimer>, loop: number, end: number): Array<PackageTimer> => {
   const own = timers.filter((timer) => loopOf(timer) === loop)
-  const dates = own.flatMap(({ housekeeper }) => housekeeper.job?.date ?? [])
+  const dates = own.flatMap(({ packageSite }) => packageSite.job?.date ?? [])
   return dates.length === 0
     ? own.filter(({ timer }) => timer.due <= end)
-    : timers.filter(({ housekeeper: { job } }) => job && dates.some((date) => Math.abs(job.date - date) < TICK))
+    : timers.filter(({ packageSite: { job } }) => job && dates.some((date) => Math.abs(job.date - date) < TICK))
 }
 
 /** What the executions of a simulation have learnt about the timers of packages. */
@@ -131,8 +131,8 @@ export class PackageTimers {
   isAwaited(event: PendingEvent, settledAt: number): boolean {
     if (!isPackageTimer(event)) return false
     const { wait = -Infinity, work } = this.plan
-    const { housekeeper, timer: { delay, due } } = event
-    return due <= settledAt + wait || (delay <= (work.get(hashOf(housekeeper)) ?? 0) && !this.isEndless(event))
+    const { packageSite, timer: { delay, due } } = event
+    return due <= settledAt + wait || (delay <= (work.get(hashOf(packageSite)) ?? 0) && !this.isEndless(event))
   }
 
   isEndless(timer: PackageTimer): boolean {
@@ -185,8 +185,8 @@ export class PackageTimers {
   /** Restarts the search, which then also waits for timers like these. */
   restartWith(timers: ReadonlyArray<PackageTimer>, change: Partial<TimerPlan> = {}): never {
     const work = new Map(this.plan.work)
-    for (const { housekeeper, timer: { delay } } of timers) {
-      work.set(hashOf(housekeeper), Math.max(delay, work.get(hashOf(housekeeper)) ?? 0))
+    for (const { packageSite, timer: { delay } } of timers) {
+      work.set(hashOf(packageSite), Math.max(delay, work.get(hashOf(packageSite)) ?? 0))
     }
     this.#earlyEndings.clear()
     this.undecided = undefined

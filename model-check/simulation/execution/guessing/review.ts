@@ -18,7 +18,7 @@ const MAX_LEAPS = 32
 const SAY_IT = "say how long time runs with world.runFor"
 
 const namesOf = (timers: Iterable<PackageTimer>): string =>
-  [...new Set(Array.from(timers, ({ housekeeper }) => housekeeper.name))].join(" and ")
+  [...new Set(Array.from(timers, ({ packageSite }) => packageSite.name))].join(" and ")
 
 /** The leap to the first work of a timer that executions must wait for. The sweeps before that are skipped. */
 const leapFor = async (review: Review, timer: PackageTimer): Promise<Leap | undefined> => {

@@ -134,8 +134,8 @@ export const fire = async (
   if (places.size > 0) { for (const effect of places.union(findings)) effects.add(effect) }
   for (const event of caused()) if (!isPackageTimer(event)) agenda.remove(event)
   // A loop may set its first timer at another place than the later ones.
-  const distance = ({ housekeeper: { name, place } }: PackageTimer): number =>
-    Number(place !== timer.housekeeper.place) + Number(name !== timer.housekeeper.name)
+  const distance = ({ packageSite: { name, place } }: PackageTimer): number =>
+    Number(place !== timer.packageSite.place) + Number(name !== timer.packageSite.name)
   const timers = caused().filter(isPackageTimer).toSorted((one, other) => distance(one) - distance(other))
   return { timer, time, effects, callsFirst: places.size > 0 && handler === undefined, timers }
 }
@@ -149,7 +149,7 @@ export const fireWithPollers: typeof fire = async (execution, timer, earliest, h
   const round = await fire(execution, timer, earliest, horizon)
   const effects = new Set(round.effects)
   const isPoller = (other: PackageTimer): boolean =>
-    other.housekeeper.name === timer.housekeeper.name && other.timer.delay < timer.timer.delay &&
+    other.packageSite.name === timer.packageSite.name && other.timer.delay < timer.timer.delay &&
     packageTimers.isEndless(other)
   for (const poller of agenda.events.filter(isPackageTimer).filter(isPoller)) {
     // With jitter, the timer's own successor may be shorter than it is.
