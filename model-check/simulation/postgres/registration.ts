@@ -10,6 +10,7 @@
  */
 import { randomInt, randomUUID } from "node:crypto"
 import { setTimeout as sleep } from "node:timers/promises"
+import { outside } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import { invalid } from "../base/simulation-error.ts"
 import { Restart } from "../scheduling/facts.ts"
@@ -57,7 +58,8 @@ const excludes = ({ state }: OtherSimulation): boolean => state === "claims" || 
 
 /** The registrations of one simulation. */
 export class Registrations {
-  readonly id: string = `${process.pid}-${randomUUID().slice(0, 8)}`
+  /** In an actor, the id would be repeatable, and would shift the random numbers of the first setup. */
+  readonly id: string = `${process.pid}-${outside(() => randomUUID()).slice(0, 8)}`
   /** The registrations of the current search. */
   readonly joined = new Set<Registration>()
 

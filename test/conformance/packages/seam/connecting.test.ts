@@ -158,3 +158,14 @@ it("lets a client finish the file reads that the setup does not await", async ()
   }, { isolated: true })
   expect(report).toMatch(/^holds/)
 })
+
+it("draws none of the setup's random numbers when it first connects", async () => {
+  const numbers = new Set<string>()
+  await explore(async (world) => {
+    const pool = newPool()
+    await pool.query("select 1")
+    numbers.add(crypto.randomUUID())
+    for (const name of "ab") world.process(name, () => pool.query("select 1"))
+  }, { maxExecutions: 3 })
+  expect(numbers.size).toBe(1)
+})
