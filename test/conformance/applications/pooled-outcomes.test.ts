@@ -245,6 +245,7 @@ describe("with crashes", () => {
   it.each<[string, PooledProgram]>([
     ["a lock that outlives its request", programOf([TRANSACTION, LOCK])],
     ["a statement that waits for such a lock", programOf([TRANSACTION, WRITE])],
+    ["postgres.js", programOf([TRANSACTION, LOCK], { driver: "postgres.js" })],
     ["three requests", programOf([WRITE, READ, READ])],
     ["two crashes", programOf([WRITE, WRITE], { crash: 2 })],
     ["a retry", programOf([{ statements: ["update one set n = n + 1"] }, READ], { customers: "retry" })],
