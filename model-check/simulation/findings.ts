@@ -288,26 +288,21 @@ export const findingsOfSearch = async (progress: Progress, { limit, violation }:
   return { result, passed, isSuspect: session.packageTimers.isSuspect }
 }
 
-/** Adds what closed fixtures have to say about the user's data. An error loses none of it, since it may say where data is. */
-export const withDataWarnings = async (outcome: Promise<Findings>, fixtures: Iterable<Fixture>): Promise<Findings> => {
+/**
+ * Adds what the fixtures have to say about the user's database: the definitions that were edited, and the warnings
+ * about its data. An error loses no warning, since one may say where data is.
+ */
+export const withFixtures = async (outcome: Promise<Findings>, all: ReadonlyArray<Fixture>): Promise<Findings> => {
   await outcome.catch(() => {})
-  const all = [...fixtures].flatMap(({ warnings }) => warnings)
-  const added = [...new Map(all.map((warning) => [warning.message, warning])).values()]
-  const findings = await outcome.catch((error: unknown) => {
+  const edited = [...new Map(all.flatMap((fixture) => [...fixture.edited])).values()]
+  const added = [...new Map(all.flatMap(({ warnings }) => warnings).map((one) => [one.message, one])).values()]
+  const { result, ...rest } = await outcome.catch((error: unknown) => {
     for (const { message } of added) process.emitWarning(legible(message), "SimulationWarning")
     throw error
   })
-  if (added.length === 0) return findings
-  const { result } = findings
-  const report = [result.report, ...warningLines(added)].join("\n")
-  return { ...findings, result: { ...result, warnings: [...result.warnings ?? [], ...added], report } }
-}
-
-/** Lists the definitions that a search has edited. */
-export const withEdits = (findings: Findings, fixture: Fixture): Findings => {
-  const edited = [...fixture.edited.values()]
-  if (edited.length === 0) return findings
-  const definitions = counted(edited.length, "definition")
-  const line = `Edited ${definitions} in PostgreSQL for virtual time, until the end of the search.`
-  return { ...findings, result: { ...findings.result, edited, report: `${findings.result.report}\n${line}` } }
+  const edits = `Edited ${counted(edited.length, "definition")} in PostgreSQL for virtual time`
+  const lines = [...edited.length > 0 ? [`${edits}, until the end of the search.`] : [], ...warningLines(added)]
+  const report = legible([result.report, ...lines].join("\n"))
+  const warnings = added.length > 0 && { warnings: [...result.warnings ?? [], ...added] }
+  return { ...rest, result: { ...result, ...edited.length > 0 && { edited }, ...warnings, report } }
 }

@@ -75,8 +75,6 @@ export interface IdleInstant {
   original?: ReadonlyArray<number>
 }
 
-const ignore = (): void => {}
-
 /** One run of a scenario. */
 export class Execution implements Controller {
   readonly agenda: Agenda
@@ -309,9 +307,9 @@ export class Execution implements Controller {
   }
 
   expose({ onBreak, remote, ...connection }: OpenConnection): () => void {
-    if (this.agenda.budgets.lost === 0 || connection.actor.isReliable || this.isLegacy) return ignore
+    if (this.agenda.budgets.lost === 0 || connection.actor.isReliable || this.isLegacy) return () => {}
     const message = { remote, ordinal: 0, label: () => "reset", lose: onBreak }
-    const hazard: Hazard = { ...connection, kind: "connection", isBackground: true, message, run: ignore }
+    const hazard: Hazard = { ...connection, kind: "connection", isBackground: true, message, run: () => {} }
     this.agenda.add(hazard)
     this.trace?.scheduled(hazard)
     return () => this.agenda.remove(hazard)

@@ -56,12 +56,12 @@ const isValid = ({ fakes, sharing }: Facts, { facts }: Progress): boolean =>
   facts.fakes === fakes && facts.sharing === sharing
 
 const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found: Run): Promise<Run> => {
-  const { executions, facts } = progress
+  const { executions, facts, session: { deadline } } = progress
   const mayImprove = (): boolean =>
     !bounded.next.done && isValid(facts, progress) && (progress.bound ?? -1) + 1 < deviationsOf(found)
   const allotted = Math.min(SIMPLIFYING.runs, SIMPLIFYING.factor * executions)
   let simpler: Run | undefined
-  for (let runs = 0; simpler === undefined && runs < allotted && mayImprove() && !progress.isLate; runs++) {
+  for (let runs = 0; simpler === undefined && runs < allotted && mayImprove() && !deadline.hasPassed; runs++) {
     simpler = await bounded.advance(progress)
   }
   // As with shrinking, this does not count as searching.

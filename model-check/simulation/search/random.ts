@@ -120,7 +120,7 @@ export const searchRandomly = async (progress: Progress): Promise<SearchEnd> => 
   await runProperty(fc, plans, seed, async (plan) => {
     const isDone = violation === undefined
       ? progress.limit !== undefined
-      : progress.isLate || shrinks++ >= SHRINKING_RUNS
+      : progress.session.deadline.hasPassed || shrinks++ >= SHRINKING_RUNS
     if (isDone) return "stop"
     const found = progress.executions
     const fibers = plan.seed % COOPERATIVE_ONE_IN === 0 ? "cooperative" : "preemptive"

@@ -50,7 +50,8 @@ const shrink = async (progress: Progress, generate: Generate, found: SampledRun)
   let best = found
   let runs = 0
   let steps = 0
-  const hasBudget = (): boolean => runs < SHRINKING_RUNS && steps < SHRINKING_STEPS && !progress.isLate
+  const hasBudget = (): boolean =>
+    runs < SHRINKING_RUNS && steps < SHRINKING_STEPS && !progress.session.deadline.hasPassed
   const violating = async (change: Partial<SamplePlan>, admits?: Admits): Promise<SampledRun | undefined> => {
     const { faults, plan } = best.sample
     const sample = new Sample({ ...plan, faults, ...change }, generate, admits)

@@ -97,7 +97,7 @@ export class PackageTimers {
 
   constructor(knowledge: Knowledge, isReplay: boolean) {
     this.#knowledge = knowledge
-    this.isFixed = isReplay && this.#hasDistantWork
+    this.isFixed = isReplay && this.isBeyondReplay
     this.mayLeap = !isReplay
     // A replay cannot see the schedule that has passed.
     if (isReplay) this.cronJobs = "optional"
@@ -119,10 +119,6 @@ export class PackageTimers {
 
   /** Whether a replay could not learn the plan from its one schedule. */
   get isBeyondReplay(): boolean {
-    return this.isFixed || (this.mayLeap && this.#hasDistantWork)
-  }
-
-  get #hasDistantWork(): boolean {
     const { leaps, schedulers, wait } = this.plan
     return leaps.length > 0 || wait !== undefined || this.awaitsExpiry || schedulers.size > 0
   }
