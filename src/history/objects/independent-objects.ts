@@ -82,11 +82,18 @@ export const independentObjects = <S, Operation, Result>(
     if (reordering === undefined || !dependsOnOrder(method, of, state, operation, outcome)) return outcome
     throw new QueryChangesState({ operation: reordering })
   }
-  /** Adds no entry for an object in its initial state, so that queries leave the combined state unchanged. */
-  const withState = (states: ObjectStates<S>, operation: OnObject<Operation>, state: S): ObjectStates<S> =>
-    !Object.hasOwn(states, operation.object) && isInitial(state, operation)
-      ? states
-      : { ...states, [operation.object]: state }
+  /**
+   * Adds no entry for an object in its initial state, so that queries leave the combined state unchanged. A blind write of
+   * that state removes the entry, since its effect must not depend on whether there was one.
+   */
+  const withState = (states: ObjectStates<S>, operation: OnObject<Operation>, state: S): ObjectStates<S> => {
+    const hasEntry = Object.hasOwn(states, operation.object)
+    const mayOmit = !hasEntry || ("apply" in one && one.overwrites?.(operation) === true)
+    if (!mayOmit || !isInitial(state, operation)) return { ...states, [operation.object]: state }
+    if (!hasEntry) return states
+    const { [operation.object]: _, ...others } = states
+    return others
+  }
   const { isQuery, part } = one
   const same = {
     initial: {},
