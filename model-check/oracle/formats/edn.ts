@@ -82,6 +82,8 @@ type Fail = (at: number, reason: string) => never
 
 /** The value of a bare token. */
 const atomOf = (token: string): EdnValue => {
+  // Most tokens of a history are keywords, which need none of the tests below.
+  if (token[0] === ":") return ednWord(token)
   if (Object.hasOwn(LITERALS, token)) return LITERALS[token]
   if (!INTEGER.test(token)) return DECIMAL.test(token) ? Number.parseFloat(token) : ednWord(token)
   const exact = BigInt(token.replace(/^\+|N$/g, ""))

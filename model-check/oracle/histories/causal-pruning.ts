@@ -97,7 +97,7 @@ export class IsolatedReplica {
   #isDeadEnd({ from, own, state }: ReplicaPosition): boolean {
     const next = this.#threads[this.#process]?.slice(own, own + LOOKAHEAD) ?? []
     return next.some((entry, at) =>
-      entry.answer !== undefined && this.#transitions.isTooLate(state, this.#transitions.kindOf(entry)) &&
+      entry.answer !== undefined && this.#transitions.isTooLate(state, this.#transitions.cachedKindOf(entry)) &&
       !this.#overwriting(entry).some(({ index, process }) =>
         process === this.#process ? own <= index && index < own + at : from[process] <= index
       )
@@ -107,14 +107,14 @@ export class IsolatedReplica {
   /** The overwriting updates after which an entry's result is reachable, whatever the previous state. */
   #overwriting(entry: Entry): ReadonlyArray<{ readonly process: number; readonly index: number }> {
     const transitions = this.#transitions
-    const kind = transitions.kindOf(entry)
+    const kind = transitions.cachedKindOf(entry)
     return getOrInsert(
       this.#overwritingFor,
       kind,
       () =>
         this.#threads.flatMap((thread, process) =>
           thread.flatMap((change, index) => {
-            const other = transitions.kindOf(change)
+            const other = transitions.cachedKindOf(change)
             if (!transitions.overwrites(other)) return []
             const overwritten = transitions.after(transitions.initial, other, 0)
             return overwritten === NONE || transitions.isTooLate(overwritten, kind) ? [] : [{ process, index }]
@@ -124,6 +124,6 @@ export class IsolatedReplica {
   }
 
   #isQuery(recorded: Recorded): boolean {
-    return this.#transitions.isQuery(this.#transitions.kindOf(recorded))
+    return this.#transitions.isQuery(this.#transitions.cachedKindOf(recorded))
   }
 }

@@ -46,7 +46,7 @@ interface Node {
 
 /** A search for an execution in which each process applies the updates in causal order. */
 export class CausalSearch {
-  readonly #transitions: Transitions
+  readonly transitions: Transitions
   readonly #threads: ReadonlyArray<ReadonlyArray<Entry>>
   /** The global index of each thread's first entry. */
   readonly #offsets: ReadonlyArray<number>
@@ -68,7 +68,7 @@ export class CausalSearch {
 
   /** @param threads - the operations of each process. A pending one takes effect at its position, or never. */
   constructor(transitions: Transitions, threads: ReadonlyArray<ReadonlyArray<Entry>>, bytes: number = Infinity) {
-    this.#transitions = transitions
+    this.transitions = transitions
     this.#threads = threads
     this.#maxBytes = bytes
     this.#pruners = threads.map((_, process) => new IsolatedReplica(transitions, threads, process))
@@ -100,6 +100,10 @@ export class CausalSearch {
 
   get longest(): ReadonlyArray<number> {
     return this.order
+  }
+
+  get progress(): number {
+    return this.order.length
   }
 
   /** The next completed operation of each process at that point. */
@@ -182,7 +186,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (
         entry?.answer !== undefined && this.#isQuery(entry) &&
-        this.#transitions.successors(node.replicas[process].state, entry).length > 0
+        this.transitions.successors(node.replicas[process].state, entry).length > 0
       ) {
         yield this.#execute(node, process, undefined)
         return
@@ -192,7 +196,7 @@ export class CausalSearch {
       const entry = this.#nextOf(node, process)
       if (entry === undefined) continue
       if (!this.#isQuery(entry)) {
-        for (const state of this.#transitions.successors(node.replicas[process].state, entry)) {
+        for (const state of this.transitions.successors(node.replicas[process].state, entry)) {
           yield this.#execute(node, process, state)
         }
       }
@@ -204,7 +208,7 @@ export class CausalSearch {
       if (entry === undefined) continue
       const reached = this.#deliveries(node, process)
       const isEnabled = (next: Node): boolean =>
-        this.#transitions.successors(next.replicas[process].state, entry).length > 0
+        this.transitions.successors(next.replicas[process].state, entry).length > 0
       // Try first the updates that enable the process's next operation.
       yield* reached.filter(isEnabled)
       yield* reached.filter((next) => !isEnabled(next))
@@ -216,7 +220,7 @@ export class CausalSearch {
   }
 
   #isQuery(entry: Entry): boolean {
-    return this.#transitions.isQuery(this.#transitions.kindOf(entry))
+    return this.transitions.isQuery(this.transitions.cachedKindOf(entry))
   }
 
   /** The node after a process's next operation. `state` is the new state if the operation took effect as an update. */
@@ -255,7 +259,7 @@ export class CausalSearch {
       const change = made[applied[other]]
       if (change === undefined || change.after.some((count, of) => count > applied[of])) return []
       const reached = applied.with(other, applied[other] + 1)
-      return this.#transitions.successors(state, change.recorded).map((state): Node => ({
+      return this.transitions.successors(state, change.recorded).map((state): Node => ({
         ...node,
         replicas: node.replicas.with(process, { state, applied: reached }),
         turn: process,

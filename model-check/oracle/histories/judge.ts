@@ -90,10 +90,10 @@ export class InvalidLimit extends Data.TaggedError("InvalidLimit")<{ readonly li
  * `Schema.Class`, or Effect's data types such as `Option`. Equal times make operations of different processes
  * concurrent.
  *
- * The worst case is exponential. Reads and writes of a built-in register or store take little more time than parsing.
- * Slow cases include queues with repeated values, counters with many processes, many concurrent appends, locks that
- * reject clients, dozens of unknown outcomes among appends or among additions of different amounts, and weaker models
- * on long histories that are not linearizable.
+ * The worst case is exponential. Reads, writes and compare-and-sets of a built-in register or store take little more
+ * time than parsing. Slow cases include queues with repeated values, counters with many processes, many concurrent
+ * appends, locks that reject clients, dozens of unknown outcomes among appends or among additions of different amounts,
+ * and weaker models on long histories that are not linearizable.
  *
  * @param object - the sequential specification.
  * @param operations - the recorded operations, in any order.

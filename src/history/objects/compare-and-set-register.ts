@@ -85,5 +85,6 @@ export const compareAndSetRegister = (
     },
   }
   withOperationSchemas({ operations: CompareAndSetOperation.cases, results: CompareAndSetResult.cases }, object)
-  return withRegisters({ keys: [], read: "Read", write: "Write", initial: () => initial }, object)
+  const tags = { read: "Read", write: "Write", compareAndSet: "CompareAndSet" }
+  return withRegisters({ ...tags, keys: [], initial: () => initial }, object)
 }

@@ -110,6 +110,7 @@ export const keyValueStore = (
     keys: ["key"],
     read: "Get",
     write: "Put",
+    append: "Append",
     clear: { tag: "Delete", value: absent },
     initial: ({ key }: KeyValueOperation) => valueIn(initial, key),
   }, object)

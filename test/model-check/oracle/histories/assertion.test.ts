@@ -97,10 +97,12 @@ it("fails on an unknown verdict, even if the matcher is negated", () => {
   } as const)
   const history = [
     ...Array.from({ length: 40 }, (_, n) => at(n, { _tag: "Write", value: n }, { _tag: "WriteOk" })),
-    at(50, { _tag: "CompareAndSet", expected: "never written", value: 0 }, {
-      _tag: "CompareAndSetOk",
-      written: false,
-    }),
+    // These make each written value a state of its own.
+    ...Array.from(
+      { length: 40 },
+      (_, n) =>
+        at(50 + n, { _tag: "CompareAndSet", expected: n, value: 0 }, { _tag: "CompareAndSetOk", written: false }),
+    ),
     {
       ...at(98, { _tag: "Read" }, { _tag: "ReadOk", value: 1 }),
       invoked: 2,

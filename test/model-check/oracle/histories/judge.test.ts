@@ -274,20 +274,27 @@ describe("a history", () => {
     const seen = [1, 2].map((value) => ok(`r${value}`, 2, 3, read, { _tag: "ReadOk", value }))
     // With only reads and writes, a fast path decides it immediately.
     expect(judge(register(0), [...many, ...seen]).verdict).toBe("inconsistent")
-    const compare = { _tag: "CompareAndSet", expected: "never written", value: 0 } as const
-    const different = { process: "c", operation: compare, invoked: 0 } as const
     const outcome = { _tag: "Ok", result: { _tag: "CompareAndSetOk", written: false }, at: 1 } as const
-    const hard = [...many, ...seen, { ...different, outcome }]
+    // These make each written value a state of its own.
+    const different = many.map((_, expected) => (
+      {
+        process: `c${expected}`,
+        operation: { _tag: "CompareAndSet", expected, value: 0 },
+        invoked: 0,
+        outcome,
+      } as const
+    ))
+    const hard = [...many, ...seen, ...different]
     const object = compareAndSetRegister(0)
     expect(judge(object, hard, { milliseconds: 50 })).toMatchObject({
       verdict: "unknown",
       reached: "time",
-      answered: 43,
+      answered: 82,
     })
     expect(judge(object, hard, { bytes: 100_000 })).toMatchObject({
       verdict: "unknown",
       reached: "memory",
-      answered: 43,
+      answered: 82,
     })
   })
 

@@ -1,0 +1,75 @@
+/**
+ * Chooses a smaller transition table for a search on one built-in register, or on one key of the built-in store. It has the
+ * same witnesses as the specification, but only for the entries from which it was made.
+ *
+ * @module
+ */
+import { UnencodableValue } from "../model/errors.ts"
+import { partitionPoint } from "../model/values/lookup.ts"
+import { type Access, RegisterTransitions } from "./register-transitions.ts"
+import { hasFields, type Registers, registersOf } from "./registers.ts"
+import type { SequentialObject } from "./sequential-object.ts"
+import { Transitions } from "./transitions.ts"
+
+/** Whether a result has the form that the specification returns. Any other is wrong in every state. */
+const isWellFormed = ({ compareAndSet, read }: Registers, tag: string, result: unknown): boolean =>
+  hasFields(result, tag === read || tag === compareAndSet ? 2 : 1) && result["_tag"] === `${tag}Ok` &&
+  (tag === read ? "value" in result : tag !== compareAndSet || typeof result["written"] === "boolean")
+
+/** Whether all entries are described operations on the same register, with well-formed results. */
+const areOfOneRegister = (registers: Registers, entries: ReadonlyArray<Access>): boolean => {
+  const { append, clear, compareAndSet, keys, read, write } = registers
+  const tags = new Set([read, write, compareAndSet, clear?.tag, append].filter((tag) => tag !== undefined))
+  return entries.length > 0 &&
+    entries.every(({ answer, operation }) =>
+      tags.has(operation._tag) &&
+      keys.every((key) => typeof operation[key] === "string" && operation[key] === entries[0].operation[key]) &&
+      (answer === undefined || isWellFormed(registers, operation._tag, answer.result))
+    )
+}
+
+/**
+ * Merges the strings that are no prefix of any that was read. No read matches such a string, and an append leads to another
+ * one. Other operations do not depend on the state, so all these strings allow the same orders. Without this, every order
+ * of some appends would be a state of its own, even if a write follows before anyone reads.
+ */
+const withUnseenAppends = (
+  object: SequentialObject<unknown, any, any>,
+  { append, read }: Registers,
+  entries: ReadonlyArray<Access>,
+): typeof object => {
+  const seen = entries.map(({ answer }) => answer?.result.value).filter((value) => typeof value === "string").toSorted()
+  // The strings that start with a prefix directly follow it in lexicographic order.
+  const isPrefix = (text: string): boolean =>
+    seen.at(partitionPoint(seen.length, (at) => seen[at] < text))?.startsWith(text) ?? false
+  /** The first of the merged states stands for all. */
+  let unseen: unknown
+  return {
+    ...object,
+    apply: (state, operation) => {
+      const [next, result] = object.apply(state, operation)
+      const isUnseen = operation._tag === append && !isPrefix(object.apply(next, { ...operation, _tag: read })[1].value)
+      return [isUnseen ? unseen ??= next : next, result]
+    },
+  }
+}
+
+/** A smaller table for a search of these entries, or else the given one. */
+export const prunedTransitions = (
+  transitions: Transitions,
+  entries: ReadonlyArray<Access>,
+): Transitions | RegisterTransitions => {
+  const { object } = transitions
+  const registers = registersOf(object)
+  if (registers === undefined || !("apply" in object) || !areOfOneRegister(registers, entries)) return transitions
+  if (entries.some(({ operation }) => operation._tag === registers.append)) {
+    return new Transitions(withUnseenAppends(object, registers, entries))
+  }
+  try {
+    return new RegisterTransitions(registers, entries)
+  } catch (error) {
+    // The specification's table reports it, with the whole operation.
+    if (error instanceof UnencodableValue) return transitions
+    throw error
+  }
+}
