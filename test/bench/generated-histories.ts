@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { appendFileSync, writeFileSync } from "node:fs"
 import { type HistoryEvent, HistoryRecorder, type RecordedOperation } from "../../model-check/oracle/index.ts"
 import type { SequentialObject } from "../../src/index.ts"
 
@@ -20,6 +21,31 @@ export const getOrPut = (value: number) => {
   return below(2) === 0 ? { _tag: "Get", key } : { _tag: "Put", key, value }
 }
 
+/** A read or a write of a register. */
+export const readOrWrite = (value: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value }
+
+/** An operation on a compare-and-set register with five values, as in Jepsen's tests. */
+export const withFewValues = (): unknown =>
+  below(4) === 0 ? { _tag: "CompareAndSet", expected: below(5), value: below(5) } : readOrWrite(below(5))
+
+/** An operation on a compare-and-set register that writes a new value, and expects the last that its process has seen. */
+export const withNewValues = (value: number, seen: unknown): unknown =>
+  below(3) === 0 ? { _tag: "CompareAndSet", expected: seen ?? 0, value } : readOrWrite(value)
+
+/** Writes a file with a line for each event. */
+export const writeEvents = (
+  file: string,
+  events: Iterable<HistoryEvent>,
+  lineOf: (event: HistoryEvent) => string = JSON.stringify,
+): void => {
+  writeFileSync(file, "")
+  const lines: Array<string> = []
+  for (const event of events) {
+    if (lines.push(`${lineOf(event)}\n`) === 10_000) appendFileSync(file, lines.splice(0).join(""))
+  }
+  appendFileSync(file, lines.join(""))
+}
+
 /** Operations that one process runs alone, in the middle of a history. */
 export interface Interlude {
   /** The number of operations before it. */
@@ -29,16 +55,23 @@ export interface Interlude {
   readonly isStale: boolean
 }
 
-/** The events of concurrent processes that use an object. Each operation takes effect at a random time while it is pending. */
+/**
+ * The events of concurrent processes that use an object. Each operation takes effect at a random time while it is pending.
+ *
+ * @param operationOf - also receives the last `value` that the process has read or written.
+ * @param timeouts - the share of operations whose outcome is unknown. Half of them take effect.
+ */
 export function* concurrentEvents(
   object: SequentialObject<any, any, any>,
   count: number,
   processes: number,
-  operationOf: (index: number) => unknown,
+  operationOf: (index: number, seen: unknown) => unknown,
   interlude?: Interlude,
+  timeouts = 0,
 ): Generator<HistoryEvent> {
   seed = 1
-  const open = new Map<string, { readonly operation: unknown; answer?: { readonly result: unknown } }>()
+  const open = new Map<string, { readonly operation: any; answer?: { readonly result: any } }>()
+  const seen = new Map<string, unknown>()
   /** Each partition has its own state, so that a write does not copy all keys. */
   const states = new Map<string | undefined, unknown>()
   const stateOf = (operation: unknown): unknown => {
@@ -57,12 +90,17 @@ export function* concurrentEvents(
       const own = open.get(process)
       if (own === undefined) {
         if (invoked === end) continue
-        const operation = operationOf(invoked++)
+        const operation = operationOf(invoked++, seen.get(process))
         open.set(process, { operation })
         yield { process, _tag: "Invoked", operation }
+      } else if (timeouts > 0 && below(2 / timeouts) === 0) {
+        open.delete(process)
+        yield { process, _tag: "Unknown" }
       } else if (own.answer === undefined) own.answer = { result: apply(own.operation) }
       else {
         open.delete(process)
+        const { result } = own.answer
+        if (result?.written !== false) seen.set(process, result?.value ?? own.operation?.value)
         yield { process, _tag: "Ok", ...own.answer }
       }
     }

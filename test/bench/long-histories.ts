@@ -6,20 +6,24 @@
  * @module
  */
 import { spawnSync } from "node:child_process"
-import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs"
+import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join, resolve } from "node:path"
 import { pathToFileURL } from "node:url"
-import { type HistoryEvent, recordableObjects } from "../../model-check/oracle/index.ts"
+import { recordableObjects } from "../../model-check/oracle/index.ts"
 import { count } from "../../model-check/report/text/count.ts"
 import { columns } from "../../model-check/report/text/table.ts"
 import { checkouts, commandOf } from "./builds.ts"
-import { below, concurrentEvents, getOrPut } from "./generated-histories.ts"
+import {
+  below,
+  concurrentEvents,
+  getOrPut,
+  readOrWrite,
+  withFewValues,
+  withNewValues,
+  writeEvents,
+} from "./generated-histories.ts"
 
-const readOrWrite = (value: number) => below(2) === 0 ? { _tag: "Read" } : { _tag: "Write", value }
-
-const withSwaps = () =>
-  below(4) === 0 ? { _tag: "CompareAndSet", expected: below(5), value: below(5) } : readOrWrite(below(5))
 // The queue stays short, since each operation copies it.
 const putOrTake = (value: number) => below(5) < 2 ? { _tag: "Enqueue", value } : { _tag: "Dequeue" }
 const addOrRead = () => below(2) === 0 ? { _tag: "Read" } : { _tag: "Add", amount: 1 }
@@ -32,8 +36,8 @@ const ofStore = (
 ) => [...values.map((value) => ({ _tag: "Put", key: "k0", value })), { _tag: "Get", key: "k0" }]
 
 /**
- * Distinct values are checked without a search. Repeated values, like the five of Jepsen's register tests, need one. Each
- * row ends with the interlude that is stale in the violated history.
+ * Reads and writes of distinct values are checked without a search. Repeated values, like the five of Jepsen's register tests,
+ * need one. Each row ends with the interlude that is stale in the violated history, and the share of timeouts if it has any.
  */
 // dprint-ignore
 const WORKLOADS = [
@@ -41,7 +45,9 @@ const WORKLOADS = [
   ["register, 10 processes, 5 values", "register", 10, () => readOrWrite(below(5)), ofRegister(1, 2)],
   ["100 keys, 100 processes, distinct values", "key-value-store", 100, getOrPut, ofStore(-1, -2)],
   ["100 keys, 100 processes, 5 values", "key-value-store", 100, () => getOrPut(below(5)), ofStore(1, 2)],
-  ["compare-and-set, 5 processes, 5 values", "compare-and-set-register", 5, withSwaps, ofRegister(1, 2)],
+  ["compare-and-set, 5 processes, 5 values", "compare-and-set-register", 5, withFewValues, ofRegister(1, 2)],
+  ["compare-and-set, 20 processes, distinct values", "compare-and-set-register", 20, withNewValues, ofRegister(-1, -2)],
+  ["compare-and-set, 10 processes, 0.1 % timeouts", "compare-and-set-register", 10, withNewValues, ofRegister(-1, -2), 0.001],
   ["queue, 10 processes, distinct values", "queue", 10, putOrTake, [{ _tag: "Enqueue", value: -1 }, { _tag: "Dequeue" }, { _tag: "Dequeue" }]],
   ["counter, 3 processes", "counter", 3, addOrRead, [{ _tag: "Add", amount: 1 }, { _tag: "Read" }]],
 ] as const
@@ -77,15 +83,6 @@ const MODES = {
     file: string,
     name: string,
   ) => [commandOf(folder), "judge", file, "--as", name, "--max-seconds", String(MAX_SECONDS)],
-}
-
-const write = (file: string, events: Iterable<HistoryEvent>): void => {
-  writeFileSync(file, "")
-  const lines: Array<string> = []
-  for (const event of events) {
-    if (lines.push(`${JSON.stringify(event)}\n`) === 10_000) appendFileSync(file, lines.splice(0).join(""))
-  }
-  appendFileSync(file, lines.join(""))
 }
 
 /**
@@ -125,14 +122,21 @@ export const longHistories = (operations: number, release: string | undefined, o
   const file = join(folder, "history.jsonl")
   try {
     const after = Math.floor(0.9 * operations)
-    const rows = WORKLOADS.flatMap(([title, name, processes, operationOf, interlude]) => {
+    const rows = WORKLOADS.flatMap(([title, name, processes, operationOf, interlude, timeouts]) => {
       const object = recordableObjects[name].make({})
       const modes = Object.entries(MODES).filter(([mode]) => `${title}, ${mode}`.includes(only))
       if (modes.length === 0 || !("apply" in object)) return []
       const [correct, violated] = [false, true].map((isStale) => {
-        write(
+        writeEvents(
           file,
-          concurrentEvents(object, operations, processes, operationOf, { after, operations: interlude, isStale }),
+          concurrentEvents(
+            object,
+            operations,
+            processes,
+            operationOf,
+            { after, operations: interlude, isStale },
+            timeouts,
+          ),
         )
         const line = isStale ? 2 * (after + interlude.length) - 1 : undefined
         return modes.map(([, args]) => packages.map((one) => measured(args(one, file, name), line)))
