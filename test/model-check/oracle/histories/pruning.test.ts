@@ -6,7 +6,7 @@ import { compareAndSetRegister, judge, keyValueStore } from "../../../../model-c
 import { Transitions } from "../../../../src/history/transitions.ts"
 import { encode } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
-import { slow, slowRows } from "../../../support/slow.ts"
+import { slow, slowGroup, slowRows } from "../../../support/slow.ts"
 import { type History, historyOf, type Shape, type Spec, subjects } from "./register-histories.ts"
 
 /** Searches one partition, in which only some results may be known. A copy of a specification is never pruned. */
@@ -93,7 +93,7 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
     fc.assert(property, reaching(runs, { consistent: runs / 10, inconsistent: runs / 10 }, () => seen))
   }
 
-  it("gives the same verdicts, with valid witnesses and valid longest orders", () => {
+  slow("gives the same verdicts, with valid witnesses and valid longest orders", () => {
     expect.hasAssertions()
     agreesOn(shapes(short, [0, 0.1, 0.3], 2), 100)
   })
@@ -114,7 +114,7 @@ it("an independent register may be written back to its initial value", () => {
   expect(judge(subjects["independent compare-and-set registers"].object, history).verdict).toBe("consistent")
 })
 
-describe("only the pruned search refutes these concurrent operations in few steps", () => {
+slowGroup("only the pruned search refutes these concurrent operations in few steps", () => {
   type Call = readonly [operation: object, result: object]
   const write = (value: unknown): Call => [{ _tag: "Write", value }, { _tag: "WriteOk" }]
   const read = (value: unknown): Call => [{ _tag: "Read" }, { _tag: "ReadOk", value }]
@@ -163,7 +163,7 @@ it.each(slowRows<readonly [string, keyof typeof subjects, Partial<Shape>]>([
   expect(verdictOf(Array.from({ length: 10 }, (_, at) => 2_700 + 10 * at)).verdict).toBe("inconsistent")
 })
 
-describe("a long history with one wrong read", () => {
+slowGroup("a long history with one wrong read", () => {
   const subject = subjects["a compare-and-set register"]
   const correct = () => historyOf(subject, { seed: 1, count: 5_000, clients: 8 })
   const withRead = (valueIn: (history: History) => unknown) => {
