@@ -10,7 +10,7 @@ import type { EventLoop } from "../base/event-loop.ts"
 import { SimulationError } from "../base/simulation-error.ts"
 import type { OpenCall } from "../remote/connection.ts"
 import type { Agenda } from "../scheduling/agenda.ts"
-import type { Settings } from "../scheduling/options.ts"
+import { type Settings, STALL_SECONDS } from "../scheduling/options.ts"
 
 type Outcome = { readonly value: unknown } | { readonly error: unknown }
 
@@ -230,8 +230,9 @@ export class RealTime {
     for (let waited = 0;; waited += await this.#loop.sleep(SLICE)) {
       await this.#loop.repeat(() => this.runDeferred() ? undefined : true)
       if (this.#holds.size === 0) return
-      if (waited < this.#limit) continue
       const optional = [...this.#holds].flatMap(({ giveUp }) => giveUp ?? [])
+      // Without any limit, a subscription would hold the setup forever.
+      if (waited < (this.#limit === Infinity && optional.length > 0 ? STALL_SECONDS * 1_000 : this.#limit)) continue
       if (optional.length === 0) throw this.#stalled("a server, or a crypto or zlib operation, has not finished")
       for (const giveUp of optional) giveUp()
       // Only the first execution waits in vain, so that is no part of the search.

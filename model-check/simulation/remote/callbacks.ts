@@ -7,10 +7,10 @@
 import { AsyncResource } from "node:async_hooks"
 import type { Actor, Lane } from "../base/actor.ts"
 import { isPromise, isThenable } from "../base/reflection.ts"
-import { invalid, type SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
 import type { Call } from "./call.ts"
-import { type Connection, connectionLost } from "./connection.ts"
+import { type Connection, connectionLost, type Network } from "./connection.ts"
+import { checkNotIsolated } from "./controller.ts"
 
 /**
  * - `body`: an argument of a call, such as the body of a transaction;
@@ -38,12 +38,11 @@ interface Callback {
   readonly calls: Array<Call>
 }
 
-/** The error for a function that is passed to a remote under `isolated`. */
-export const sharesFunction = (name: string): SimulationError =>
-  invalid(
-    `${name} is given a function${atPlace(captureStack())}, through which the remote shares memory with its caller; ` +
-      "remove { isolated: true }",
-  )
+/** Rejects a function that is passed to a remote under `isolated`. */
+export const checkMayPassFunction = (network: Network, name: string): void => {
+  const why = "through which the remote shares memory with its caller"
+  if (network.isIsolated) checkNotIsolated(network, `${name} is given a function${atPlace(captureStack())},`, why)
+}
 
 /** The functions that one remote was given. */
 export class Callbacks {

@@ -24,7 +24,7 @@ import {
 import { invalid, SimulationError } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
 import { signalFor } from "./abort.ts"
-import { Callbacks, sharesFunction } from "./callbacks.ts"
+import { Callbacks, checkMayPassFunction } from "./callbacks.ts"
 import { viewOf } from "./collection.ts"
 import { type Connection, type Network, orderedLanes, type RemoteOptions } from "./connection.ts"
 import { type ProxyConnection, send } from "./method-call.ts"
@@ -316,7 +316,7 @@ export class Client implements ProxyConnection {
         )
       }
       if (!network.isScheduling || caller === undefined) return arg
-      if (network.isIsolated && arg === args.at(-1)) throw network.abort(sharesFunction(name))
+      if (arg === args.at(-1)) checkMayPassFunction(network, name)
       return callbacks.wrap(ADDS_LISTENER.test(key) || FINDS_LISTENER.test(key) ? "listener" : "hook", arg, caller)
     })
   }

@@ -56,9 +56,8 @@ export interface Controller extends Network {
 export const controllerOf = ({ environment }: Actor): Controller => environment as Controller
 
 /** Rejects a feature under `isolated`, which would skip orders of steps that the feature distinguishes. */
-export const checkNotIsolated = (controller: Controller, feature: string): void => {
+export const checkNotIsolated = (network: Network, what: string, why = "depends on the order of all steps"): void => {
   // With crashes, this turns the reduction off: released tests rely on that.
-  if (controller.isPooled) controller.noteSharing(false)
-  if (!controller.isIsolated) return
-  throw controller.abort(invalid(`${feature} depends on the order of all steps; remove { isolated: true }`))
+  if (network.isPooled) network.noteSharing(false)
+  if (network.isIsolated) throw network.abort(invalid(`${what} ${why}; remove { isolated: true }`))
 }

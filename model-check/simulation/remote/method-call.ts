@@ -22,7 +22,7 @@ import { invalid, isAssertion } from "../base/simulation-error.ts"
 import { atPlace, captureStack } from "../base/source-place.ts"
 import { Builder, evaluate, type Invocation } from "./builder.ts"
 import { Call, type Reply } from "./call.ts"
-import { type Boundary, type Callbacks, sharesFunction } from "./callbacks.ts"
+import { type Boundary, type Callbacks, checkMayPassFunction } from "./callbacks.ts"
 import { connectionLost, fetchFailed } from "./connection.ts"
 import { guarded, placeholder } from "./placeholder.ts"
 
@@ -218,7 +218,7 @@ class MethodCall extends Call {
       if (part instanceof AbortSignal) return this.follow(part)
       if (isRequest(part)) this.follow(part.signal)
       if (typeof part !== "function" || isClass(part)) return undefined
-      if (part === arg && network.isIsolated) throw network.abort(sharesFunction(name))
+      if (part === arg) checkMayPassFunction(network, name)
       this.#passesFunction = true
       return callbacks.wrap(part === arg ? "body" : "hook", part, this.caller, this)
     })

@@ -96,6 +96,9 @@ export interface Settings extends Required<Omit<SimulationOptions, "faults" | "r
   readonly maxLines: number | undefined
 }
 
+/** The default of `stallSeconds`. */
+export const STALL_SECONDS = 20
+
 /** The kinds of faults that have a budget. */
 export const FAULTS = ["late", "lost", "pause", "crash", "duplicate"] as const
 
@@ -176,7 +179,7 @@ export const settingsOf = (options: SimulationOptions): Settings => {
     maxTotalSteps: limit("maxTotalSteps", 1),
     maxStepsPerInstant: limit("maxStepsPerInstant", 1),
     maxLines: options.maxLines === undefined ? undefined : limit("maxLines", 5),
-    stallSeconds: seconds("stallSeconds", 20),
+    stallSeconds: seconds("stallSeconds", STALL_SECONDS),
     isolated: check("isolated", isolated, typeof isolated === "boolean", "true or false"),
     search,
     profiles: check("profiles", profiles, Array.isArray(profiles) && profiles.length > 0, "a list that is not empty")

@@ -71,7 +71,7 @@ const simplified = async (progress: Progress, bounded: Cursor<SearchEnd>, found:
 
 /** Runs every schedule, or under `isolated` an equivalent one, until a violation or a limit. */
 export const searchExhaustively = async (progress: Progress): Promise<SearchEnd> => {
-  const { facts, session: { settings: { isolated, maxDeviations } } } = progress
+  const { facts, session: { settings: { faults, isolated, maxDeviations } } } = progress
   const bounded = new Cursor(byDeviations(progress))
   // Equivalent schedules differ in their number of deviations, so the reduction cannot respect a bound.
   const mayReduce = isolated && maxDeviations === Infinity && !isObstacle(facts.sharing)
@@ -83,7 +83,10 @@ export const searchExhaustively = async (progress: Progress): Promise<SearchEnd>
     if (reduces && reduced.next.done) return {}
     const { limit } = progress
     if (limit !== undefined) return { limit }
-    const cursor = reduces && bounded.executions >= boundedShare(reduced.executions) ? reduced : bounded
+    // The reduction tries no crash before its round without faults has ended, and a pool makes that round long.
+    const awaitsCrashes = facts.sharing === "pooled" && faults.crash > 0 && !progress.bound
+    const isBoundedTurn = awaitsCrashes || bounded.executions < boundedShare(reduced?.executions ?? 0)
+    const cursor = reduces && !isBoundedTurn ? reduced : bounded
     const found = await cursor.advance(progress)
     if (found !== undefined) {
       return { violation: cursor === bounded ? found : await simplified(progress, bounded, found) }

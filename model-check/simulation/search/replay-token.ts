@@ -93,14 +93,9 @@ const pairsOf = (list: ReadonlyArray<number>): Array<[number, number]> =>
   Array.from({ length: list.length / 2 }, (_, index) => [list[2 * index], list[2 * index + 1]])
 
 const parseTimers = (lists: ReadonlyArray<string | undefined>): TimerPlan => {
-  const [[wait], leaps, work, endless, heartbeats, racing, schedulers] = lists.map((list) => decoded(list ?? ""))
-  const sets = {
-    endless: new Set(endless),
-    heartbeats: new Set(heartbeats),
-    racing: new Set(racing),
-    schedulers: new Set(schedulers),
-  }
-  return { wait, leaps: pairsOf(leaps), work: new Map(pairsOf(work)), ...sets }
+  const [[wait], leaps, work, ...sets] = lists.map((list) => decoded(list ?? ""))
+  const [endless, heartbeats, racing, schedulers] = sets.map((members) => new Set(members))
+  return { wait, leaps: pairsOf(leaps), work: new Map(pairsOf(work)), endless, heartbeats, racing, schedulers }
 }
 
 const scheduleToken = ({ faults, prolongsDelays }: FaultModel, run: Run): string => {

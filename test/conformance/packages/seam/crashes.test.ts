@@ -124,6 +124,15 @@ describe("the crash of a stateless request", () => {
     expect(report).toMatch(/^holds.*crash: 1[^]*Requests that share connections/)
   })
 
+  it("is tried before the reduction has ordered three requests without it", async () => {
+    const { verdict } = await explore((world) => {
+      const pool = newPool()
+      serve(world, () => increment(pool).then(() => increment(pool)), [0, 0, 0])
+      return async () => await count() % 2 === 0
+    }, { ...CRASH, isolated: true, maxExecutions: 30 })
+    expect(verdict).toBe("violated")
+  })
+
   it("lets the final check read world.faults, without the reduction", async () => {
     const { report } = await explore((world) => {
       const pool = newPool()

@@ -13,7 +13,7 @@ import { promisify } from "node:util"
 import { brotliCompress, createGunzip, createGzip, gunzip } from "node:zlib"
 import { describe, expect, it, onTestFinished } from "vitest"
 import { simulate, simulationLayer } from "../../../../model-check/simulation/index.ts"
-import { slow } from "../../../support/slow.ts"
+import { slow, slowRows } from "../../../support/slow.ts"
 import { project } from "../project.ts"
 
 /** The distinct results of a single process. */
@@ -143,15 +143,19 @@ it("follows a process into the iterator and the mapper of Array.fromAsync", asyn
   expect([...results]).toEqual(["4,10"])
 })
 
-it("takes a native call of the setup for a subscription once it has outlasted stallSeconds", async () => {
-  // Like the resource of an addon, it is no instance of AsyncResource.
-  const url = project({
-    "app.js": `import { AsyncResource } from "node:async_hooks"
-      export const watcher = Reflect.construct(AsyncResource, ["EndlessWatcher"], Object)`,
-  })
-  const { report } = await simulate(async (world) => {
-    await world.load(url)
-    world.process("a", () => world.load(url))
-  }, { stallSeconds: 0.05 })
-  expect(report).toMatch(/^holds[^]*EndlessWatcher is not scheduled, since one has outlasted stallSeconds/)
-})
+// A call without any limit is given up after the default of 20 seconds.
+it.each([0.05, ...slowRows([Infinity])])(
+  "takes a native call of the setup for a subscription once it has outlasted stallSeconds: %s",
+  async (stallSeconds) => {
+    // Like the resource of an addon, it is no instance of AsyncResource.
+    const url = project({
+      "app.js": `import { AsyncResource } from "node:async_hooks"
+        export const watcher = Reflect.construct(AsyncResource, ["Watcher ${stallSeconds}"], Object)`,
+    })
+    const { report } = await simulate(async (world) => {
+      await world.load(url)
+      world.process("a", () => world.load(url))
+    }, { stallSeconds })
+    expect(report).toMatch(/^holds[^]*Watcher \S+ is not scheduled, since one has outlasted stallSeconds/)
+  },
+)
