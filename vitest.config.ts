@@ -96,7 +96,7 @@ export default defineConfig({
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },
     ],
     setupFiles: ["test/support/replay.ts", "test/support/globals.ts", "test/support/late-optimisation.ts"],
-    // With ten times the random cases, some tests take eight minutes on an idle core.
+    // Some tests of the complete run take many minutes on an idle core.
     testTimeout: isLongRun ? 1_800_000 : 600_000,
     hookTimeout: 600_000,
     maxConcurrency: 3,

@@ -11,33 +11,31 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
-    container: { image: "node:24-bookworm", options: --init }
-    timeout-minutes: 180
-    strategy:
-      fail-fast: false
-      matrix:
-        shard: [1, 2, 3, 4]
-    steps:
-      - uses: actions/checkout@v7
-      - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
-      - run: npm ci
-      - run: npm run test:long -- --shard=${{ matrix.shard }}/4
-
-  servers-and-site:
-    runs-on: ubuntu-latest
     # The tests use Debian's servers and Chromium.
     container: { image: "node:24-bookworm", options: --init }
     timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2]
     steps:
       - uses: actions/checkout@v7
       - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
       - run: npm ci
-      - run: TOUCHSTONE_ALL=true npm run test:conformance
+      - run: npm run test:long -- --shard=${{ matrix.shard }}/2
       # It needs the packages that the conformance tests have installed.
       - run: npx tsc -p test/conformance/packages && npx tsc -p test/conformance/applications
-        if: ${{ !cancelled() }}
+        if: ${{ !cancelled() && matrix.shard == 1 }}
+
+  site:
+    runs-on: ubuntu-latest
+    container: { image: "node:24-bookworm", options: --init }
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - run: apt-get -qq update && apt-get -qq install --no-install-recommends chromium
+      - run: npm ci
       - run: npm run docs && TOUCHSTONE_ALL=true npm run docs:check
-        if: ${{ !cancelled() }}
 
   # The command uses unstable parts of effect. This job notices when a new release changes them.
   newest-effect:

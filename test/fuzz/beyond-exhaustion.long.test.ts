@@ -123,7 +123,7 @@ describe("no walk violates a property", () => {
   it.each(large.filter(isRun))("of %s/%s with %j", (suite, configuration, constants, depth) => {
     const model = modelOf(suite, configuration, constants)
     expect(Object.keys(model.properties)).not.toEqual([])
-    fuzz(model, models(10), depth)
+    fuzz(model, models(100), depth)
   })
 
   it.each(larger.filter(isRun))("of %s/%s with %j, excluding refinement", (suite, configuration, constants, depth) => {
@@ -131,7 +131,7 @@ describe("no walk violates a property", () => {
     const properties = Object.entries(model.properties).filter(([, { kind }]) => kind !== "refines")
     expect(properties.length).toBeGreaterThan(1)
     const unrefined = variant(model, model.name, () => ({ properties: Object.fromEntries(properties) }))
-    fuzz(unrefined, models(10), depth)
+    fuzz(unrefined, models(100), depth)
   })
 })
 
@@ -139,7 +139,7 @@ it("ABD stays safe, but can block, when stops and restarts together affect a maj
   const constants = { replicas: 5, writers: 3, writes: 2, readers: 2, reads: 3, crashes: 4, crashing: "all", stops: 2 }
   const model = modelOf("replication/abd-register", "replica-crashes", constants)
   const { answered, ...safety } = model.properties
-  fuzz({ ...model, properties: safety }, models(10), 300)
+  fuzz({ ...model, properties: safety }, models(100), 300)
   const effort = { walks: 10_000, depth: 300, seed: replay.seed, shrinks: true }
   const { counterexample } = search({ ...model, properties: { answered: answered } }, effort)
   expect(String(counterexample)).toMatch(/deliverAndCrash[^]*violates answered/)

@@ -14,6 +14,9 @@ import { fuzz } from "../../model-check/testing/testing.ts"
 import type { AnyModel } from "../../src/index.ts"
 import { models, replay } from "../support/replay.ts"
 
+/** With a tenth of these walks, only two of six seeds found an unsafe replacement of a disk in Raft. */
+const FACTOR = 10
+
 /** The suites check the witnesses, with seeds that are known to reach them. */
 const withoutWitnesses = (model: AnyModel): AnyModel =>
   withoutProperties(model, Object.keys(model.properties).filter((name) => model.properties[name].sought === "example"))
@@ -33,7 +36,7 @@ describe.each(configurations)("no walk violates a property of $name", ({ model, 
   it.each(schedulers)("with the scheduler %s", { timeout: 3_600_000 }, async (scheduler) => {
     // The number of walks was chosen for the configuration's own scheduler. Another may be much slower.
     const [share, depth] = scheduler === own.scheduler ? [1, 2 * own.depth] : [1 / 4, own.depth]
-    const walks = models(Math.ceil(share * own.walks))
+    const walks = models(Math.ceil(FACTOR * share * own.walks))
     const report = await Effect.runPromise(fuzz(model, { scheduler, walks, depth, seed: replay.seed }))
     expect(report.walks).toBe(walks)
   })

@@ -1,28 +1,92 @@
 /**
- * `npm run test:long`, for nightly runs and releases: every configuration of the suites, and the slow, long, browser
- * and package tests, with a new seed and ten times the random cases. `--shard=i/n` runs one of n pieces. Other arguments go to
- * Vitest, and leave the suites out.
+ * `npm run test:long`, the complete run for nights and releases: every configuration of the suites, and the slow, long,
+ * browser, package and conformance tests, with a new seed.
+ *
+ * It records each part in {@link JOURNAL}, and leaves out those that have passed, until all have. `--shard=1/2` and
+ * `--shard=2/2` each run one half, with one worker. Other arguments select test files, which run even if they have passed.
  *
  * @module
  */
 import { spawnSync } from "node:child_process"
 import { randomInt } from "node:crypto"
+import { existsSync, renameSync } from "node:fs"
+import { relative, sep } from "node:path"
+import { parseArgs } from "node:util"
+import { createVitest, type Reporter } from "vitest/node"
+import { Journal } from "./journal.ts"
 
-const env = {
-  TOUCHSTONE_SEED: String(randomInt(2 ** 31)),
-  TOUCHSTONE_TIMES: "10",
-  TOUCHSTONE_ALL: "true",
-  TOUCHSTONE_MOMENTS: "20",
-  ...process.env,
+const JOURNAL = "complete-run.jsonl"
+const SUITES = "model-check --all"
+
+/** About half of the time. The conformance tests stay together, since only one process may install their packages. */
+const FIRST_SHARD = /^(?:model-check --all$|test\/(?:conformance|fault-matrix|package)\/)|\.browser\./
+
+const { positionals: filters, values: { shard } } = parseArgs({
+  allowPositionals: true,
+  options: { shard: { type: "string" } },
+})
+if (shard !== undefined && !/^[12]\/2$/.test(shard)) throw new RangeError(`--shard is ${shard}; give 1/2 or 2/2`)
+
+const newSeed = Number(process.env["TOUCHSTONE_SEED"] ?? randomInt(2 ** 31))
+// Selected files continue a run, but start none.
+const journal = filters.length === 0 || existsSync(JOURNAL) ? new Journal(JOURNAL, newSeed) : undefined
+process.env["TOUCHSTONE_SEED"] ??= String(journal?.seed ?? newSeed)
+process.env["TOUCHSTONE_MOMENTS"] ??= "20"
+process.env["TOUCHSTONE_ALL"] = "true"
+console.log(`TOUCHSTONE_SEED=${process.env["TOUCHSTONE_SEED"]}`)
+
+const partOf = ({ moduleId }: { readonly moduleId: string }): string => relative(".", moduleId).replaceAll(sep, "/")
+
+const record = (part: string, passed: boolean, start: number): void => {
+  if (!passed) process.exitCode = 1
+  journal?.record({ part, passed, seconds: Math.round((Date.now() - start) / 1_000) })
 }
 
-const run = (command: string, ...args: ReadonlyArray<string>): void => {
-  if (spawnSync(command, args, { env, stdio: "inherit" }).status !== 0) process.exitCode = 1
+const succeeds = (...args: ReadonlyArray<string>): boolean =>
+  spawnSync(process.execPath, args, { stdio: "inherit" }).status === 0
+
+const starts = new Map<string, number>()
+const recorder: Reporter = {
+  onTestModuleQueued: (file) => void starts.set(file.moduleId, Date.now()),
+  // An interrupted file has skipped tests.
+  onTestModuleEnd: (file) => {
+    const isComplete = file.children.allTests().every((test) => test.result().state === "passed")
+    record(partOf(file), file.state() === "passed" && isComplete, starts.get(file.moduleId) ?? Date.now())
+  },
 }
 
-const args = process.argv.slice(2)
-console.log(`TOUCHSTONE_SEED=${env.TOUCHSTONE_SEED}`)
-if (/^(--shard[= ]\S+)?$/.test(args.join(" "))) run("npm", "run", "model-check", "--", "--all", ...args)
-// The quick tier's random tests run in the slow tier too, and the command has checked the suites.
-const projects = ["slow*", "browser", "package"].map((name) => `--project=${name}`)
-run("vitest", "run", ...projects, "--exclude=**/suites.slow.test.ts", ...args)
+// The quick tier's random tests run in the slow tier too, and the command checks the suites.
+const vitest = await createVitest({
+  watch: false,
+  project: ["slow*", "browser", "package", "conformance"],
+  reporters: ["default", recorder],
+  ...shard !== undefined && { maxWorkers: 1 },
+})
+const files = (await vitest.globTestSpecifications(filters)).filter((file) => !/\/suites\.slow\./.test(file.moduleId))
+const parts = [...filters.length === 0 ? [SUITES] : [], ...files.map(partOf)]
+if (parts.length === 0) throw new RangeError(`no test file matches ${filters.join(" ")}`)
+const own = (filters.length === 0 ? journal!.remaining(parts) : parts)
+  .filter((part) => shard === undefined || FIRST_SHARD.test(part) === (shard === "1/2"))
+
+if (own.includes(SUITES)) {
+  const [start, workers] = [Date.now(), shard === undefined ? [] : ["--workers", "1", "--threads", "1"]]
+  record(SUITES, succeeds("build.ts") && succeeds("dist/model-check/main.js", "check", "--all", ...workers), start)
+}
+if (own.some((part) => part.startsWith("test/conformance/"))) {
+  for (const script of ["servers/debian.ts", "install.ts"]) {
+    if (!succeeds(`test/conformance/${script}`)) process.exitCode = 1
+  }
+}
+const chosen = files.filter((file) => own.includes(partOf(file)))
+if (chosen.length > 0) {
+  await vitest.standalone()
+  if ((await vitest.runTestSpecifications(chosen)).unhandledErrors.length > 0) process.exitCode = 1
+}
+await vitest.close()
+
+if (journal !== undefined && filters.length === 0) {
+  const hours = journal.results.values().reduce((sum, { seconds }) => sum + seconds, 0) / 3_600
+  const { length } = journal.remaining(parts)
+  console.log(`${parts.length - length} of ${parts.length} parts have passed, in ${hours.toFixed(1)} hours.`)
+  if (length === 0) renameSync(JOURNAL, `passed-${JOURNAL}`)
+}

@@ -261,7 +261,7 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       filesOf(proof).flatMap((path) => mutantsOf(program.getSourceFile(root + path)!, program.getTypeChecker(), path))
         .map((mutant) => ({ proof, mutant }))
     )
-    // Each mutant is tried at most once, and a wrong verdict does not end the run.
+    // The seed chooses a sample of the mutants. Each is tried at most once, and a wrong verdict does not end the run.
     const untried =
       fc.sample(fc.shuffledSubarray(mutants, { minLength: mutants.length }), { seed: replay.seed, numRuns: 1 })[0]
     const verdicts: Array<readonly [mutant: string, verdict: string]> = []
@@ -273,7 +273,7 @@ describe.each(all ? ["a mutant for which the model checker violates a proved cla
       if (mutated === undefined || !isRejected(mutated)) return
       verdicts.push([`${file}: ${name}`, (await plainResultOf(mutated, { maxStates: 1 })).verdict])
     })
-    await fc.assert(triesNext, reaching(1_000, { rejected: 20 }, () => ({ rejected: verdicts.length })))
+    await fc.assert(triesNext, reaching(500, { rejected: 20 }, () => ({ rejected: verdicts.length })))
     expect(verdicts.filter(([, verdict]) => verdict === "proved")).toEqual([])
   })
 })

@@ -1,16 +1,25 @@
 import { describe, expect, it } from "vitest"
 import { suites } from "../../../../model-check/suites/index.ts"
-import { compareWithPinned } from "./pinned-results.ts"
+import { compareWithPinned, type Comparison } from "./pinned-results.ts"
 
 /** The CPU time after which a configuration is left out. */
 const SECONDS = Number(process.env["TOUCHSTONE_SYMBOLIC_SECONDS"] ?? 5)
 
+const compared: Array<Comparison> = []
+
 describe.each(suites)("the suite $name", ({ configurations }) => {
   it.for(configurations)("$name has its pinned results, if symbolic search finishes", async (configuration, test) => {
     const comparison = compareWithPinned(configuration, SECONDS)
+    compared.push(comparison)
     await test.annotate(comparison)
     expect(comparison === "has a view").toBe(configuration.model(configuration.constants).numbers !== undefined)
   })
+})
+
+// Otherwise a search that has become slow would pass every test above. Of a sample of 64, 54 finished.
+it("finishes for at least two thirds of the configurations", () => {
+  const finished = compared.filter((comparison) => comparison !== "unfinished" && comparison !== "has a view")
+  expect(finished.length).toBeGreaterThanOrEqual(suites.flatMap(({ configurations }) => configurations).length * 2 / 3)
 })
 
 it("rejects a wrong count and a wrong counterexample length, and leaves out a search that does not finish", () => {
