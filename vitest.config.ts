@@ -15,6 +15,8 @@ const source = (path: string): string => withSlashes(join(import.meta.dirname, p
 
 /** The longest files start first, so that no core is idle at the end. */
 const LONGEST = [
+  "model-check/proof/raft-logs.slow",
+  "model-check/proof/shipped-proofs.slow",
   "docs/documents.slow",
   "model-check/engine/threads/parallel-search",
   "model-check/cli/cli.slow",

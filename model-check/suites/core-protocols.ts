@@ -67,7 +67,7 @@ export const CORE_PROTOCOLS: { readonly [suite: string]: CoreProtocol } = {
   "replication/raft-cluster": {
     label: "Raft",
     properties: ["electionSafety", "leaderCompleteness", "linearizable"],
-    provedOnly: "elections",
+    provedOnly: "fixed membership",
     share: { maxGenerated: 1_000, plus: ["basic-all-faults-3", "defaults-three-candidates-one-term", "defaults-lost"] },
     plan: { configuration: "store-all-faults-5", size: { terms: [9, 9, 9, 9, 9] }, unit: "servers", depth: 120 },
   },

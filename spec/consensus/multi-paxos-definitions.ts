@@ -11,7 +11,6 @@ import { applyEntry, type learn, type responseFor } from "../../src/consensus/mu
 import { type Applied, type Commands, server } from "../../src/consensus/multi-paxos/state.ts"
 import type { SequentialObject } from "../../src/history/sequential-object.ts"
 import { range } from "../../src/model/variables/domain.ts"
-import type { fitting } from "../../src/system/process/message-size.ts"
 import { isUniqueBy, only } from "../../src/system/proof/lists.ts"
 
 interface InSlot {
@@ -68,10 +67,4 @@ const firstGap = (known: ReadonlyArray<InSlot>, start: number): number => {
   let gap = start
   while (has(gap)) gap++
   return gap
-}
-
-/** Without a limit, everything fits. */
-export const simpleFitting: typeof fitting = (items, bytes) => {
-  if (bytes !== Infinity) throw new RangeError("the size of a batch is limited")
-  return items
 }

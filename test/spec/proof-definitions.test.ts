@@ -1,13 +1,9 @@
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { simpleBackendError } from "../../spec/balance/router.ts"
-import {
-  simpleFitting,
-  simpleLearn,
-  simpleResponseFor,
-  simpleWithVotes,
-} from "../../spec/consensus/multi-paxos-definitions.ts"
+import { simpleLearn, simpleResponseFor, simpleWithVotes } from "../../spec/consensus/multi-paxos-definitions.ts"
 import { counter } from "../../spec/consensus/multi-paxos.ts"
+import { simpleFitting } from "../../spec/simple-fitting.ts"
 import { backendError } from "../../src/balance/backend-error.ts"
 import { withVotes } from "../../src/consensus/multi-paxos/acceptor.ts"
 import type { LogEntry } from "../../src/consensus/multi-paxos/message.ts"

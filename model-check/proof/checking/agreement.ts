@@ -78,8 +78,9 @@ export class Agreement {
     const tables = new Tables()
     encodeSnapshot(this.#translation, before, tables, false)
     encodeSnapshot(this.#translation, after, tables, true)
-    // An untracked message is in no table.
-    const fields: ReadonlyArray<unknown> = event?._tag === "Message" ? Object.values(event.message) : []
+    // An untracked message and the arguments of an input are in no table.
+    const carried = event?._tag === "Message" ? event.message : event?._tag === "Input" ? event.args : {}
+    const fields: ReadonlyArray<unknown> = Object.values(carried)
     const numbers = [0, ...tables.numbers(), ...fields.filter((field) => typeof field === "number")]
     const limits = [...numbers, ...Object.values(this.#instance.values).filter((value) => typeof value === "number")]
     const [low, high] = [

@@ -5,25 +5,23 @@
  *
  * @module
  */
-import { Record, SchemaIssue } from "effect"
+import { SchemaIssue } from "effect"
 import { isModelError } from "../../../src/model/errors.ts"
 import { encode, isSameValue } from "../../../src/model/values/encoding.ts"
 import { showThrown } from "../../../src/model/values/show.ts"
-import { enumerate } from "../../../src/model/variables/domain.ts"
-import type { Event } from "../../../src/system/process/process.ts"
 import { checkMessage, checkState } from "../../../src/system/process/reaction-validation.ts"
 import { instantiate, type ProofInstance } from "../../../src/system/proof/instance.ts"
-import { lostWrites } from "../../../src/system/proof/model.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { Random } from "../../engine/walk/random.ts"
 import type { Counterexample, Occurrence, Snapshot } from "../result.ts"
 import { literalsOf } from "../symbolic/loader.ts"
 import { dryRun } from "../symbolic/meter.ts"
-import { handlerNames, roleOfProcess } from "../translation/role.ts"
+import { roleOfProcess } from "../translation/role.ts"
 import type { Translation } from "../translation/translation.ts"
 import { Agreement } from "./agreement.ts"
 import { encodeSnapshot } from "./interpretation.ts"
 import { Mutator } from "./mutator.ts"
+import { eventsIn, handlerOf } from "./random-runs.ts"
 import { advance, asSet, evaluatorOf, initialSnapshot } from "./snapshot.ts"
 import { Tables } from "./tables.ts"
 
@@ -58,28 +56,6 @@ const brokenIn = ({ holds, instance }: Copy, state: Snapshot, before?: Snapshot)
   Object.keys(instance.statements).find((name) =>
     instance.statements[name].kind === "step" ? before && !holds(name, before, state) : !holds(name, state)
   )
-
-const handlerOf = (role: string, event: Occurrence["event"]): string => {
-  if (event._tag === "Message") return handlerNames.message(role, event.message._tag)
-  if (event._tag === "Timer") return handlerNames.timer(role, event.timer)
-  return event._tag === "Input" ? handlerNames.input(role, event.input) : handlerNames.restart(role)
-}
-
-/** The possible events, with random arguments. */
-const eventsIn = ({ system }: ProofInstance, { messages, timers }: Snapshot, random: Random): Array<Occurrence> => [
-  ...messages.map(({ from, message, to }) => ({ process: to, event: { _tag: "Message", message } as const, from })),
-  ...timers.map(({ process, timer }) => ({ process, event: { _tag: "Timer", timer } as const })),
-  ...system.processes.flatMap(({ name, process: { inputs, unforced } }) => {
-    const own = Object.entries(inputs).flatMap(([input, { parameters }]): ReadonlyArray<Event> => {
-      const domains = Record.map(parameters, (domain: any, parameter: string) => enumerate(domain, parameter))
-      if (Object.values(domains).some(({ length }) => length === 0)) return []
-      return [{ _tag: "Input", input, args: Record.map(domains, (domain) => random.oneOf(domain)) }]
-    })
-    const lost = random.oneOf(lostWrites(Object.keys(unforced)))
-    const restart: Occurrence = { process: name, event: { _tag: "Restart" }, ...lost.length > 0 && { lost } }
-    return [...own.map((event) => ({ process: name, event })), ...system.recovery === false ? [] : [restart]]
-  }),
-]
 
 /** The test of one proof. Every run makes the same choices. */
 export class InductionTest {

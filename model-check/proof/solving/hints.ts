@@ -8,6 +8,8 @@ import { and, type Formula, not, partsOf, substitute } from "../logic/formula.ts
 import { SELF } from "../translation/role.ts"
 import type { Goal } from "../translation/statement.ts"
 import type { Step } from "../translation/step.ts"
+import type { Transition } from "../translation/transition.ts"
+import type { Translation } from "../translation/translation.ts"
 import { invariantsOf, type Obligation } from "./obligation.ts"
 
 /** Whether a proof is guided by hints. */
@@ -24,15 +26,25 @@ const forSelf = (invariant: Formula, { constants }: Step): Formula => {
   )
 }
 
-/** The assumptions of an obligation that the hints select. */
+const changesField = ({ space }: Translation, { role }: Transition, step: Step, field: string): boolean => {
+  const { state } = space.layoutOf(role)
+  const layout = state.kind === "struct" ? new Map(state.fields).get(field) : undefined
+  return layout?.kind === "scalar" && step.next(layout.cell) !== undefined
+}
+
+/** The assumptions that the hints select for one case of an obligation, which takes this step. */
 export const hintedAssumptions = (
-  goals: ReadonlyArray<Goal>,
-  { condition: { assumptions, step }, goal }: Obligation,
+  translation: Translation,
+  { condition: { assumptions }, goal, transition }: Obligation,
+  step: Step,
 ): ReadonlyArray<Formula> => {
   const select = (test: (other: Goal) => boolean) =>
-    invariantsOf(goals.filter(test)).filter((invariant) => assumptions.includes(invariant))
+    invariantsOf(translation.goals.filter(test)).filter((invariant) => assumptions.includes(invariant))
   if (goal === undefined) return select(({ hints }) => hints?.excludesFailures === true)
-  const { uses = [], usesLocally = [] } = goal.hints ?? {}
+  const exception = goal.hints?.exceptions?.find(({ changes, handler }) =>
+    handler === transition?.handler && (changes === undefined || changesField(translation, transition, step, changes))
+  )
+  const { uses = [], usesLocally = [] } = exception ?? goal.hints ?? {}
   return [
     ...select((other) => other === goal || uses.includes(other.name)),
     ...select(({ name }) => usesLocally.includes(name)).map((invariant) => forSelf(invariant, step)),

@@ -4,7 +4,8 @@
  *
  * @module
  */
-import { FALSE, symbolsOf } from "../logic/formula.ts"
+import { FALSE, type Formula, symbolsOf } from "../logic/formula.ts"
+import type { Cell } from "../translation/layout.ts"
 import { primed } from "../translation/local-state.ts"
 import type { Goal } from "../translation/statement.ts"
 import { initialStep, type Step, stepAlong, STUTTER } from "../translation/step.ts"
@@ -24,13 +25,19 @@ export interface Obligation {
 export const invariantsOf = (goals: ReadonlyArray<Goal>): Condition["assumptions"] =>
   goals.flatMap(({ before }) => before ?? [])
 
+/** The cells whose values after a step a formula reads. */
+export const cellsAfter = ({ space }: Translation, formula: Formula): ReadonlyArray<Cell> => {
+  const symbols = symbolsOf([formula])
+  return space.cells.filter((cell) => symbols.has(primed(cell)))
+}
+
 /**
  * The obligations of an induction.
  *
  * @param goals - those to establish. The others must follow from them, and are assumed too.
  */
 export const obligationsOf = (translation: Translation, goals: ReadonlyArray<Goal>): ReadonlyArray<Obligation> => {
-  const { space, starts, transitions } = translation
+  const { starts, transitions } = translation
   const assumptions = invariantsOf(translation.goals)
   const failures = (all: ReadonlyArray<Transition>, assumptions: Condition["assumptions"]): ReadonlyArray<Obligation> =>
     all.flatMap((transition) =>
@@ -49,8 +56,7 @@ export const obligationsOf = (translation: Translation, goals: ReadonlyArray<Goa
     condition: { step, assumptions: step.isInitial ? [] : assumptions, conclusion: goal.after },
   })
   const preserving = (goal: Goal): ReadonlyArray<Obligation> => {
-    const symbols = symbolsOf([goal.after])
-    const cells = space.cells.filter((cell) => symbols.has(primed(cell)))
+    const cells = cellsAfter(translation, goal.after)
     return transitions.flatMap((transition) => {
       // To the goal, a path that changes none of its cells is the step that changes nothing: that preserves an
       // invariant, and a claim about steps has an obligation for it. Failing paths are among these.

@@ -64,7 +64,7 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
   const parameters = listed([...instance.unknowns, ...instance.fixed])
   return [
     `Safety${parameters && ` for ${parameters},`} under ${faultsOf(instance.system, restricted.length > 0)}.`,
-    ...[adapter?.timing, adapter?.delivery].filter((that) => that !== undefined).map(assumed),
+    ...[adapter?.timing, adapter?.delivery, adapter?.behaviour].filter((that) => that !== undefined).map(assumed),
     ...restricted.length === 0 ? [] : [restrictionOf(instance, restricted)],
     ...focus === undefined ? [] : approximationOf(focus),
     ...duplication ? [] : ["Claims see only the messages in flight, not all that were sent."],
@@ -76,10 +76,12 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
 const SKIPPED_CODE =
   "Code that only computes values outside the focus may be skipped, and is assumed to have no side effects."
 
-/** `encode` is made by a factory, and so has no name of its own. */
-const nameOf = (code: Function): string => code === encode ? "encode" : code.name || "an anonymous function"
-
 const trustedBy = ({ adapter, focus, processes }: ProofSystem): string => {
+  // A function that a factory has made has no name of its own.
+  const names = new Map<Function, string>(
+    Object.entries({ encode, ...adapter?.named }).map(([name, code]) => [code, name]),
+  )
+  const nameOf = (code: Function): string => names.get(code) ?? (code.name || "an anonymous function")
   const pure = focus?.functions?.map(nameOf) ?? []
   const defined = focus?.definitions?.map(({ call }) => nameOf(call)) ?? []
   // The prover stops computing a delay at the first construct that is outside the subset.

@@ -25,8 +25,9 @@ const MULTI_PAXOS = "consensus/multi-paxos"
 
 const FAILOVER = "replication/failover"
 
-/** Two proofs take minutes, and get fewer seeds. Multi-Paxos runs only each night. */
+/** Some proofs take minutes, and get fewer seeds. Multi-Paxos runs only each night, and Raft's logs in their own file. */
 const seedsOf = ({ name }: Proof): ReadonlyArray<number> => {
+  if (name === "replication/raft-cluster/logs") return []
   if (all) return [MULTI_PAXOS, FAILOVER].includes(name) ? [0, 1, 2] : [0, 1, 2, 3, 4]
   return name === MULTI_PAXOS ? [] : [0]
 }
@@ -61,6 +62,10 @@ it.each([
   ],
 ])("the scope of %s names its budgets and fixed options", (name, words) => {
   expect(proofs.find((proof) => proof.name === name)!.summary().scope).toContain(words)
+})
+
+it("the reports name each trusted function", () => {
+  expect(proofs.filter((proof) => proof.summary().trusted.includes("anonymous")).map(({ name }) => name)).toEqual([])
 })
 
 /**

@@ -6,7 +6,8 @@
 import { type ProveOptions, withDefaults } from "../../../model-check/proof/options.ts"
 import type { ProofResult } from "../../../model-check/proof/result.ts"
 import { type Refutation, refute } from "../../../model-check/proof/solving/counterexample.ts"
-import { type Outcome, proveInductive, Prover } from "../../../model-check/proof/solving/induction.ts"
+import { followsFromHints, type Outcome, proveInductive, Prover } from "../../../model-check/proof/solving/induction.ts"
+import { obligationsOf } from "../../../model-check/proof/solving/obligation.ts"
 import { type Solver, startSolver } from "../../../model-check/proof/solving/solver.ts"
 import { proofText } from "../../../model-check/proof/text.ts"
 import { decide } from "../../../model-check/proof/verdict.ts"
@@ -41,6 +42,15 @@ export const outcomeOfHandler = async (proof: Proof, name: string): Promise<Outc
   const transitions = translation.transitions.filter(({ handler }) => handler === name)
   const prover = new Prover(await solver(), { ...translation, transitions }, withDefaults({}))
   return proveInductive(prover, (obligation, size) => refute(prover, proof.define, obligation, size))
+}
+
+/** Whether the solver shows that one handler preserves one lemma of a proof with hints. */
+export const isPreserved = async (proof: Proof, lemma: string, handler: string): Promise<boolean> => {
+  const translation = await translationOf(proof)
+  const prover = new Prover(await solver(), translation, withDefaults({}))
+  return obligationsOf(translation, translation.goals)
+    .filter(({ goal, transition }) => goal?.name === lemma && transition?.handler === handler)
+    .every((obligation) => followsFromHints(prover, obligation))
 }
 
 /** The result. The solver must not accept a false claim, with or without hints, even if a later test would notice. */

@@ -203,8 +203,12 @@ export const SUBSET: { readonly [row: string]: Templates & { readonly handlers?:
     update: [
       "es: [...s.es.slice(0, Math.abs(m.a)), { a: s.es.length, w: from }]",
       "es: s.es.slice(k).map(({ w }, a) => ({ a, w }))",
+      "es: s.es.slice(0, Math.abs(m.a)).concat(s.es.slice(k))",
     ],
     command: ["send(from, { _tag: 'N', r: {}, xs: s.xs.slice(k) })"],
+    handlers: {
+      int: ["s.es.findIndex(({ a }) => a > $int)", "[m, ...s.es].findIndex(({ a, w }, X) => a < X && w !== $name)"],
+    },
   },
   selection: {
     handlers: {

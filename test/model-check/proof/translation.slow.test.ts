@@ -130,6 +130,45 @@ describe("the translation agrees with plain evaluation", () => {
       .toBeGreaterThan(0)
   })
 
+  it.each([
+    ["whose cases are integers", "X === 0 ? $int : s.es[X - 1]?.a ?? $int", true],
+    ["that searches a list", "s.es.some(({ a }) => a > X) ? $int : X", false],
+    ["that selects an element", "s.es.find(({ a }) => a > X)?.a ?? X", false],
+    ["that does not always return an integer", "X > 0 ? X : X < 0 ? 7 : null", false],
+    ["that tests an untracked value", "s.e === 'x' ? X : $int", false],
+  ])("for a merged function %s", async (_, body, isMerged) => {
+    const focus = "focus: { fields: ['b', 'n', 'a', 'w', 'es'], messages: ['M', 'N'], merged: [f] }"
+    const handler = "next({ ...s, n: f(s, m, from, all, k, m.a) ?? 9, b: s.es.length > k })"
+    for (const pick of fc.sample(choices, { seed: replay.seed, numRuns: models(3) })) {
+      const f = expand(`const f = (s, m, from, all, k, X) => ${body}\n`, 0, pick)
+      const [proof] = await proofsOf(f + nodeProof("a", handler, "s.b", focus))
+      expect(await compare(proof, proof, replay.seed, 24)).not.toEqual([])
+      const { paths } = (await translationOf(proof)).transitions.find(({ handler }) => handler === "p receives M")!
+      const numbers = paths.flatMap(({ writes }) => [...writes].filter(([{ result }]) => result.name === "Int"))
+      expect(numbers.some(([, { text }]) => text.startsWith("(ite "))).toBe(isMerged)
+    }
+  })
+
+  it("for an input whose parameter is an unknown integer", async () => {
+    const input = "add: input({ by: range(-1, 3 * k) }, (s, { by }) => next({ ...s, b: s.n > by })), go:"
+    const [proof] = await proofsOf(nodeProof("a", "next(s)").replace("go:", input))
+    const translation = await translationOf(proof)
+    const agrees = fc.property(snapshots(2, false), fc.integer({ min: 1, max: 3 }), fc.nat(), (before, k, index) => {
+      const instance = instantiate(proof.define, { p: 2, k })
+      const args = { by: index % (3 * k + 2) - 1 }
+      const step: Occurrence = { process: "p1", event: { _tag: "Input", input: "add", args } }
+      const [, path] = new Agreement(translation, instance).checkStep(before, step, advance(instance, before, step))
+      expect(path.isIgnored).toBe(false)
+    })
+    fc.assert(agrees, { ...replay, numRuns: models(60) })
+  })
+
+  it("for findIndex with a focus, on a list that is filtered", async () => {
+    const handler = "next({ ...s, b: s.xs.findIndex((X) => X === from) > 0, xs: s.xs.filter((X) => X !== $name) })"
+    expect((await comparing(handler, true, "focus: { fields: ['b', 'xs', 'o', 'w'], messages: ['M'] }")).steps)
+      .toBeGreaterThan(0)
+  })
+
   // An unknown name, a template string, an integer key, a constant and an untracked value.
   it.each(["from", "`k:${m.w}`", "String(m.a)", "(s.b ? ' p1' : 'P2')", "s.e"])(
     "for the methods of the string %s, with a focus",

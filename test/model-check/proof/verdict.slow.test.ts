@@ -202,6 +202,20 @@ describe("a mistake that would make a proof vacuous", () => {
     expect(result).toMatchObject({ source: { file: expect.stringMatching(/proof\.js$/) } })
   })
 
+  it.each([
+    ["s.n < 40 ? next({ n: s.n + 1 }) : ignore", /proved {2}claim/],
+    ["s.n < 0 ? next({ n: 1 }) : ignore", /never take a step: a input up/],
+  ])("is told from a query that is too large, for the input %s", async (up, report) => {
+    // Only a run of more than 30 steps, and so no walk, reaches the input `down`.
+    const inputs = `up: input((s) => ${up}), down: input((s) => s.n > 35 ? next({ n: 0 }) : ignore)`
+    const real = await solver()
+    const unsure: Solver = {
+      ask: (query, read) => real.ask(query, (answer, session) => read(answer === "sat" ? "unknown" : answer, session)),
+    }
+    const text = single(counter, `initial: { n: 0 }, inputs: { ${inputs}, stay: input((s) => next(s)) }`, "s.n >= 0")
+    expect(proofText(await plainResultFor(text, {}, unsure))).toMatch(report)
+  })
+
   it("does not compile, and the model checker rejects it too", () => {
     const { model } = proof({ name: "typed", module: import.meta.url }, (any) => {
       const { always } = any.system({
@@ -559,11 +573,20 @@ describe("hints", () => {
 
   it.each([
     [chained("{ uses: ['bound'] }"), /proved {2}claim/],
+    [chained("{ exceptions: [{ handler: 'a input up', changes: 'n', uses: ['bound'] }] }"), /proved {2}claim/],
+    [chained("{ uses: ['bound'], exceptions: [{ handler: 'a input up' }] }"), /unknown.*claim after "a input up"/s],
     [chained("{}"), /unknown.*claim after "a input up".*an invariant that they do not name/s],
     [chained("{}", "s.state('a').m < 3"), /bound is false in a small instance.*violates it in 3 steps/s],
     [chained("{ uses: ['bound'] }", "s.state('a').m >= -1"), /claim is false after "a input up".*m = -1/s],
   ])("select the lemmas, and a false or weak one still gets its counterexample: %#", async (text, report) => {
     expect(proofText(await plainResultFor(text))).toMatch(report)
+  })
+
+  it("do not hide a wrong path among those that share a query", async () => {
+    const up = "({ m, n }) => next({ n: n + m, m: m > 9 ? 1 : m < 0 ? 2 : 3 })"
+    const behaviour = `initial: { n: 0, m: 0 }, inputs: { up: input(${up}) }`
+    const [proof] = await proofsOf(single("durable: { n: Schema.Int, m: Schema.Int }", behaviour, "s.n >= 0"))
+    expect(await isAcceptedWithHints(proof)).toBe(false)
   })
 
   it("suffice for an argument about majorities", async () => {
@@ -574,6 +597,7 @@ describe("hints", () => {
     ["{ uses: ['typo'] }", `claim uses the unknown invariant "typo"; expected one of: claim, bound`],
     ["{ uses: 'bound' }", "must be lists of names"],
     ["{ use: [] }", "the hints of claim"],
+    ["{ exceptions: [{ handler: 'a input up', uses: ['typo'] }] }", `claim in "a input up" uses the unknown invariant`],
   ])("are validated: %s", async (hints, error) => {
     await expect(resultFor(chained(hints))).rejects.toThrow(error)
   })
