@@ -7,9 +7,7 @@
  *
  * @module
  */
-import * as fc from "fast-check"
 import { describe, expect, it, onTestFinished } from "vitest"
-import { reaching, sameCount } from "../../support/reaching.ts"
 import { long } from "../../support/slow.ts"
 import { useServers } from "../packages/seam/servers.ts"
 import {
@@ -268,10 +266,9 @@ describe("with crashes", () => {
 
   long("finds every outcome of random requests", async () => {
     const traits = ["transaction", "concurrent", "three requests", "two crashes", "retry", "crash", "small pool"]
-    const seen: { [trait: string]: number } = {}
-    const property = fc.asyncProperty(crashingProgram, async (program) => {
+    const checked = checkRandomPrograms(traits, async (program) => {
       const { crash, customers, max, requests } = program
-      fc.pre(max === 10 || await isPooled(program))
+      if (max < 10 && !await isPooled(program)) return []
       const outcomes = await crashOutcomesOf(program) ?? 0
       const blocks = requests.flat()
       const has = [
@@ -283,8 +280,8 @@ describe("with crashes", () => {
         customers === "crash",
         max < 10,
       ]
-      for (const trait of traits.filter((_, at) => has[at] && outcomes > 1)) seen[trait] = (seen[trait] ?? 0) + 1
-    })
-    await fc.assert(property, reaching(30, sameCount(traits, 1), () => seen))
+      return traits.filter((_, at) => has[at] && outcomes > 1)
+    }, crashingProgram)
+    await expect(checked).resolves.toBeUndefined()
   }, 3_600_000)
 })

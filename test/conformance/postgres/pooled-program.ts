@@ -185,13 +185,11 @@ export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
 export const checkRandomPrograms = (
   cases: ReadonlyArray<string>,
   check: (program: PooledProgram) => Promise<ReadonlyArray<string>>,
+  programs: fc.Arbitrary<PooledProgram> = fc.oneof({ arbitrary: pooledProgram, weight: 3 }, exhaustingProgram),
 ): Promise<void> => {
   const seen: { [name: string]: number } = {}
-  const property = fc.asyncProperty(
-    fc.oneof({ arbitrary: pooledProgram, weight: 3 }, exhaustingProgram),
-    async (program) => {
-      for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
-    },
-  )
+  const property = fc.asyncProperty(programs, async (program) => {
+    for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
+  })
   return fc.assert(property, reaching(30, sameCount(cases, 1), () => seen))
 }
