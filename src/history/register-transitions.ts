@@ -96,12 +96,26 @@ export class RegisterTransitions {
     return this.leaves[kind] === NONE ? state : this.leaves[kind]
   }
 
-  /** The first entry whose result needs a value that is not the initial one, and that no entry can write. */
+  /** The first entry whose result needs a value that no sequence of updates can write. */
   impossible(entries: ReadonlyArray<Access>): number | undefined {
-    const isWritten = new Uint8Array(this.states)
-    isWritten[this.initial] = 1
-    for (const state of this.leaves) if (state !== NONE) isWritten[state] = 1
-    const found = this.needs.findIndex((state, entry) => isWritten[state] === 0 && entries[entry].answer !== undefined)
+    const { initial, leaves, needs, states } = this
+    // A linked list of the updates that need each state. Those that need none are listed under the initial one.
+    const [first, next] = [new Int32Array(states).fill(NONE), new Int32Array(needs.length)]
+    needs.forEach((needed, entry) => {
+      if (leaves[entry] === NONE) return
+      const state = needed === NONE ? initial : needed
+      next[entry] = first[state]
+      first[state] = entry
+    })
+    const isWritten = new Uint8Array(states)
+    isWritten[initial] = 1
+    for (const pending = [initial]; pending.length > 0;) {
+      for (let entry = first[pending.pop()!]; entry !== NONE; entry = next[entry]) {
+        if (isWritten[leaves[entry]] === 0) pending.push(leaves[entry])
+        isWritten[leaves[entry]] = 1
+      }
+    }
+    const found = needs.findIndex((state, entry) => isWritten[state] === 0 && entries[entry].answer !== undefined)
     return found < 0 ? undefined : found
   }
 }

@@ -85,14 +85,16 @@ const measured = (cwd: string, limit: number, expected: number, command: Readonl
 }
 
 /**
- * The comparison as a table, or nothing if `PORCUPINE_TESTS` is not set or no row is selected.
+ * The comparison as a table, or nothing if no row is selected. Without Porcupine, it fails only if `only` names that.
  *
  * @param only - selects the rows that contain this text.
  */
 export const againstPorcupine = (operations: number, only = ""): string | undefined => {
   const { PORCUPINE_DATA, PORCUPINE_TESTS } = process.env
-  if (!PORCUPINE_TESTS) return undefined
-  if (!PORCUPINE_DATA) throw new Error("set PORCUPINE_DATA to the folder test_data of Porcupine")
+  if (!PORCUPINE_TESTS && !only.includes("Porcupine")) return undefined
+  if (!PORCUPINE_TESTS || !PORCUPINE_DATA) {
+    throw new Error("set PORCUPINE_TESTS to the executable of Porcupine's tests, and PORCUPINE_DATA to its test_data")
+  }
   const folder = mkdtempSync(join(tmpdir(), "porcupine-"))
   const data = join(folder, "test_data")
   try {

@@ -48,9 +48,11 @@ const succeeds = (...args: ReadonlyArray<string>): boolean =>
 const starts = new Map<string, number>()
 const recorder: Reporter = {
   onTestModuleQueued: (file) => void starts.set(file.moduleId, Date.now()),
-  // An interrupted file has skipped tests.
   onTestModuleEnd: (file) => {
-    const isComplete = file.children.allTests().every((test) => test.result().state === "passed")
+    // An interruption skips tests too, but those were meant to run.
+    const isComplete = file.children.allTests().every((test) =>
+      test.result().state === "passed" || test.options.mode === "skip"
+    )
     record(partOf(file), file.state() === "passed" && isComplete, starts.get(file.moduleId) ?? Date.now())
   },
 }
@@ -80,7 +82,11 @@ if (own.some((part) => part.startsWith("test/conformance/"))) {
 const chosen = files.filter((file) => own.includes(partOf(file)))
 if (chosen.length > 0) {
   await vitest.standalone()
-  if ((await vitest.runTestSpecifications(chosen)).unhandledErrors.length > 0) process.exitCode = 1
+  const { unhandledErrors } = await vitest.runTestSpecifications(chosen)
+  // An error outside a test fails its file. If Vitest does not know which that is, it fails them all.
+  for (const { VITEST_TEST_PATH: moduleId } of unhandledErrors as Array<{ readonly VITEST_TEST_PATH?: string }>) {
+    for (const file of moduleId === undefined ? chosen : [{ moduleId }]) record(partOf(file), false, Date.now())
+  }
 }
 await vitest.close()
 

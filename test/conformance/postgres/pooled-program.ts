@@ -166,7 +166,7 @@ export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
     isConcurrent: fc.boolean(),
   })
   return fc.record({
-    driver: fc.constantFrom("simple", "extended", "flushing"),
+    driver: fc.constantFrom(...DRIVERS),
     max: fc.constantFrom(1, 2, 3, 10, 10, 10),
     crash: fc.constant(crash),
     customers: fc.constantFrom(undefined, undefined, undefined, "retry", "crash"),

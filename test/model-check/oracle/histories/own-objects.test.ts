@@ -228,3 +228,12 @@ describe("an object that depends on one of many orders", () => {
 it("explains the assumption behind merged orders", () => {
   expect(explain(offline(members, [...additions(6), [["size", 11]]]))).toContain("ignores the insertion order")
 })
+
+it("gives a step nothing but the result as its answer", () => {
+  const answers: Array<unknown> = []
+  const outcome = { _tag: "Ok", result: 1, at: 1 } as const
+  judge({ initial: 0, step: (state, _, answer) => (answers.push(answer), [state]) }, [
+    { process: "a", operation: "increment", invoked: 0, outcome },
+  ])
+  expect(answers).toEqual([{ result: 1 }])
+})

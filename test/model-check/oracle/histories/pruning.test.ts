@@ -201,3 +201,19 @@ slow("does not probe a long history for an impossible result while its search ad
   expect(judge({ ...subject.object }, history).verdict).toBe("consistent")
   expect(probe).not.toHaveBeenCalled()
 })
+
+it.each([[0, undefined], [97, 2]])("follows a chain of compare-and-sets from %i to a result", (first, impossible) => {
+  const object = compareAndSetRegister(0)
+  const swaps = [[98, 99], [first, 98]].map(([expected, value], at) => ({
+    process: `p${at}`,
+    operation: { _tag: "CompareAndSet", expected, value },
+    invoked: at,
+    outcome: { _tag: "Unknown", at: 2 },
+  } as const))
+  const outcome = { _tag: "Ok", result: { _tag: "ReadOk", value: 99 }, at: 4 } as const
+  const history = [...swaps, { process: "reader", operation: { _tag: "Read" }, invoked: 3, outcome }]
+  const criterion = criterionOf(object, history, "linearizable", 0)
+  const threads = criterion.threadsOf(history, new Set(history), undefined)
+  const { transitions } = criterion.search(new Transitions(object), threads)
+  expect(transitions.impossible(threads.threads.flat(), 1_000)).toBe(impossible)
+})
