@@ -23,9 +23,11 @@ const lines = (
   text: (recorded: RecordedOperation, index: number) => string,
   limit = Infinity,
 ): ReadonlyArray<string> => {
-  const width = maximum(recorded.map(({ process }) => process.length))
+  // In plain JavaScript, a process is often a number.
+  const names = recorded.map(({ process }) => String(process))
+  const width = maximum(names.map(({ length }) => length))
   return [
-    ...recorded.slice(0, limit).map((one, index) => `  ${one.process.padEnd(width)}  ${text(one, index)}`),
+    ...recorded.slice(0, limit).map((one, index) => `  ${names[index].padEnd(width)}  ${text(one, index)}`),
     ...(recorded.length > limit ? [`  and ${recorded.length - limit} others`] : []),
   ]
 }

@@ -97,3 +97,14 @@ describe("the member of a set", () => {
     expect(missing(99)).toMatchObject({ part: "n99;" })
   })
 })
+
+it("explains a history whose processes are numbers", () => {
+  const outcome = { _tag: "Ok", result: { _tag: "GetOk", value: 1 }, at: 1 } as const
+  const verdict = judge(keyValueStore(), [{
+    process: 7 as never,
+    operation: { _tag: "Get", key: "x" },
+    invoked: 0,
+    outcome,
+  }])
+  expect(explain(verdict)).toMatch(/^ {2}7 {2}Get/m)
+})

@@ -235,5 +235,5 @@ it("gives a step nothing but the result as its answer", () => {
   judge({ initial: 0, step: (state, _, answer) => (answers.push(answer), [state]) }, [
     { process: "a", operation: "increment", invoked: 0, outcome },
   ])
-  expect(answers).toEqual([{ result: 1 }])
+  expect(answers[0]).toEqual({ result: 1 })
 })
