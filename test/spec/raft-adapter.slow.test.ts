@@ -49,14 +49,19 @@ const callsIn = (settings: Settings, state: State): ReadonlyArray<readonly [Func
     ...[resetElectionTimer, reconfirmReads, flow.sendHeartbeats].map((call) => [call, settings, state] as const),
     ...role._tag !== "Leader" ? [] : followers.flatMap((follower) => {
       const progress = progressOf(state, role, follower)
-      const reset = { ...progress, matchIndex: 0 }
+      // The proof trusts these functions to store the `matchIndex` that they are given, whatever it is.
+      const given = [0, 1, progress.matchIndex].map((matchIndex) => ({ ...progress, matchIndex }))
       return [
-        [flow.sendMore, settings, state, follower],
-        [flow.fillWindow, settings, state, progress],
-        [withProgress, state, reset],
-        [flow.sendProbe, settings, state, reset],
-        [flow.sendFromNextIndex, settings, state, reset],
-      ] as const
+        [flow.sendMore, settings, state, follower] as const,
+        [flow.fillWindow, settings, state, progress] as const,
+        ...given.flatMap((one) =>
+          [
+            [withProgress, state, one],
+            [flow.sendProbe, settings, state, one],
+            [flow.sendFromNextIndex, settings, state, one],
+          ] as const
+        ),
+      ]
     }),
   ]
 }
@@ -80,7 +85,43 @@ it.each([
 
   // The definition of `fitting` has a test of its own, and the result of `responseTo` only becomes a `Response`.
   const compared = new Set<Function>([fitting, responseTo])
-  const seen = { laterBatch: 0, laterTerm: 0, rejection: 0, commit: 0, restart: 0 }
+  const seen = { laterBatch: 0, laterTerm: 0, rejection: 0, commit: 0, restart: 0, longerLog: 0, hint: 0, resend: 0 }
+
+  /** Expects that the adapted server can send each batch of a step, which it cannot unless that starts within its log. */
+  const expectBatches = (name: string, step: Step) => {
+    for (const { message, to } of sendsOf(step)) {
+      if (message._tag !== "AppendEntries") continue
+      const { entries, prevLogIndex, prevLogTerm, term } = message as Extract<Message, { _tag: "AppendEntries" }>
+      const args = { to, after: prevLogIndex, count: entries.length }
+      const input = { _tag: "Input", input: "replicate", args } as const
+      expect(sendsOf(react(name, adapted.get(name)!, step.state, input, { now: 0 })))
+        .toEqual([{ _tag: "Send", to, message: { ...message, _tag: "Batch" } }])
+      seen.laterBatch += Number(args.after > 0 && args.count > 0)
+      seen.laterTerm += Number(args.after > 0 && prevLogTerm < term)
+    }
+  }
+
+  /** Random runs rarely make logs diverge. So a leader repairs a follower all of whose entries conflict with its own. */
+  const expectRepair = (name: string, heartbeats: Step, length: number) => {
+    const other = servers.find((one) => one !== name)!
+    const log = range(1, length).map(() => ({ term: 0, request: null, members: null }))
+    const follower = { ...heartbeats.state, role: { _tag: "Follower" }, commitIndex: 0, log } as State
+    const states = new Map([[name, heartbeats.state], [other, follower]])
+    const pending = sendsOf(heartbeats).map((sent) => [name, sent] as const)
+    for (const [from, { message, to }] of pending) {
+      if (!states.has(to)) continue
+      const step = react(to, deployed.get(to)!, states.get(to), { _tag: "Message", message }, { now: 0, from })
+      if (step._tag !== "Next") continue
+      expectBatches(to, step as Step)
+      states.set(to, step.state as State)
+      pending.push(...sendsOf(step).map((sent) => [to, sent] as const))
+      const { entries = [], lastLogIndex, success } = message as any
+      seen.longerLog += Number(success === false && length > heartbeats.state.log.length)
+      seen.hint += Number(lastLogIndex !== undefined)
+      seen.resend += Number(entries.length > 0)
+    }
+  }
+
   const agrees = fc.property(fc.noShrink(fc.nat()), (seed) => {
     for (const [before, { event, from, process: name }] of randomSteps(instance, new Random(seed)).take(150)) {
       const process = adapted.get(name)
@@ -95,20 +136,18 @@ it.each([
       const after = expected.state as State
       expect(membersOf(after)).toEqual(servers)
 
-      for (const { message: sent, to } of sendsOf(expected).filter(({ to }) => servers.includes(to))) {
+      for (const { message: sent } of sendsOf(expected).filter(({ to }) => servers.includes(to))) {
         const message = sent as Message
         expect(Object.keys(process.receive)).toContain(message._tag)
         seen.rejection += Number(message._tag === "Appended" && !message.success)
-        if (message._tag !== "AppendEntries") continue
-        // The input sends nothing unless the batch starts within the leader's log.
-        const args = { to, after: message.prevLogIndex, count: message.entries.length }
-        expect(sendsOf(react(name, process, after, { _tag: "Input", input: "replicate", args }, { now: 0 })))
-          .toEqual([{ _tag: "Send", to, message: { ...message, _tag: "Batch" } }])
-        seen.laterBatch += Number(args.after > 0 && args.count > 0)
-        seen.laterTerm += Number(args.after > 0 && message.prevLogTerm < message.term)
+      }
+      expectBatches(name, expected as Step)
+      const settings = settingsOf(optionsOf(name), rules, {})
+      if (after.role._tag === "Leader" && after.commitIndex > state.commitIndex) {
+        for (const length of [0, after.log.length + 2]) expectRepair(name, flow.sendHeartbeats(settings, after), length)
       }
 
-      for (const [call, ...args] of callsIn(settingsOf(optionsOf(name), rules, {}), after)) {
+      for (const [call, ...args] of callsIn(settings, after)) {
         expect(tracked(definitions.find((one) => one.call === call)!.as(...args))).toEqual(tracked(call(...args)))
         compared.add(call)
       }
@@ -116,7 +155,16 @@ it.each([
       seen.restart += Number(event._tag === "Restart")
     }
   })
-  const required = { laterBatch: 10, laterTerm: 5, rejection: 5, commit: 10, restart: 5 }
+  const required = {
+    laterBatch: 10,
+    laterTerm: 5,
+    rejection: 5,
+    commit: 10,
+    restart: 5,
+    longerLog: 5,
+    hint: 5,
+    resend: 5,
+  }
   fc.assert(agrees, reaching(20, required, () => seen))
   expect(compared).toEqual(new Set(definitions.map(({ call }) => call)))
 })
