@@ -222,7 +222,7 @@ describe("sweepers with different periods", () => {
   ])("race if they are due together, under a check that %s the sweep", async (_, isRight) => {
     const racy = refunding("14.5 minutes", RACY, isRight)
     const { replay, schedule, verdict } = await explore(racy)
-    expect([verdict, replay?.[0]]).toEqual(["violated", "8"])
+    expect([verdict, replay]).toEqual(["violated", expect.stringMatching(/^10:\w*:8:/)])
     expect(await explore(racy, { replay: replay! })).toMatchObject({ verdict, schedule, replay })
     expect((await explore(refunding("14.5 minutes", ATOMIC, isRight))).report).toMatch(/^holds/)
   })
