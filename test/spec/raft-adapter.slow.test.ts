@@ -109,6 +109,7 @@ it.each([
     const states = new Map([[name, heartbeats.state], [other, follower]])
     const pending = sendsOf(heartbeats).map((sent) => [name, sent] as const)
     for (const [from, { message, to }] of pending) {
+      expect(pending.length).toBeLessThan(1_000)
       if (!states.has(to)) continue
       const step = react(to, deployed.get(to)!, states.get(to), { _tag: "Message", message }, { now: 0, from })
       if (step._tag !== "Next") continue

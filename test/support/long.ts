@@ -28,8 +28,9 @@ const { positionals: filters, values: { shard } } = parseArgs({
 if (shard !== undefined && !/^[12]\/2$/.test(shard)) throw new RangeError(`--shard is ${shard}; give 1/2 or 2/2`)
 
 const newSeed = Number(process.env["TOUCHSTONE_SEED"] ?? randomInt(2 ** 31))
-// Selected files continue a run, but start none.
-const journal = filters.length === 0 || existsSync(JOURNAL) ? new Journal(JOURNAL, newSeed) : undefined
+// Selected files continue a run, but start none. With a variable such as `TOUCHSTONE_PATH`, they are no part of it.
+const isCustom = Object.keys(process.env).some((name) => name.startsWith("TOUCHSTONE_"))
+const journal = filters.length === 0 || (existsSync(JOURNAL) && !isCustom) ? new Journal(JOURNAL, newSeed) : undefined
 process.env["TOUCHSTONE_SEED"] ??= String(journal?.seed ?? newSeed)
 process.env["TOUCHSTONE_MOMENTS"] ??= "20"
 process.env["TOUCHSTONE_ALL"] = "true"
@@ -46,6 +47,8 @@ const succeeds = (...args: ReadonlyArray<string>): boolean =>
   spawnSync(process.execPath, args, { stdio: "inherit" }).status === 0
 
 const starts = new Map<string, number>()
+/** The files that have caused an error outside their tests. */
+const leaking = new Set<string>()
 const recorder: Reporter = {
   onTestModuleQueued: (file) => void starts.set(file.moduleId, Date.now()),
   onTestModuleEnd: (file) => {
@@ -53,7 +56,8 @@ const recorder: Reporter = {
     const isComplete = file.children.allTests().every((test) =>
       test.result().state === "passed" || test.options.mode === "skip"
     )
-    record(partOf(file), file.state() === "passed" && isComplete, starts.get(file.moduleId) ?? Date.now())
+    const hasPassed = file.state() === "passed" && isComplete && !leaking.has(file.moduleId)
+    record(partOf(file), hasPassed, starts.get(file.moduleId) ?? Date.now())
   },
 }
 
@@ -62,12 +66,20 @@ const vitest = await createVitest({
   watch: false,
   project: ["slow*", "browser", "package", "conformance"],
   reporters: ["default", recorder],
+  // The file of a worker that dies gets no result, and so runs again too.
+  onUnhandledError: (error) => {
+    const moduleId: string | undefined = Reflect.get(error, "VITEST_TEST_PATH")
+    if (moduleId === undefined) return
+    leaking.add(moduleId)
+    record(partOf({ moduleId }), false, starts.get(moduleId) ?? Date.now())
+  },
   ...shard !== undefined && { maxWorkers: 1 },
 })
-const files = (await vitest.globTestSpecifications(filters)).filter((file) => !/\/suites\.slow\./.test(file.moduleId))
-const parts = [...filters.length === 0 ? [SUITES] : [], ...files.map(partOf)]
-if (parts.length === 0) throw new RangeError(`no test file matches ${filters.join(" ")}`)
-const own = (filters.length === 0 ? journal!.remaining(parts) : parts)
+const files = (await vitest.globTestSpecifications()).filter((file) => !/\/suites\.slow\./.test(file.moduleId))
+const parts = [SUITES, ...files.map(partOf)]
+const selected = files.map(partOf).filter((part) => filters.some((filter) => part.includes(filter)))
+if (filters.length > 0 && selected.length === 0) throw new RangeError(`no test file matches ${filters.join(" ")}`)
+const own = (filters.length === 0 ? journal!.remaining(parts) : selected)
   .filter((part) => shard === undefined || FIRST_SHARD.test(part) === (shard === "1/2"))
 
 if (own.includes(SUITES)) {
@@ -82,15 +94,11 @@ if (own.some((part) => part.startsWith("test/conformance/"))) {
 const chosen = files.filter((file) => own.includes(partOf(file)))
 if (chosen.length > 0) {
   await vitest.standalone()
-  const { unhandledErrors } = await vitest.runTestSpecifications(chosen)
-  // An error outside a test fails its file. If Vitest does not know which that is, it fails them all.
-  for (const { VITEST_TEST_PATH: moduleId } of unhandledErrors as Array<{ readonly VITEST_TEST_PATH?: string }>) {
-    for (const file of moduleId === undefined ? chosen : [{ moduleId }]) record(partOf(file), false, Date.now())
-  }
+  if ((await vitest.runTestSpecifications(chosen)).unhandledErrors.length > 0) process.exitCode = 1
 }
 await vitest.close()
 
-if (journal !== undefined && filters.length === 0) {
+if (journal !== undefined) {
   const hours = journal.results.values().reduce((sum, { seconds }) => sum + seconds, 0) / 3_600
   const { length } = journal.remaining(parts)
   console.log(`${parts.length - length} of ${parts.length} parts have passed, in ${hours.toFixed(1)} hours.`)
