@@ -47,10 +47,11 @@ const within = (row: number, from: Point, to: Point): readonly [Point, Point] | 
   return [at(first), at(last)]
 }
 
-const line = (kind: string, row: number, [x1, y1]: Point, [x2, y2]: Point): string =>
-  `<line class="${kind}" x1="${short(x1)}%" y1="${short((y1 - row) * 100)}%" x2="${short(x2)}%" y2="${
-    short((y2 - row) * 100)
-  }%"/>`
+const line = (kind: string, row: number, [x1, y1]: Point, [x2, y2]: Point): string => {
+  // Most lines start at the top of their row, which is the default.
+  const top = y1 === row ? "" : ` y1="${short((y1 - row) * 100)}%"`
+  return `<line class="${kind}" x1="${short(x1)}%"${top} x2="${short(x2)}%" y2="${short((y2 - row) * 100)}%"/>`
+}
 
 const messageIn = (diagram: SpaceTime, row: number) => (message: Message): string => {
   const points = polylineOf(diagram, message)
