@@ -210,7 +210,7 @@ it("finds every outcome of random requests", async () => {
 
 describe("with crashes", () => {
   const isPooled = async (program: PooledProgram): Promise<boolean> =>
-    (await search({ ...program, hasHandler: true }, true, true, 20)).assumed!.some(({ kind }) => kind === "pooled")
+    (await search({ ...program, hasHandler: true }, true, true, 60)).assumed!.some(({ kind }) => kind === "pooled")
 
   /**
    * Returns the number of outcomes, if the reduction applies and both searches end. In the reference each request has
