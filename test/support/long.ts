@@ -29,7 +29,7 @@ if (shard !== undefined && !/^[12]\/2$/.test(shard)) throw new RangeError(`--sha
 
 const newSeed = Number(process.env["TOUCHSTONE_SEED"] ?? randomInt(2 ** 31))
 // Selected files continue a run, but start none. With a variable such as `TOUCHSTONE_PATH`, they are no part of it.
-const isCustom = Object.keys(process.env).some((name) => name.startsWith("TOUCHSTONE_"))
+const isCustom = ["SEED", "PATH", "MODELS", "TIMES"].some((name) => `TOUCHSTONE_${name}` in process.env)
 const journal = filters.length === 0 || (existsSync(JOURNAL) && !isCustom) ? new Journal(JOURNAL, newSeed) : undefined
 process.env["TOUCHSTONE_SEED"] ??= String(journal?.seed ?? newSeed)
 process.env["TOUCHSTONE_MOMENTS"] ??= "20"
@@ -77,7 +77,8 @@ const vitest = await createVitest({
 })
 const files = (await vitest.globTestSpecifications()).filter((file) => !/\/suites\.slow\./.test(file.moduleId))
 const parts = [SUITES, ...files.map(partOf)]
-const selected = files.map(partOf).filter((part) => filters.some((filter) => part.includes(filter)))
+const named = filters.map((moduleId) => partOf({ moduleId }))
+const selected = files.map(partOf).filter((part) => named.some((name) => part.includes(name)))
 if (filters.length > 0 && selected.length === 0) throw new RangeError(`no test file matches ${filters.join(" ")}`)
 const own = (filters.length === 0 ? journal!.remaining(parts) : selected)
   .filter((part) => shard === undefined || FIRST_SHARD.test(part) === (shard === "1/2"))
@@ -102,5 +103,5 @@ if (journal !== undefined) {
   const hours = journal.results.values().reduce((sum, { seconds }) => sum + seconds, 0) / 3_600
   const { length } = journal.remaining(parts)
   console.log(`${parts.length - length} of ${parts.length} parts have passed, in ${hours.toFixed(1)} hours.`)
-  if (length === 0) renameSync(JOURNAL, `passed-${JOURNAL}`)
+  if (length === 0 && !process.exitCode) renameSync(JOURNAL, `passed-${JOURNAL}`)
 }
