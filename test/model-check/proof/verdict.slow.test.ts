@@ -205,7 +205,7 @@ describe("a mistake that would make a proof vacuous", () => {
   it.each([
     ["s.n < 40 ? next({ n: s.n + 1 }) : ignore", /proved {2}claim/],
     ["s.n < 0 ? next({ n: 1 }) : ignore", /never take a step: a input up/],
-  ])("is told from a query that is too large, for the input %s", async (up, report) => {
+  ])("is distinguished from a query that is too large, for the input %s", async (up, report) => {
     // Only a run of more than 30 steps, and so no walk, reaches the input `down`.
     const inputs = `up: input((s) => ${up}), down: input((s) => s.n > 35 ? next({ n: 0 }) : ignore)`
     const real = await solver()
