@@ -58,6 +58,11 @@ const recorder: Reporter = {
     )
     const hasPassed = file.state() === "passed" && isComplete && !leaking.has(file.moduleId)
     record(partOf(file), hasPassed, starts.get(file.moduleId) ?? Date.now())
+    // The default reporter prints errors only at the end, which is hours away, and which a killed run never reaches.
+    for (const task of [file, ...file.children.allSuites(), ...file.children.allTests()]) {
+      const errors = task.type === "test" ? task.result().errors : task.errors()
+      for (const error of errors ?? []) vitest.logger.printError(error, { project: file.project })
+    }
   },
 }
 
