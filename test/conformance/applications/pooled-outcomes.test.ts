@@ -264,12 +264,24 @@ describe("with crashes", () => {
     expect(await isPooled(program)).toBe(false)
   })
 
+  /** If its pool is exhausted, postgres.js does not wait, but pipelines. */
+  const PIPELINED = /uses the connection to postgres on which http .* has crashed;.* a pool with a connection to spare$/
+
+  it("rejects postgres.js if it pipelines behind a crashed request", async () => {
+    await expect(isPooled(programOf([WRITE, READ], { driver: "postgres.js", max: 1 }))).rejects.toThrow(PIPELINED)
+  })
+
   long("finds every outcome of random requests", async () => {
     const traits = ["transaction", "concurrent", "three requests", "two crashes", "retry", "crash", "small pool"]
     const checked = checkRandomPrograms(traits, async (program) => {
-      const { crash, customers, max, requests } = program
-      if (max < 10 && !await isPooled(program)) return []
-      const outcomes = await crashOutcomesOf(program) ?? 0
+      const { crash, customers, driver, max, requests } = program
+      let outcomes = 0
+      try {
+        if (max === 10 || await isPooled(program)) outcomes = await crashOutcomesOf(program) ?? 0
+      } catch (error) {
+        const mayPipeline = driver === "postgres.js" && mayExhaustPool(program)
+        if (!mayPipeline || !PIPELINED.test(String(error))) throw error
+      }
       const blocks = requests.flat()
       const has = [
         blocks.some(({ level }) => level),
