@@ -267,8 +267,12 @@ describe("with crashes", () => {
   /** If its pool is exhausted, postgres.js does not wait, but pipelines. */
   const PIPELINED = /uses the connection to postgres on which http .* has crashed;.* a pool with a connection to spare$/
 
-  it("rejects postgres.js if it pipelines behind a crashed request", async () => {
-    await expect(isPooled(programOf([WRITE, READ], { driver: "postgres.js", max: 1 }))).rejects.toThrow(PIPELINED)
+  it.each<[string, Partial<PooledProgram>]>([
+    ["in a pool of one", { max: 1 }],
+    ["when a retry needs the connection that the crash has taken", { max: 2, customers: "retry" }],
+  ])("rejects postgres.js if it pipelines behind a crashed request %s", async (_, traits) => {
+    const program = { ...programOf([WRITE, WRITE], traits), driver: "postgres.js", hasHandler: true } as const
+    await expect(search(program, true, true, 400)).rejects.toThrow(PIPELINED)
   })
 
   long("finds every outcome of random requests", async () => {
@@ -279,7 +283,8 @@ describe("with crashes", () => {
       try {
         if (max === 10 || await isPooled(program)) outcomes = await crashOutcomesOf(program) ?? 0
       } catch (error) {
-        const mayPipeline = driver === "postgres.js" && mayExhaustPool(program)
+        // A crashed request never returns its connection.
+        const mayPipeline = driver === "postgres.js" && mayExhaustPool({ ...program, max: max - crash! })
         if (!mayPipeline || !PIPELINED.test(String(error))) throw error
       }
       const blocks = requests.flat()
