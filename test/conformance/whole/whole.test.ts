@@ -50,9 +50,9 @@ describe("OS processes under kills, pauses and partitions", () => {
     async (_, chosen, kinds) => {
       const { verdict } = await run(chosen, TIMEOUT, kinds)
       expect(verdict.verdict).toBe("inconsistent")
-      // In a long history, shrinking may hit its limit.
+      // In a long history, shrinking may hit its limit. If many results remain, only the dead end is shown.
       expect(explain(verdict)).toMatch(
-        /^No order .* explains the results\.\n.* conflict(, whatever|ing results are among)/,
+        /^No order .* explains the results\.\n[^]*(?:whatever the others were|among these|can come next):\n {2}c\d/,
       )
     },
   )
