@@ -154,8 +154,7 @@ const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "
   })
 })
 
-/** Requests to a handler that are so short that a search with crashes ends. */
-export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
+const shortProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   fc.constantFrom("rows", "trigger", "foreignKey", "rowLock", "unique", "advisoryLock"),
   // The numbers of requests, crashes and round trips.
   fc.constantFrom([2, 1, 5], [2, 1, 4], [2, 1, 4], [2, 2, 3], [3, 1, 3]),
@@ -176,6 +175,18 @@ export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
     // A retry multiplies the schedules.
     .filter(({ customers, requests }) => customers !== "retry" || lengthOf(requests.flat()) + crash <= 4)
 })
+
+/** With a retry, the reference search hardly ever ends for a program above. */
+const retryingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "unique").chain((theme) => {
+  const request = fc.tuple(fc.record({ statements: fc.tuple(fc.constantFrom(...THEMES[theme])) }))
+  return fc.tuple(request, request)
+}).map((requests) => ({ driver: "simple", max: 10, crash: 1, customers: "retry", requests }))
+
+/** Requests to a handler that are so short that a search with crashes ends. */
+export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.oneof(
+  { arbitrary: shortProgram, weight: 6 },
+  retryingProgram,
+)
 
 /**
  * Checks random programs until all cases are reached.
