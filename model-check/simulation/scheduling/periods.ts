@@ -20,6 +20,8 @@ export interface Period {
 export class Periods {
   /** Whether the scenario has given any. */
   areGiven = false
+  /** Whether the next step skips time. Unlike at another advance of the clock, no fault can happen instead. */
+  isSkipping = false
   readonly #agenda: Agenda
   readonly #remaining: Array<Period> = []
   /** An empty period comes first, in which the messages in flight arrive. */
@@ -50,6 +52,7 @@ export class Periods {
     if (isDisturbed || this.#wasDisturbed || faults > this.#faults) this.#end = agenda.now + this.#length
     this.#wasDisturbed = isDisturbed
     this.#faults = faults
+    this.isSkipping = false
     const first = choices.at(0)
     const time = first === undefined ? Infinity : first.action === "advance" ? first.time : agenda.now
     if (isBusy || (isDisturbed && first !== undefined)) return choices
@@ -61,6 +64,7 @@ export class Periods {
       this.#end = start + next.length
       if (next.after === 0) continue
       this.#skip(start, next.after)
+      this.isSkipping = true
       return [{ action: "advance", time: start }]
     }
     return choices

@@ -99,6 +99,10 @@ it.each([
   ],
   ["the crash of a daemon", example({ crash: 1 }, ["reliable", "skip", "swap"], ["daemon", "sleep", "swap"])],
   [
+    "a crash before the time that world.runFor skips",
+    { ...example({ crash: 1 }, ["plain", "call", "swap"], ["daemon", "sleep", "swap"]), end: [0, 1] as const },
+  ],
+  [
     "a loss with a larger footprint",
     example({ lost: 1 }, ["plain", "call", "yields"], ["logsFailures", "call", "swap"]),
   ],
@@ -131,7 +135,7 @@ it("the full search pauses a handler before a request that comes first in the pl
   expect((await outcomesOf(program, byDeviations, false)).outcomes).toEqual(outcomes)
 })
 
-// The long tier multiplies the counts by ten. A program with more executions is replaced by another.
+// A program with more executions is replaced by another.
 it.each([
   { of: "the full search", caches: false, shapes: [[1, 1], [2, 1], [1, 2], [2, 2], [1, 1, 1]], count: 200, limit: 400 },
   {
@@ -186,7 +190,9 @@ it.each<[string, fc.Arbitrary<NonNullable<IsolatedProgram["end"]>>]>([
       const { deadlocksWithBudget, outcomes, progress } = await outcomesOf(program, byPartialOrder, true)
       fc.pre(!deadlocksWithBudget)
       expect(outcomes).toEqual(full.outcomes)
-      seen.changed += Number(outcomes.difference((await outcomesOf(open, byPartialOrder, true)).outcomes).size > 0)
+      // Without its end, a small program may have a huge number of schedules.
+      const unended = await outcomesOf(open, byPartialOrder, true, 1_000)
+      seen.changed += Number(outcomes.difference(unended.outcomes).size > 0)
       seen.reduced += Number(progress.executions < full.progress.executions / 2)
     }),
     reaching(100, { changed: 10, reduced: 10 }, () => seen),
