@@ -20,7 +20,7 @@ export interface Period {
 export class Periods {
   /** Whether the scenario has given any. */
   areGiven = false
-  /** Whether the next step skips time. Unlike at another advance of the clock, no fault can happen instead. */
+  /** Whether the next step skips time. No fault is offered at that step, unlike at an ordinary advance. */
   isSkipping = false
   readonly #agenda: Agenda
   readonly #remaining: Array<Period> = []

@@ -37,9 +37,12 @@ const footprintOf = ({ actor, event }: Choice, execution: Execution): Footprint 
   const { agenda, population } = execution
   if (actor === undefined) return EVERYTHING
   const isAwaited = actor.kind === "process" && actor.service === undefined && !actor.isDaemon && !actor.hasEnded
+  // Under `world.runFor`, the time may end or be skipped before a timer is due.
+  const mustHappen = (pending: PendingEvent): boolean =>
+    keepsAlive(pending) && !(execution.isTimed && pending.timer !== undefined && pending.timer.due > agenda.now)
   // A fault of a handler precedes the end of the execution if one of the handler's own events does.
   const needed = actor.service !== undefined && (event === undefined || event.kind === "connection")
-    ? agenda.events.find((pending) => pending.actor === actor && keepsAlive(pending))
+    ? agenda.events.find((pending) => pending.actor === actor && mustHappen(pending))
     : event
   if (!isAwaited && (needed === undefined || !keepsAlive(needed))) return EVERYTHING
   return actor.history === population.shared ? sharedIn(execution) : 2n << BigInt(actor.order)

@@ -91,7 +91,14 @@ const example = (
   faults,
 })
 
-it.each([
+/** The handler of the only request is left with nothing but a timer. */
+const SLEEPING_HANDLER: IsolatedProgram = {
+  ...example({ crash: 1 }, ["reliable", "skip", "swap"], ["reliable", "send", "sleeps"]),
+  ordered: true,
+  handler: "stateless",
+}
+
+it.each<[string, IsolatedProgram]>([
   ["an unreferenced immediate", example({}, ["plain", "skip", "swap"], ["plain", "background", "swap"])],
   [
     "the timer of a daemon",
@@ -100,8 +107,10 @@ it.each([
   ["the crash of a daemon", example({ crash: 1 }, ["reliable", "skip", "swap"], ["daemon", "sleep", "swap"])],
   [
     "a crash before the time that world.runFor skips",
-    { ...example({ crash: 1 }, ["plain", "call", "swap"], ["daemon", "sleep", "swap"]), end: [0, 1] as const },
+    { ...example({ crash: 1 }, ["plain", "call", "swap"], ["daemon", "sleep", "swap"]), end: [0, 1] },
   ],
+  ["the crash of a handler whose timer world.runFor skips", { ...SLEEPING_HANDLER, end: [1, 1] }],
+  ["the crash of a handler whose timer world.runFor does not reach", { ...SLEEPING_HANDLER, end: [0, 0] }],
   [
     "a loss with a larger footprint",
     example({ lost: 1 }, ["plain", "call", "yields"], ["logsFailures", "call", "swap"]),
