@@ -73,6 +73,7 @@ const vitest = await createVitest({
   reporters: ["default", recorder],
   // The file of a worker that dies gets no result, and so runs again too.
   onUnhandledError: (error) => {
+    vitest.logger.printError(error)
     const moduleId: string | undefined = Reflect.get(error, "VITEST_TEST_PATH")
     if (moduleId === undefined) return
     leaking.add(moduleId)
