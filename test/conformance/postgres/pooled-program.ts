@@ -176,7 +176,7 @@ const shortProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
     .filter(({ customers, requests }) => customers !== "retry" || lengthOf(requests.flat()) + crash <= 4)
 })
 
-/** With a retry, the reference search hardly ever ends for a program above. */
+/** With a retry, the reference search hardly ever ends for a `shortProgram`. */
 const retryingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "unique").chain((theme) => {
   const request = fc.tuple(fc.record({ statements: fc.tuple(fc.constantFrom(...THEMES[theme])) }))
   return fc.tuple(request, request)

@@ -51,8 +51,11 @@ describe("OS processes under kills, pauses and partitions", () => {
       const { verdict } = await run(chosen, TIMEOUT, kinds)
       expect(verdict.verdict).toBe("inconsistent")
       // In a long history, shrinking may hit its limit. If many results remain, only the dead end is shown.
+      const isUnshrunk = verdict.verdict === "inconsistent" && !verdict.isCoreMinimal && verdict.core.length > 100
       expect(explain(verdict)).toMatch(
-        /^No order .* explains the results\.\n[^]*(?:whatever the others were|among these|can come next):\n {2}c\d/,
+        isUnshrunk
+          ? /^No order .* explains the results\.\n[^]*(?:among these|can come next):\n {2}c\d/
+          : /^No order .* explains the results\.\n.*(?:whatever the others were|among these):\n {2}c\d/,
       )
     },
   )
