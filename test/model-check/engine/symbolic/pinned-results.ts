@@ -4,6 +4,7 @@
  * @module
  */
 import { expect } from "vitest"
+import { expectedUnder } from "../../../../model-check/check/configured-search.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { SymbolicSearch } from "../../../../model-check/engine/symbolic/symbolic-search.ts"
@@ -46,13 +47,15 @@ export const expectAsExplicit = (model: AnyModel, found: Report): void => {
  * Explicit search runs only where the configuration does not pin them.
  */
 export const compareWithPinned = (
-  { constants, expected, model: modelOf }: Configuration,
+  { constants, expected: pinned, model: modelOf }: Configuration,
   seconds: number,
 ): Comparison => {
   const model = modelOf(constants)
   if (model.numbers !== undefined) return "has a view"
   const found = reportWithin(model, seconds)
   if (found === undefined) return "unfinished"
+  // Pinned counts may leave out obsolete messages, which symbolic search keeps.
+  const expected = expectedUnder(model, pinned, { search: "symbolic" })
   // A safety violation can be deeper than an expected liveness violation, which this search does not see.
   const isComparable = expected.verdict === "holds" || found.undecided?.includes(expected.property) !== true
   if (isComparable) {

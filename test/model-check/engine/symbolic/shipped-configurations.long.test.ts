@@ -16,7 +16,7 @@ describe.each(suites)("the suite $name", ({ configurations }) => {
   })
 })
 
-// Otherwise a search that has become slow would pass every test above. Of a sample of 64, 54 finished.
+// Otherwise a search that has become slow would pass every test above.
 it("finishes for at least two thirds of the configurations", () => {
   const finished = compared.filter((comparison) => comparison !== "unfinished" && comparison !== "has a view")
   expect(finished.length).toBeGreaterThanOrEqual(suites.flatMap(({ configurations }) => configurations).length * 2 / 3)
@@ -36,4 +36,10 @@ it("rejects a wrong count and a wrong counterexample length, and leaves out a se
   const expected = { verdict: "violated", property: "consistent", steps: 99 } as const
   expect(() => compareWithPinned({ ...violated, expected }, Infinity)).toThrow("to deeply equal []")
   expect(compareWithPinned({ ...held, constants: { ...held.constants, rms: 100 } }, 0)).toBe("unfinished")
+})
+
+it("does not expect the counts of a search that removes obsolete messages", () => {
+  const { configurations } = suites.find(({ name }) => name === "replication/raft-cluster")!
+  const repeating = configurations.find(({ name }) => name === "crash-repeated-3")!
+  expect(compareWithPinned(repeating, Infinity)).toBe("verdict only")
 })
