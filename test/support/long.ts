@@ -19,7 +19,8 @@ const JOURNAL = "complete-run.jsonl"
 const SUITES = "model-check --all"
 
 /** About half of the time. The conformance tests stay together, since only one process may install their packages. */
-const FIRST_SHARD = /^(?:model-check --all$|test\/(?:conformance|fault-matrix|package)\/)|\.browser\./
+const FIRST_SHARD =
+  /^(?:model-check --all$|test\/(?:conformance|fault-matrix|model-check\/proof|package|spec)\/)|\.browser\./
 
 const { positionals: filters, values: { shard } } = parseArgs({
   allowPositionals: true,
