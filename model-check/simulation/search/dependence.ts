@@ -37,7 +37,7 @@ const footprintOf = ({ actor, event }: Choice, execution: Execution): Footprint 
   const { agenda, population } = execution
   if (actor === undefined) return EVERYTHING
   const isAwaited = actor.kind === "process" && actor.service === undefined && !actor.isDaemon && !actor.hasEnded
-  // Under `world.runFor`, the time may end or be skipped before a timer is due.
+  // `world.runFor` may end the execution, or skip time, before a timer is due.
   const mustHappen = (pending: PendingEvent): boolean =>
     keepsAlive(pending) && !(execution.isTimed && pending.timer !== undefined && pending.timer.due > agenda.now)
   // A fault of a handler precedes the end of the execution if one of the handler's own events does.
