@@ -40,6 +40,7 @@ import { redlockSuite } from "./lock/redlock.ts"
 import { replicatedLockSuite } from "./lock/replicated-lock.ts"
 import { ricartAgrawalaSuite } from "./lock/ricart-agrawala.ts"
 import { semaphoreSuite } from "./lock/semaphore.ts"
+import { tokenLockSuite } from "./lock/token-lock.ts"
 import { abdRegisterSuite } from "./replication/abd-register.ts"
 import { chainReplicationSuite } from "./replication/chain-replication.ts"
 import { failoverSuite } from "./replication/failover.ts"
@@ -143,6 +144,7 @@ export const suites: ReadonlyArray<Suite> = [
   databaseLockSuite,
   pooledLockSuite,
   fencedLeaseSuite,
+  tokenLockSuite,
   redlockSuite,
   replicatedLockSuite,
   leaderElectionSuite,

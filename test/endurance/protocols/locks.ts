@@ -81,6 +81,13 @@ export const locks: ReadonlyArray<Protocol> = [
     workload: fencedIncrements,
   })),
   ...onBothNetworks((network) => ({
+    suite: "lock/token-lock",
+    system: lock.tokenLock({ ...leased, network }),
+    milliseconds,
+    roles: ["server", "c1"],
+    workload: competing(clients),
+  })),
+  ...onBothNetworks((network) => ({
     suite: "lock/redlock",
     system: lock.redlock({ ...leased, nodes: 3, persistence: "delayedRestart", network }),
     patient: lock.redlock({ ...leased, nodes: 3, persistence: "delayedRestart", timeout: 9, network }),

@@ -33,11 +33,13 @@ const seedsOf = ({ name }: Proof): ReadonlyArray<number> => {
 }
 
 /** The proofs that are tried on the seeded bugs of their suites, and on mutants. The others have bugs of their own. */
-const WITH_SUITE_BUGS = proofs.filter(({ name }) => /^commit|^lock\/[^/]*$|single-decree|raft-cluster$/.test(name))
+const WITH_SUITE_BUGS = proofs.filter(({ name }) =>
+  /^(commit|lock)\/[^/]*$|(single-decree-paxos|raft-cluster)$/.test(name)
+)
 
 describe.each(proofs.filter((proof) => seedsOf(proof).length > 0))("$name", (proof) => {
   it.each(seedsOf(proof))("is proved with the solver seed %i", async (seed) => {
-    const scope = proof.name === "consensus/single-decree-paxos"
+    const scope = suiteOf(proof) === "consensus/single-decree-paxos"
       ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
       : proof.summary().scope
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })
@@ -193,6 +195,19 @@ describe("a seeded bug in the source", () => {
     ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
+    const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
+    expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
+    expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  })
+
+  const [PAYLOAD, VALUES] = ["commit/two-phase-commit/payload", "consensus/single-decree-paxos/values"]
+  // dprint-ignore
+  it.each([
+    [PAYLOAD, "a second payload is accepted", "state.work !== null || state.aborted", "state.aborted"],
+    [PAYLOAD, "the payload is erased before the decision", `state.decision === "none" || state.work`, "state.work"],
+    [VALUES, "a second value is accepted", "state.own === null ? rules.restart", "true ? rules.restart"],
+  ])("is refuted by the solver: %s, if %s", async (name, _, right, wrong) => {
+    const path = name === PAYLOAD ? "src/commit/two-phase-commit-with-payload.ts" : "src/consensus/paxos-with-values.ts"
     const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
     expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")

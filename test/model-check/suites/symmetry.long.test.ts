@@ -39,6 +39,7 @@ it("the expected suites declare symmetric processes", () => {
     "lock/database-lock",
     "lock/pooled-lock",
     "lock/fenced-lease",
+    "lock/token-lock",
     "lock/redlock",
     "lock/replicated-lock",
     "lock/leader-election",

@@ -6,10 +6,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { paxosWithValuesProcesses } from "../../src/consensus/paxos-with-values.ts"
-import type { ProofLanguage } from "../../src/system/proof/language.ts"
-import { type Proof, proof } from "../../src/system/proof/proof.ts"
-import { singleDecreeStatements } from "./single-decree-paxos-proof.ts"
+import { paxosWithValuesProcesses } from "../../../src/consensus/paxos-with-values.ts"
+import type { ProofLanguage } from "../../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../../src/system/proof/proof.ts"
+import { singleDecreeStatements } from "../single-decree-paxos-proof.ts"
 
 /**
  * The proof that Paxos is safe whenever, and however often, its proposers are given values.

@@ -7,11 +7,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { twoPhaseCommitWithPayloadProcesses } from "../../src/commit/two-phase-commit-with-payload.ts"
-import type { ProofLanguage, ViewOf } from "../../src/system/proof/language.ts"
-import { type Proof, proof } from "../../src/system/proof/proof.ts"
-import { repliesOf } from "./replies-ghost.ts"
-import { twoPhaseCommitStatements } from "./two-phase-commit-proof.ts"
+import { twoPhaseCommitWithPayloadProcesses } from "../../../src/commit/two-phase-commit-with-payload.ts"
+import type { ProofLanguage, ViewOf } from "../../../src/system/proof/language.ts"
+import { type Proof, proof } from "../../../src/system/proof/proof.ts"
+import { repliesOf } from "../replies-ghost.ts"
+import { twoPhaseCommitStatements } from "../two-phase-commit-proof.ts"
 
 /**
  * The proof that two-phase commit is safe with a payload, and that all participants have the same one.

@@ -1,0 +1,50 @@
+/**
+ * The properties of Paxos whose proposers are given their values at run time. A proposer's value is its field `own`.
+ *
+ * @module
+ */
+import type { CommonVariables, Language, Liveness, Processes, Properties, State } from "../../../src/index.ts"
+import type { DecreeVariables } from "../agreement.ts"
+
+type Variables = Pick<CommonVariables<Processes>, "state"> & Pick<DecreeVariables, "decided">
+
+const ownOf = ({ state }: State<Variables>, proposer: string): string | null =>
+  (state[proposer] as { readonly own: string | null }).own
+
+/**
+ * Only a value that a proposer was given is decided.
+ *
+ * | property | meaning | formula |
+ * |---|---|---|
+ * | `decidedIsGiven` | a decision is the value that some proposer was given | `∀ p : decided[p] ≠ none ⇒ ∃ q : own[q] = decided[p]` |
+ * | `firstValueStays` | a proposer keeps the first value that it is given | `∀ p : own[p] ≠ none ⇒ own′[p] = own[p]` |
+ * | `mayDecideOther` | in some run, a proposer decides another value than its own | `∃ p : decided[p] ∉ {none, own[p]}` |
+ */
+export const givenValues = (
+  { always, reachable, step }: Pick<Language<Variables>, "always" | "reachable" | "step">,
+  proposers: ReadonlyArray<string>,
+): Properties => ({
+  decidedIsGiven: always(
+    { p: proposers },
+    (s, { p }) => s.decided[p] === null || proposers.some((q) => ownOf(s, q) === s.decided[p]),
+  ),
+  firstValueStays: step(
+    { p: proposers },
+    (before, after, { p }) => ownOf(before, p) === null || ownOf(after, p) === ownOf(before, p),
+  ),
+  ...proposers.length > 1 && {
+    mayDecideOther: reachable((s) => proposers.some((p) => s.decided[p] !== null && s.decided[p] !== ownOf(s, p))),
+  },
+})
+
+/**
+ * A proposer that has been given a value eventually decides.
+ *
+ * | property | formula |
+ * |---|---|
+ * | `proposalReturns` | `∀ p : own[p] ≠ none ↝ decided[p] ≠ none` |
+ */
+export const proposalReturns = (
+  { leadsTo }: Pick<Language<Variables>, "leadsTo">,
+  proposers: ReadonlyArray<string>,
+): Liveness => leadsTo({ p: proposers }, (s, { p }) => ownOf(s, p) !== null, (s, { p }) => s.decided[p] !== null)
