@@ -10,6 +10,9 @@ import type { Components } from "./components.ts"
 /** The interval between two purity checks grows by this factor after each check. */
 const FACTOR = 1.25
 
+/** The number of states at which a purity check is due, if the last was at this number. */
+export const nextCrossCheck = (states: number): number => Math.ceil(states * FACTOR) + 1
+
 /** Decides when to call a model function again to check its cached result. The functions take turns. */
 export class CrossCheck {
   readonly #components: Components
@@ -31,7 +34,7 @@ export class CrossCheck {
    */
   run(record: number): void {
     const { checks, frontier: { current, stride }, successors, transitions: { instances, calls } } = this.#components
-    this.#at = Math.ceil(this.#at * FACTOR) + 1
+    this.#at = nextCrossCheck(this.#at)
     const at = record * stride
     const { memoizedCalls } = checks
     const turn = this.#turn++ % (instances.length + memoizedCalls.length)

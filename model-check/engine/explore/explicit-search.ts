@@ -65,6 +65,7 @@ export class ExplicitSearch implements LivenessSearch {
   /** Restarts from one initial state. Discards the findings, but keeps the caches. */
   restart(index: number): void {
     this.#exploration.restart(index)
+    this.#reached = 0
     this.#over = this.#isLastCheck = false
   }
 

@@ -11,11 +11,14 @@ import { asIndependentAs } from "../../../src/model/reduction/order-independent.
 /** Whether a model has a liveness property. */
 export const hasLiveness = ({ properties }: AnyModel): boolean => Object.values(properties).some(isLiveness)
 
-const withProperties = (model: AnyModel, isIncluded: (property: Property) => boolean): AnyModel =>
+/** A model with only some of its properties. Refinements keep only their safety part. */
+export const withProperties = (model: AnyModel, isIncluded: (property: Property, name: string) => boolean): AnyModel =>
   asIndependentAs(model, {
     ...model,
     properties: Object.fromEntries(
-      Object.entries(model.properties).filter(([, property]) => isIncluded(property)).map(([name, property]) => [
+      Object.entries(model.properties).filter(([name, property]) => isIncluded(property, name)).map((
+        [name, property],
+      ) => [
         name,
         property.about === "behaviours" ? { ...property, liveness: false } : property,
       ]),
