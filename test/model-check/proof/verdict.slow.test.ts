@@ -57,6 +57,17 @@ const counter = "durable: { n: Schema.Int }"
 const counting = (up: string): string => `initial: { n: 0 }, inputs: { up: input(${up}) }`
 const reasonOf = (result: ProofResult) => result.verdict === "refused" ? result.reason : proofText(result)
 
+it.each([
+  ["(s.since ?? 0) <= s.n", "proved"],
+  ["s.since !== 1001", "not-inductive"],
+  ["s.since !== undefined", "not-inductive"],
+])("translates a state with a string and an optional field: %s is %s", async (claim, verdict) => {
+  const fields = "durable: { n: Schema.Int, leader: Schema.String, since: Schema.optionalKey(Schema.Int) }"
+  const behaviour =
+    `initial: { n: 0, leader: "a" }, inputs: { up: input((s) => next({ ...s, n: s.n + 1, since: s.n })) }`
+  expect(await resultFor(single(fields, behaviour, claim))).toMatchObject({ verdict })
+})
+
 it("keeps the counterexample's integers when it looks for a violation with more names", async () => {
   const result = await plainResultFor(
     `
