@@ -25,6 +25,11 @@ export interface TraceStep<S = PlainState> {
   readonly parameters: { readonly [name: string]: unknown }
   /** The state reached. */
   readonly state: S
+  /**
+   * Set if the model's view has renumbered the counters after the action, so that some changes are not the action's
+   * own. JSON results omit it.
+   */
+  readonly renumbered?: true
   /** The values of the expressions that were requested for display, by name. Absent if none were requested. */
   readonly shown?: { readonly [name: string]: unknown }
 }

@@ -10,7 +10,9 @@ import { encode } from "../../../src/model/values/encoding.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { Reply } from "../../../src/system/process/process.ts"
 import { showAction, showSet, showValue } from "../text/value.ts"
+import { concreteTrace } from "../trace/concrete-trace.ts"
 import { crashesIn, type End, type Flight, flightsOf, incarnationOf, inputOf, isAlive } from "../trace/flight.ts"
+import { foreverText } from "../trace/lasso-text.ts"
 import { without } from "../trace/trace.ts"
 import { sequenceText } from "./mermaid-text.ts"
 
@@ -164,7 +166,9 @@ const noteOn = (
  *
  * @category Diagrams
  */
-export const sequenceDiagram = (model: AnyModel, trace: Trace): string => {
+export const sequenceDiagram = (model: AnyModel, trace: Trace): string => diagramOf(model, concreteTrace(model, trace))
+
+const diagramOf = (model: AnyModel, trace: Trace): string => {
   const { loop, steps } = trace
   const { processes } = model
   if (processes === undefined) throw new NotASystem({ model: model.name })
@@ -196,7 +200,7 @@ export const sequenceDiagram = (model: AnyModel, trace: Trace): string => {
   const marks = steps.map((step, at): ReadonlyArray<string> => {
     const before = steps[at - 1]?.state
     return [
-      ...loop !== undefined && at === loop + 1 ? ["loop forever"] : [],
+      ...loop !== undefined && at === loop + 1 ? [`loop ${foreverText(trace)}`] : [],
       ...before === undefined ? [] : eventLines(before, at),
       ...bars(liveProcesses(before), liveProcesses(step.state)),
       ...endsAt(at).filter(({ end }) => end.how === "gone").map(ended),

@@ -9,6 +9,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import type { PlainState, Trace, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { LaneStatus } from "../../suite-definition/narration.ts"
+import { concreteTrace } from "../trace/concrete-trace.ts"
 import { crashesIn, type End, eventOf, type Flight, flightsOf, inputOf, isAlive } from "../trace/flight.ts"
 import { stepSentence } from "../trace/step-sentence.ts"
 import { linesBelow, stateEntries } from "../trace/trace.ts"
@@ -211,7 +212,8 @@ const stateOf = (
  *
  * @param model - the model that the trace belongs to.
  */
-export const spaceTimeOf = (model: AnyModel, trace: Trace, narration: Narration = {}): SpaceTime => {
+export const spaceTimeOf = (model: AnyModel, found: Trace, narration: Narration = {}): SpaceTime => {
+  const trace = concreteTrace(model, found)
   const { processes = [] } = model
   const { steps } = trace
   const flights = processes.length === 0 ? [] : flightsOf(model, trace)

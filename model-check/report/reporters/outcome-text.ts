@@ -11,11 +11,13 @@ import { type Renderer, renderOutcome } from "../outcome/rendered.ts"
 import type { Paint } from "../text/paint.ts"
 import { legibleData } from "../text/string.ts"
 import { showArguments } from "../text/value.ts"
+import { concreteResult } from "../trace/concrete-trace.ts"
 import { stepLines } from "../trace/trace.ts"
 import { renderedErrorText, renderedText } from "./text.ts"
 
 /** Renders a model's values and traces as text. */
 export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
+  result: concreteResult,
   values: showArguments,
   trace: (model, trace) => ({
     steps: stepLines(model, trace),

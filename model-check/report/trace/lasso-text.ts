@@ -5,13 +5,19 @@
  */
 import type { Trace } from "../../../src/model/trace.ts"
 import type { FairnessWitness, PropertyResult } from "../../engine/report.ts"
+import type { ConcreteTrace } from "./concrete-trace.ts"
+
+/** Says how a cycle repeats. */
+export const foreverText = ({ grows }: ConcreteTrace): string => grows ? "forever with higher numbers" : "forever"
 
 /** Describes the cycle at the end of a trace, as a clause; `undefined` if the trace is finite. */
-export const cycleText = ({ loop, steps }: Trace): string | undefined => {
+export const cycleText = (trace: Trace): string | undefined => {
+  const { loop, steps } = trace
   const last = steps.length - 1
   if (loop === undefined) return undefined
   if (loop === last) return "the behaviour stutters forever"
-  return last === loop + 1 ? `step ${last} repeats forever` : `steps ${loop + 1} to ${last} repeat forever`
+  const repeats = last === loop + 1 ? `step ${last} repeats` : `steps ${loop + 1} to ${last} repeat`
+  return `${repeats} ${foreverText(trace)}`
 }
 
 /** The line that follows the last step of a lasso; `undefined` if the trace is finite. */

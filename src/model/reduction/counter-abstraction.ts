@@ -81,9 +81,9 @@ const validateOwners = ({ variables }: AnyModel, numbers: CounterAbstraction, pe
  * by a renumbering of those counters are treated as equivalent, so the search terminates and livelocks appear as
  * cycles.
  *
- * In a counterexample, the counters are renumbered after each step, starting from the lowest one that remains. Fairness
- * applies to equivalence classes: a message that is resent forever, each time with a higher ballot, is eventually
- * delivered.
+ * In a report and its JSON, a trace's counters are renumbered after each step, starting from the lowest one that remains.
+ * Printed counterexamples and diagrams show the actual numbers, if the domains hold them. Fairness applies to
+ * equivalence classes: a message that is resent forever, each time with a higher ballot, is eventually delivered.
  *
  * If each process counts on its own, as clients number their requests, list the processes under `per`. The numbers of
  * each are then renumbered separately, so one may be any distance ahead of another.
