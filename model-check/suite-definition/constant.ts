@@ -33,7 +33,7 @@ export type ConstantValue = typeof ConstantValue.Type
 export type ConstantSchema = Schema.Codec<ConstantValue, unknown>
 
 /**
- * The constants of a suite, each a Schema with a description.
+ * The constants of a suite, each a Schema.
  *
  * @category Suites
  */
@@ -57,7 +57,7 @@ type ConstantRead = { readonly value: ConstantValue } | { readonly refused: stri
  * @category Suites
  */
 export interface Constant {
-  /** The `description` annotation of its Schema. */
+  /** The `description` annotation of its Schema, or else the values that the Schema accepts. */
   readonly description: string
   /** Parses a value, so that the caller does not need the copy of `effect` that the Schemas come from. */
   readonly read: (text: string) => ConstantRead
@@ -184,18 +184,13 @@ const itemError = ({ elements, rest }: SchemaAST.Arrays, items: ReadonlyArray<st
  * A list is written with commas, `1,1,0`, or as JSON, `["a, b","c"]`.
  *
  * @param of - the name of the constant, for error messages.
- * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if it is not a Schema, comes from another copy of
- *   `effect`, or has no description.
+ * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if it is not a Schema, or comes from another copy of
+ *   `effect`.
  */
 export const constantOf = (schema: ConstantSchema, of: string): Constant => {
   if (!Schema.isSchema(schema)) throw new InvalidDefinition({ reason: `${of} is not a Schema` })
   rejectForeignSchema(schema, of)
-  const description = SchemaAST.resolveDescription(schema.ast)
-  if (description === undefined) {
-    throw new InvalidDefinition({
-      reason: `${of} has no description: put .annotate({ description: "…" }) at the end of its Schema`,
-    })
-  }
+  const description = SchemaAST.resolveDescription(schema.ast) ?? expectation(SchemaAST.toType(schema.ast))
   const decode = reader(schema)
   const [list] = lists(SchemaAST.toType(schema.ast))
   const isList = schema.ast._tag === "Arrays"

@@ -181,8 +181,8 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
 /**
  * Creates a suite.
  *
- * A constant is a Schema with a `description` annotation. It describes numbers, booleans, strings or literals, or a
- * list of these. Use `Schema.Literals` for a choice between variants of a protocol.
+ * A constant is a Schema of numbers, booleans, strings or literals, or of a list of these. Use `Schema.Literals` for a
+ * choice between variants of a protocol. `touchstone list` shows its `description` annotation, if it has one.
  *
  * A suite fails if a behaviour is never exercised in any configuration that holds, because its configurations would
  * miss a bug there. Examples are a timer that never fires, a message that is never handled, an action that is never
@@ -193,9 +193,8 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
  * `committed` beside each step.
  *
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if two configurations have the same name, or a name
- *   contains `/`; if a constant has no description, or a configuration does not set exactly the declared constants; if
- *   an entry of `unreachable` has no reason; if the page describes a configuration that does not exist; or if
- *   `pairwise`, `covers` or `fuzz` is invalid.
+ *   contains `/`; if a configuration does not set exactly the declared constants; if an entry of `unreachable` has no
+ *   reason; if the page describes a configuration that does not exist; or if `pairwise`, `covers` or `fuzz` is invalid.
  *
  * @example
  * ```ts
