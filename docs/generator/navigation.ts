@@ -70,7 +70,7 @@ export const GUIDES = {
     guide("trace-validation", "Validating logs", "trace validation", "conformance checking"),
     guide(
       "real-clusters",
-      "Testing real servers",
+      "Testing real clusters",
       "test my database",
       "etcd",
       "split brain",
@@ -118,7 +118,9 @@ export const GUIDES = {
     guide("CHANGELOG.md", "Changelog", "release notes"),
   ],
   Contributing: [
-    guide("CONTRIBUTING.md", "Contributing", "mutation testing"),
+    guide("CONTRIBUTING.md", "Contributing"),
+    guide("internals/testing", "Testing Touchstone", "mutation testing"),
+    guide("internals/extending", "Extending Touchstone", "adding a protocol"),
     guide("internals/engine", "Engine internals", "engine", "architecture"),
     guide("internals/simulation", "Simulation internals"),
   ],

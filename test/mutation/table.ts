@@ -71,7 +71,7 @@ export const rendered = (files: Results, reasons: Reasons): string => {
   return [
     "# Mutants, and how the suites notice them",
     "",
-    "Written by `npm run mutate`; CONTRIBUTING.md says how to read it.",
+    "Written by `npm run mutate`; docs/internals/testing.md says how to read it.",
     "",
     ...summary(files, reasons),
     ...leftOut.length === 0 ? [] : ["", `Too large to explore, so only fuzzed: ${leftOut.join(", ")}.`],
