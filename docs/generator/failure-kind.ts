@@ -28,6 +28,10 @@ export const kindOf = (page: ProtocolPage | undefined, configuration: string): F
   return kind ?? (configuration.startsWith("sabotage") ? "seeded" : story?.rule === undefined ? "limitation" : "flawed")
 }
 
+/** The label of a configuration's story. */
+export const storyLabel = (page: ProtocolPage | undefined, configuration: string): string =>
+  page?.configurations[configuration]?.story?.reaches ? "Correct run" : FAILURE_KINDS[kindOf(page, configuration)].label
+
 /** The kind's label, as HTML. */
 export const kindBadge = (kind: FailureKind): string =>
   `<span class="badge ${kind}">${FAILURE_KINDS[kind].label}</span>`

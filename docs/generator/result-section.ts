@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { showConstants } from "../../model-check/report/text/configuration.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { extentOf } from "../../model-check/suite-definition/extent.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
@@ -10,7 +11,6 @@ import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assu
 import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
-import { constantWords } from "./scope.ts"
 import { inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
@@ -31,7 +31,7 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
     return [
       scenarioOf(subject, configuration),
       `${code(name)}${search === undefined ? "" : " (symbolic search)"}`,
-      escaped(constantWords(configuration)),
+      escaped(showConstants(configuration.constants)),
       `${distinct === undefined ? "" : count(distinct)}${long ? "†" : ""}`,
     ]
   })
@@ -46,7 +46,7 @@ const fuzzed = (subject: Subject): ReadonlyArray<string> => {
   const rows = extentOf({ configurations }).fuzzed.map(({ constants, covers, depth, name, walks }) => [
     scenarioOf(subject, configurations.find((configuration) => configuration.name === name)!),
     code(name),
-    escaped(constantWords({ constants })),
+    escaped(showConstants(constants)),
     `${count(walks)} × ${count(depth)}`,
     escaped(covers.join("; ")),
   ])

@@ -93,7 +93,7 @@ const symptomsOf = (subjects: ReadonlyArray<Subject>) => {
     const page = subject.suite?.page
     const behind = ["tutorials", "specifications"].includes(groupOf(subject)) ? MANY_STORIES : 0
     return Object.entries(page?.configurations ?? {})
-      .flatMap(([name, { story }]) => story === undefined ? [] : [{ story, kind: kindOf(page, name) }])
+      .flatMap(([name, { story }]) => story === undefined || story.reaches ? [] : [{ story, kind: kindOf(page, name) }])
       .flatMap(({ kind, story }, index) =>
         (story.troubles ?? []).map((symptom, at) => ({ symptom, subject, story, kind, place: behind + index + at }))
       )

@@ -9,7 +9,7 @@ import { algorithmSection } from "./algorithm-section.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { evidenceLine } from "./evidence.ts"
-import { FAILURE_KINDS, kindOf } from "./failure-kind.ts"
+import { storyLabel } from "./failure-kind.ts"
 import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { kitSection } from "./kit-section.ts"
 import { folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
@@ -80,7 +80,7 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
   const surprise = subject.suite?.page?.surprise
   return section(
     "stories",
-    "Failure scenarios",
+    shown.some(({ outcome }) => outcome.expected.verdict === "holds") ? "Scenarios" : "Failure scenarios",
     surprise === undefined ? "" : `<p>${inline(surprise)}</p>`,
     `<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>`,
     ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)),
@@ -164,7 +164,7 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
       story === undefined ? [] : [{
         kind: "detail",
         title: story.title,
-        context: `${title}: ${FAILURE_KINDS[kindOf(page, name)].label.toLowerCase()}`,
+        context: `${title}: ${storyLabel(page, name).toLowerCase()}`,
         url: `${url}#${story.id}`,
         isAdvanced: isPorted(subject),
         text: textOf(inline(story.why)),

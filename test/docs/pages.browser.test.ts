@@ -97,6 +97,16 @@ it("pages are accessible, and work by keyboard, in print and on a phone", { time
     })`)
     expect(copied).toBe("npx --no-install touchstone check commit/two-phase-commit")
 
+    for (const width of [1_152, 1_280]) {
+      await resize(width, 800)
+      const gap = await value(`{
+        const heading = document.querySelector("#stories")
+        heading.scrollIntoView({ behavior: "instant" })
+        heading.getBoundingClientRect().top - document.querySelector(".bar").getBoundingClientRect().bottom
+      }`)
+      expect(gap, `the section bar covers a heading at ${width} pixels`).toBeGreaterThanOrEqual(0)
+    }
+
     await showAs("print")
     await resize(720, 1_000)
     await value(`dispatchEvent(new Event("beforeprint"))`)
