@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest"
-import { checkReplicatedStore } from "../../../model-check/conformance/index.ts"
+import { checkAtomicCommit, checkReplicatedStore } from "../../../model-check/conformance/index.ts"
 import { all } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
 import { commits } from "./subjects/commits.ts"
 import { consensus } from "./subjects/consensus.ts"
+import { lockingCommit } from "./subjects/locking-commit.ts"
 import { pipelinedRaft } from "./subjects/pipelined-raft.ts"
 import { missedRafts, rafts } from "./subjects/raft.ts"
 import { stores } from "./subjects/stores.ts"
@@ -25,6 +26,18 @@ describe.each([...commits, ...consensus, ...stores, ...rafts, pipelinedRaft])("$
     expect(report).toMatch(/subjects\/[\w-]+\.ts:\d+/)
     expect((await check(bug, { replay: replay! })).report).toBe(report)
   })
+})
+
+it.each([{}, { transactions: 1 }])("a pass of the commit kit with %o says that one transaction ran", async (option) => {
+  const subject = lockingCommit("keeps the lock after a vote of no")
+  const names = new Set<string | undefined>()
+  const state: typeof subject.state = (participant, name) => {
+    names.add(name)
+    return subject.state(participant)
+  }
+  const { report } = await checkAtomicCommit({ ...subject, ...option, state }, { effort: 0.02 })
+  expect(report).toMatch(/^\w+ passed[^]*Only one transaction runs/)
+  expect([...names]).toEqual([option.transactions && "t1"])
 })
 
 it("shows both votes of a Raft server that forgets its vote", async () => {

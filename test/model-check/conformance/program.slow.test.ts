@@ -21,7 +21,7 @@ import {
 import { simulate } from "../../../model-check/simulation/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all } from "../../support/replay.ts"
-import { COMMIT, type Edit, PAXOS, python } from "./subjects/programs.ts"
+import { COMMIT, type Edit, NAMED_COMMIT, PAXOS, python } from "./subjects/programs.ts"
 
 const STRICT = { atomicWrites: false, duplicates: true }
 
@@ -32,14 +32,20 @@ const KITS = {
     withProgram(python(PAXOS, edit), (node) => checkReplicatedStore({ node }, { ...STRICT, ...options })),
   commit: (options: NodeKitOptions, edit?: Edit) =>
     withProgram(python(COMMIT, edit), (_, commit) => checkAtomicCommit({ ...commit, recovers: true }, options)),
+  "three-transaction commit": (options: NodeKitOptions, edit?: Edit) =>
+    withProgram(
+      python(NAMED_COMMIT, edit),
+      (_, commit) => checkAtomicCommit({ ...commit, recovers: true, transactions: 3 }, options),
+    ),
 }
 
 const LAST_VOTE_WINS: Edit = [`> state["best"]["ballot"]`, "> 0"]
 const UNSAVED_VOTE: Edit = [`yield self.save(f"vote`, `self.save(f"vote`]
-/** Only the nightly run has more than the first two. */
+/** Only the nightly run has more than the first three. */
 const BUGS: ReadonlyArray<readonly [kit: keyof typeof KITS, bug: string, property: string, Edit]> = [
   ["commit", "sends before saving", "agreement", ["log + sends", "sends + log"]],
   ["consensus", "ignores votes", "agreement", [`state["best"] = vote`, "pass"]],
+  ["three-transaction commit", "shares a tally", "validity", ["setdefault(name", "setdefault(0"]],
   ["store", "does not save a vote", "linearizability", UNSAVED_VOTE],
   ["commit", "never polls", "progress", [`send(coordinator, "query"), timer`, ""]],
   ["consensus", "takes the last vote", "agreement", LAST_VOTE_WINS],
@@ -56,7 +62,7 @@ it.each(Object.entries(KITS))("the %s kit passes a correct program", async (kit,
   expect(await check({ effort: all ? 0.2 : kit === "store" ? 0.03 : 0.01 })).toMatchObject({ verdict: "passed" })
 })
 
-it.each(all ? BUGS : BUGS.slice(0, 2))(
+it.each(all ? BUGS : BUGS.slice(0, 3))(
   "the %s kit finds and replays a program that %s",
   async (kit, _, property, edit) => {
     const found = await KITS[kit]({}, edit)

@@ -9,16 +9,13 @@ import { suites } from "../../../model-check/suites/index.ts"
 import { all } from "../../support/replay.ts"
 import { manualDesigns, tutorials } from "./subjects/taught-designs.ts"
 
-/** It takes two transactions, and the commit kit runs one, as its result says. */
-const BEYOND_THE_KITS = ["tutorials/two-phase-commit/no-identifier"]
-
 it("each violating configuration of a tutorial has a design", () => {
   const taught = suites.filter(({ name }) => name.startsWith("tutorials/")).flatMap(({ configurations, name }) =>
     configurations.filter(({ expected, name: row }) => expected.verdict === "violated" && !row.startsWith("sabotage-"))
       .map((one) => `${name}/${one.name}`)
   )
   const designs = tutorials.flatMap(({ bugs, name }) => Object.keys(bugs).map((bug) => `${name}/${bug}`))
-  expect(new Set([...designs, ...BEYOND_THE_KITS])).toEqual(new Set(taught))
+  expect(new Set(designs)).toEqual(new Set(taught))
 })
 
 const families = [...tutorials, ...manualDesigns]

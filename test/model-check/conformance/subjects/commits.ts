@@ -10,6 +10,7 @@ import {
   type CommitState,
 } from "../../../../model-check/conformance/index.ts"
 import { type Family, family } from "./family.ts"
+import { severalTransactions } from "./locking-commit.ts"
 
 interface Branch {
   state(): CommitState
@@ -82,4 +83,5 @@ export const presumedAbort = (bug?: keyof typeof BUGS): AtomicCommitSubject<Bran
 
 export const commits: ReadonlyArray<Family> = [
   family("presumed abort in Effect", BUGS, (bug, options) => checkAtomicCommit(presumedAbort(bug), options)),
+  severalTransactions,
 ]

@@ -56,6 +56,50 @@ def handle(node, event):
 nodes = {}
 for event in map(json.loads, sys.stdin):
     if event["type"] == "start":
+        assert "vetoes" not in event
         nodes[event["node"]] = {**event, "votes": set(), "calls": []}
+    print(json.dumps(handle(nodes[event["node"]], event)), flush=True)
+`
+
+/** Presumed abort for several transactions. Each message and timer has the name of its transaction. */
+export const NAMED_COMMIT = `
+import json, sys
+
+def handle(node, event):
+    disk, calls, coordinator = node["disk"], node["calls"], node["nodes"] - 1
+    timer = lambda name: {"type": "timer", "name": name, "after": 2000}
+    if event["type"] == "start":
+        return [timer(key.split()[1]) for key in disk if disk[key] == "prepared"]
+    kind, name = event.get("message") or (event["type"], event.get("name") or event["args"][0])
+    key = "state " + name
+    send = lambda to, kind: {"type": "send", "to": to, "message": [kind, name]}
+    def save(state):
+        disk[key] = state
+        return {"type": "save", "key": key, "value": state}
+    if event["node"] < coordinator:
+        if kind == "prepare" and key not in disk:
+            vote = "aborted" if name in node["vetoes"] else "prepared"
+            return [save(vote), send(coordinator, vote), timer(name)]
+        if kind in ("committed", "aborted"):
+            return [save(kind)]
+        return [send(coordinator, "query"), timer(name)] if disk.get(key) == "prepared" else []
+    if kind == "call":
+        calls[name] = event["id"]
+        return [send(to, "prepare") for to in range(coordinator)] + [timer(name)]
+    if name not in calls:
+        return [send(event["from"], disk.get(key, "aborted"))] if kind == "query" else []
+    votes = node["votes"].setdefault(name, set())
+    if kind == "prepared":
+        votes.add(event["from"])
+    commits = len(votes) == coordinator
+    if not commits and kind not in ("aborted", "timer"):
+        return []
+    log = [save("committed" if commits else "aborted")]
+    return log + [send(to, disk[key]) for to in range(coordinator)] + [{"type": "return", "id": calls.pop(name), "value": commits}]
+
+nodes = {}
+for event in map(json.loads, sys.stdin):
+    if event["type"] == "start":
+        nodes[event["node"]] = {**event, "votes": {}, "calls": {}}
     print(json.dumps(handle(nodes[event["node"]], event)), flush=True)
 `

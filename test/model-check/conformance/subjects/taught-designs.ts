@@ -17,6 +17,7 @@ import {
 import { consensus } from "./consensus.ts"
 import { Documents } from "./documents.ts"
 import { type Family, family } from "./family.ts"
+import { severalTransactions } from "./locking-commit.ts"
 
 const roundRobin = family("tutorials/round-robin", {
   "throws-dice": "fairShare",
@@ -71,9 +72,12 @@ const twoPhaseCommit = family("tutorials/two-phase-commit", {
   "decides-again": "agreement",
   "exception-escapes": "progress",
   "no-time-out": "progress",
+  "no-identifier": "agreement",
   "no-log": "agreement",
   "no-log-of-participant": "progress",
 }, (bug, options) => {
+  // A rollback that names no transaction applies to the one that is prepared.
+  if (bug === "no-identifier") return severalTransactions.check("rolls back the holder of the lock", options)
   // The tutorial's nodes wait to be told. The repaired ones also ask, which would make up for a missing message.
   const asks = bug === undefined || bug.startsWith("no-") || bug === "decides-again"
   return checkAtomicCommit({
