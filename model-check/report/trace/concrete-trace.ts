@@ -36,7 +36,7 @@ const countersIn = (state: PlainState, root: Scope): ReadonlyMap<string, Readonl
     counters.set(scaleOf(scope), (counters.get(scaleOf(scope)) ?? new Set<number>()).add(number))
     return number
   }, root)
-  return new Map(Array.from(counters, ([scale, numbers]) => [scale, [...numbers].sort((one, other) => one - other)]))
+  return new Map(Array.from(counters, ([scale, numbers]) => [scale, [...numbers].toSorted((a, b) => a - b)]))
 }
 
 /** The renumbering from a state to its representative. It preserves order, so counters correspond by rank. */
