@@ -80,7 +80,7 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
   const surprise = subject.suite?.page?.surprise
   return section(
     "stories",
-    shown.some(({ outcome }) => outcome.expected.verdict === "holds") ? "Scenarios" : "Failure scenarios",
+    "Scenarios",
     surprise === undefined ? "" : `<p>${inline(surprise)}</p>`,
     `<p class="quiet">Each scenario is a trace that the model checker found. <span class="screen">Step through it with the buttons or the arrow keys.</span></p>`,
     ...shown.map((checked, index) => storyMarkup(subject, checked, links, index === 0)),

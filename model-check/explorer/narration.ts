@@ -14,7 +14,7 @@ export interface Narrated {
   readonly configuration: string
 }
 
-/** The failure scenario that the page shows for the configuration. */
+/** The scenario that the page shows for the configuration. */
 export const storyOf = ({ configuration, page }: Narrated): Story | undefined =>
   page.configurations[configuration]?.story
 
