@@ -54,6 +54,7 @@ import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withLockAfterCrash } from "../system/process/lock-after-crash.ts"
 import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
@@ -195,7 +196,7 @@ export const databaseLockClient = (database: string, entries: number) => {
     },
     messages: DatabaseLockMessage,
   })
-  return process({
+  const rules = process({
     initial: { phase: "idle", read: null, entries, committed: 0, uncertain: 0 },
     inputs: {
       /** If idle with `entries` left, send `LockAndRead` and wait. */
@@ -227,6 +228,7 @@ export const databaseLockClient = (database: string, entries: number) => {
     },
     observed: ["phase", "committed", "uncertain"],
   })
+  return withLockAfterCrash(rules, "orphaned")
 }
 
 /**

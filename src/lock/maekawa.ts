@@ -52,6 +52,7 @@ import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withLockAfterCrash } from "../system/process/lock-after-crash.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
@@ -163,7 +164,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
     const locked = lockedFor === null ? [] : [send(lockedFor.from, { _tag: "Locked" })]
     return next({ ...state, lockedFor, queue, inquires: false }, locked)
   }
-  return process({
+  const rules = process({
     initial: {
       phase: "idle",
       entries,
@@ -241,6 +242,7 @@ export const maekawaNode = (requestSet: ReadonlyArray<string>, entries: number) 
     },
     observed: ["phase", "lockedFor"],
   })
+  return withLockAfterCrash(rules, "orphaned")
 }
 
 /**

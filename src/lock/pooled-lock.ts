@@ -51,6 +51,7 @@ import { knownOptions } from "../model/validation/options.ts"
 import { names } from "../model/variables/domain.ts"
 import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
+import { withLockAfterCrash } from "../system/process/lock-after-crash.ts"
 import { andThen, defer, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
@@ -248,7 +249,7 @@ export const pooledClient = (database: string, entries: number) => {
     },
     messages: PooledLockMessage,
   })
-  return process({
+  const rules = process({
     initial: { phase: "idle", entries },
     inputs: {
       /** If idle with `entries` left, send `Lock` and wait. */
@@ -272,6 +273,7 @@ export const pooledClient = (database: string, entries: number) => {
     },
     observed: ["phase"],
   })
+  return withLockAfterCrash(rules, "orphaned")
 }
 
 /**

@@ -41,7 +41,7 @@ export interface Callbacks {
 export const callbacksOf = Effect.fnUntraced(
   function*(process: string, { awaitsInputs, slowsNode }: Waiting): Effect.fn.Return<Callbacks, never, Scope.Scope> {
     const requests = yield* FiberSet.make()
-    const notifications = yield* Queue.unbounded<Call>()
+    const notifications = yield* Queue.unbounded<readonly [instance: string, call: Call]>()
     const progress = Latch.makeUnsafe()
     let backlog = 0
     /** Turns backpressure off until the backlog is small again, or each callback that calls the node would stall it. */
@@ -49,9 +49,9 @@ export const callbacksOf = Effect.fnUntraced(
     /** By instance: the number of its running requests, and the notifications that wait for them. */
     const busy = new Map<string, { running: number; readonly held: Array<Call> }>()
 
-    const enqueue = (call: Call): void => {
+    const enqueue = (instance: string, call: Call): void => {
       backlog++
-      Queue.offerUnsafe(notifications, call)
+      Queue.offerUnsafe(notifications, [instance, call])
     }
     const holdingNotifications = (instance: string, call: Call): Call =>
       Effect.suspend(() => {
@@ -63,21 +63,23 @@ export const callbacksOf = Effect.fnUntraced(
           Effect.sync(() => {
             if (--entry.running > 0) return
             busy.delete(instance)
-            for (const held of entry.held) enqueue(held)
+            for (const held of entry.held) enqueue(instance, held)
           }),
         )
       })
-    const retry = (call: Call) =>
+    const retry = (instance: string, call: Call) =>
       call.pipe(
-        Effect.tapCause((cause) => Effect.logWarning(`the application of ${process} has failed; retrying`, cause)),
+        Effect.tapCause((cause) =>
+          Effect.logWarning(`the application of ${process} has failed on ${instance}; retrying`, cause)
+        ),
         Effect.sandbox,
         Effect.retry(RETRY_SCHEDULE),
         Effect.ignore,
       )
     // `forever` yields to the event loop after each iteration, so an iteration drains the queue.
     yield* Effect.forkScoped(Effect.forever(Effect.gen(function*() {
-      for (const call of yield* Queue.takeAll(notifications)) {
-        yield* retry(call)
+      for (const [instance, call] of yield* Queue.takeAll(notifications)) {
+        yield* retry(instance, call)
         if (--backlog <= HIGH_WATER_MARK) hasStalled = false
         yield* progress.release
       }
@@ -101,13 +103,13 @@ export const callbacksOf = Effect.fnUntraced(
       request: (instance, call, first = Effect.void) =>
         FiberSet.run(
           requests,
-          Effect.andThen(first, retry(awaitsInputs ? holdingNotifications(instance, call) : call)),
+          Effect.andThen(first, retry(instance, awaitsInputs ? holdingNotifications(instance, call) : call)),
         ),
       notify: (instance, call) =>
         // An absent callback needs no place in the queue.
         call === Effect.void ? Effect.void : Effect.sync(() => {
           const held = busy.get(instance)?.held
-          if (held === undefined) enqueue(call)
+          if (held === undefined) enqueue(instance, call)
           else held.push(call)
         }),
       backpressure,

@@ -5,6 +5,7 @@
  */
 import { Option, Predicate, Schema, SchemaAST } from "effect"
 import { deserialize, serialize } from "node:v8"
+import { replaced } from "../history/mutated-value.ts"
 import { quickCheck } from "../model/validation/quick-check.ts"
 import { encoder } from "../model/values/encoding.ts"
 import { marksOf, parseExact, stringifyExact } from "../model/values/exact-json.ts"
@@ -93,6 +94,10 @@ export const losslessCodec = (failure: string, schema: Schema.Top, guard?: (valu
     write: (value: unknown): string => stringifyExact(value, stringify),
   }
 }
+
+/** Replaces each `Buffer` in a value by a plain `Uint8Array`, which is what its Schema would read back. */
+export const withPlainBytes = (value: unknown): unknown =>
+  replaced(value, (part) => Buffer.isBuffer(part) ? new Uint8Array(part) : undefined)
 
 /** The maximum number of values in a message that is not plain JSON. */
 const MAX_VALUES = 1_000_000

@@ -30,6 +30,11 @@ const Probe = Schema.Struct({ round: Count, upTo: Count })
 /** The sender's round of retransmission, and the number of the last message before the probe. */
 export type Probe = typeof Probe.Type
 
+const Full = Schema.Struct({ instance: Schema.String, limit: Count })
+
+/** An instance that a node has not started, because it is at its `limit` of instances. */
+export type Full = typeof Full.Type
+
 const Frame = Schema.Union([
   Schema.TaggedStruct("Message", {
     instance: Schema.String,
@@ -51,6 +56,8 @@ const Frame = Schema.Union([
     probe: Schema.optionalKey(Probe),
     /** The probe that this answers, or `null`. Releases up to 0.10.0 omit it. */
     echo: Schema.optionalKey(Schema.NullOr(Probe)),
+    /** Why a message was not taken. Such a frame has the epoch 0 too, so releases up to 0.13.0 ignore it. */
+    full: Schema.optionalKey(Full),
     stamp: Schema.optionalKey(Stamp),
   }),
   /** The answer to a frame whose stamp was rejected. It concerns only that `run`. */

@@ -25,9 +25,9 @@ const forced = Metric.counter("touchstone_forced_writes", {
 
 /**
  * The records with one text per name: instances that have `ended`, or were `lost` with an earlier log and have not
- * restarted yet; per peer, the last message `taken` and `stamp` seen.
+ * restarted yet; locks that are `held`; per peer, the last message `taken` and `stamp` seen.
  */
-type Note = "ended" | "lost" | "taken" | "stamp"
+type Note = "ended" | "lost" | "held" | "taken" | "stamp"
 type Kind = Note | "state" | "trace"
 
 const IDENTITY = "identity"
@@ -46,9 +46,12 @@ const identityOf = ({ log, replaces, writes }: Stamp, rejected?: string): string
 
 const keyOf = (kind: Kind, name: string): string => `${kind}/${encodeURIComponent(name)}`
 
-/** Encodes sets and maps as arrays, and bigints as strings, as traces have them. */
-const toJson = (_: string, value: unknown): unknown =>
-  value instanceof Set || value instanceof Map ? [...value] : typeof value === "bigint" ? String(value) : value
+/** Encodes sets and maps as arrays, bigints as strings, and bytes in base 64, as traces have them. */
+const toJson = (_: string, value: unknown): unknown => {
+  if (value instanceof Set || value instanceof Map) return [...value]
+  if (value instanceof Uint8Array) return Buffer.from(value).toString("base64")
+  return typeof value === "bigint" ? String(value) : value
+}
 
 /**
  * Reads the recorded trace of an instance from a process's store. The process need not be running.

@@ -32,6 +32,9 @@ export class StoreMismatch extends Data.TaggedError("StoreMismatch")<{
   }
 }
 
+const ALLOWED_CHANGES = "A changed Schema must still accept every stored value: you may add a field with " +
+  "Schema.optionalKey, or a member to a union, but not remove, rename, narrow or require a field."
+
 /** A message that waits, since its receiver has deferred it. */
 export interface DeferredMessage {
   readonly from: string
@@ -188,7 +191,9 @@ export const logOf = (process: AnyProcess) => {
           unmigrated: readWaiting(waiting),
         }
       } catch (cause) {
-        const reason = `does not fit the process; was it written by another version? ${String(cause)}`
+        const reason = `does not fit the process; was it written by another version? ${
+          String(cause)
+        }\n${ALLOWED_CHANGES}`
         throw new StoreMismatch({ instance, reason })
       }
     },

@@ -4,11 +4,14 @@
  * @module
  */
 import { Deferred, Effect } from "effect"
+import type { AnyProcess } from "../system/process/process.ts"
 import type { Channels } from "./channels.ts"
 import type { EventQueue } from "./event-queue.ts"
+import type { FullPeers } from "./instance-limit.ts"
 import type { Instances } from "./instances.ts"
 import type { Journal, Tolerance } from "./journal.ts"
-import { InputIgnored, type Waiter, type Waiters } from "./waiters.ts"
+import type { OrphanedLocks } from "./orphaned-locks.ts"
+import { InputIgnored, type Waiters } from "./waiters.ts"
 import type { Watchers } from "./watchers.ts"
 
 /** The default name of an instance. */
@@ -17,6 +20,7 @@ export const MAIN = "main"
 /** What a node has before its instances, whose steps act on it. */
 export interface NodeParts {
   readonly name: string
+  readonly process: AnyProcess
   readonly isTraced: boolean
   readonly maxInstances: number
   readonly tolerance: Tolerance
@@ -25,6 +29,9 @@ export interface NodeParts {
   readonly channels: Channels
   readonly waiters: Waiters
   readonly watchers: Watchers
+  readonly fullPeers: FullPeers
+  /** Only for a client whose crash orphans its locks. */
+  readonly orphanedLocks: OrphanedLocks | undefined
   /** The instances that the application has ended. They never start again. */
   readonly ended: Set<string>
   /** The instances that may have run with a lost log, and have not started since. */
@@ -40,13 +47,12 @@ export interface StartedNode extends NodeParts {
 export const attempt = <E>() => <A>(call: () => A): Effect.Effect<A, E> =>
   Effect.try({ try: call, catch: (cause) => cause as E })
 
-/** Fails the matching waiters with {@link InputIgnored}. */
+/** Fails the waiters of an instance with {@link InputIgnored}. */
 export const failWaiters = (
   { journal, name, waiters }: NodeParts,
   instance: string,
-  concerns?: (waiter: Waiter) => boolean,
 ): void => {
-  for (const { done, input } of waiters.take(instance, concerns)) {
+  for (const { done, input } of waiters.take(instance)) {
     journal.afterwards(Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
   }
 }

@@ -20,12 +20,14 @@ import { batchWarning, Channels } from "./channels.ts"
 import { monitoredBy } from "./detector.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
 import type { Stamp } from "./incarnation.ts"
+import { FullPeers } from "./instance-limit.ts"
 import { Instances } from "./instances.ts"
 import { notesOf, openJournal, readHeader, storedInstances } from "./journal.ts"
 import type { StoreMismatch } from "./log.ts"
 import { answerWithInstances } from "./lost-instances.ts"
 import { attempt, type NodeParts, type StartedNode } from "./node-parts.ts"
 import { type NodeOptions, runnableProcess, type RunnableSystem } from "./options.ts"
+import { OrphanedLocks } from "./orphaned-locks.ts"
 import { PeerRecovery } from "./peer-recovery.ts"
 import { Environment, type ListenFailed, type Receive, Store, type StoreFailed, Transport } from "./ports.ts"
 import { type ProcessNode, processNode } from "./process-node.ts"
@@ -120,6 +122,7 @@ export const startNode = Effect.fnUntraced(function*(
   }
   const parts: NodeParts = {
     name,
+    process: runnable,
     isTraced,
     maxInstances,
     tolerance,
@@ -129,6 +132,10 @@ export const startNode = Effect.fnUntraced(function*(
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
     watchers: new Watchers(),
+    fullPeers: new FullPeers(definition.network.loss === 0),
+    orphanedLocks: runnable.lockAfterCrash === "orphaned"
+      ? new OrphanedLocks(journal, (yield* notesOf("held")).map(([lock]) => lock))
+      : undefined,
     queue: yield* EventQueue.make,
   }
   // The timer of a lease interrupts a critical section, and so must not wait for the application.

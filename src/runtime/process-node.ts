@@ -10,11 +10,12 @@ import { deepCopy } from "../model/values/copy.ts"
 import { show, showThrown } from "../model/values/show.ts"
 import type { NodeStopped } from "./event-queue.ts"
 import { invalidName } from "./frame.ts"
+import { limitReached } from "./instance-limit.ts"
 import { type Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
 import { recordedTrace } from "./journal.ts"
 import { attempt, failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
 import { Store, StoreFailed } from "./ports.ts"
-import type { InputIgnored } from "./waiters.ts"
+import { InputIgnored } from "./waiters.ts"
 
 type Values = { readonly [name: string]: unknown }
 
@@ -67,7 +68,9 @@ export interface ProcessNode<S = any, R = any> {
    * Supplies an input as `choose` does, and waits for the next reply. If the process labels its replies, it waits for
    * the one whose label is the argument `request`.
    *
-   * Fails with InvalidDefinition, and takes no step, if the process has no replies and is not forgetful.
+   * Fails with InvalidDefinition, and takes no step, if the process has no replies and is not forgetful. A client of a
+   * replicated service has one request outstanding, and may repeat its last one after a restart. Meanwhile this fails
+   * with InputIgnored, and you should retry it, as {@link askOf} does.
    */
   readonly request: (
     input: string,
@@ -112,7 +115,7 @@ const validateInput = ({ instances, name }: StartedNode, input: string, args: un
 const applyInput = <E>(
   { ended, instances, journal, maxInstances, name }: StartedNode,
   done: Deferred.Deferred<any, E | InvalidDefinition>,
-  [instance, input, args]: Parameters<Instances["choose"]>,
+  [instance, input, args, beforeStep]: Parameters<Instances["choose"]>,
 ): boolean | undefined => {
   try {
     if (ended.has(instance)) return false
@@ -121,7 +124,7 @@ const applyInput = <E>(
         `${name} has ${maxInstances} open instances, and cannot start ${instance}; raise the option instances`
       return void journal.afterwards(Deferred.fail(done, invalid(reason)))
     }
-    return instances.choose(instance, input, args)
+    return instances.choose(instance, input, args, beforeStep)
   } catch (cause) {
     const reason = cause instanceof MessageTooLarge
       ? `${name} rejects the input ${input}: ${cause.message}`
@@ -130,6 +133,25 @@ const applyInput = <E>(
     return undefined
   }
 }
+
+/** Starts an instance, unless it exists or has ended. Fails if the node already has `limit` others. */
+export const beginWithin = (
+  { ended, instances, journal, name, queue }: StartedNode,
+  instance: string,
+  limit: number,
+): Effect.Effect<void, NodeStopped | InvalidDefinition> =>
+  Effect.andThen(
+    validName(instance),
+    queue.betweenSteps<void, InvalidDefinition>((done) => {
+      if (!instances.has(instance) && !ended.has(instance)) {
+        if (instances.size >= limit) {
+          return journal.afterwards(Deferred.fail(done, limitReached(name, { instance, limit })))
+        }
+        instances.begin(instance)
+      }
+      journal.afterwards(Deferred.succeed(done, undefined))
+    }),
+  )
 
 /** The methods of a node. Those that change it run on its event queue. */
 export const processNode = (node: StartedNode, store: Store["Service"]): ProcessNode => {
@@ -148,22 +170,16 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
       validateInput(node, input, args, instance),
       (args) =>
         queue.betweenSteps<any, InputIgnored | InvalidDefinition>((done) => {
-          waiters.add(instance, { input, request: args["request"], done })
-          if (applyInput(node, done, [instance, input, args]) !== true) {
-            failWaiters(node, instance, (waiter) => waiter.done === done)
-          }
+          const wait = () => waiters.add(instance, { input, request: args["request"], done })
+          if (applyInput(node, done, [instance, input, args, wait]) === true) return
+          waiters.take(instance, (waiter) => waiter.done === done)
+          journal.afterwards(Deferred.fail(done, new InputIgnored({ node: name, input, instance })))
         }),
     )
   return {
     name,
     begin: (instance = MAIN) =>
-      instances.isForgetful ? Effect.asVoid(choose("open", {}, instance)) : Effect.andThen(
-        validName(instance),
-        queue.betweenSteps<void>((done) => {
-          if (!instances.has(instance) && !ended.has(instance)) instances.begin(instance)
-          journal.afterwards(Deferred.succeed(done, undefined))
-        }),
-      ),
+      instances.isForgetful ? Effect.asVoid(choose("open", {}, instance)) : beginWithin(node, instance, Infinity),
     choose,
     // Forgetting an instance ends the calls that wait for it.
     request: instances.hasReplies || instances.isForgetful

@@ -12,14 +12,15 @@ import { MalformedMessage, type Receive } from "./ports.ts"
 
 /** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
 const arrive = (node: StartedNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
-  const { ended, instances, journal, maxInstances, name } = node
+  const { channels, ended, instances, journal, maxInstances: limit, name } = node
   if (ended.has(instance)) return true
-  if (!instances.isForgetful && !instances.has(instance) && instances.size >= maxInstances) {
+  if (!instances.isForgetful && !instances.has(instance) && instances.size >= limit) {
     journal.afterwards(
       Effect.logWarning(
-        `${name} has reached its limit of ${maxInstances} instances, and does not start ${instance} for ${from}`,
+        `${name} has reached its limit of ${limit} instances, and does not start ${instance} for ${from}`,
       ),
     )
+    channels.reportFull(from, { instance, limit })
     return false
   }
   try {
@@ -33,10 +34,14 @@ const arrive = (node: StartedNode, from: string, instance: string, message: Tagg
 /** Validates a frame, and queues its event. */
 export const receiverOf = (node: StartedNode, recovery: PeerRecovery): Receive => (from, text) =>
   Effect.suspend(() => {
-    const { channels, instances, journal, queue } = node
+    const { channels, fullPeers, instances, journal, queue } = node
     const frame = readFrame(text)
     if (typeof frame === "string") return new MalformedMessage({ from, reason: frame })
-    if (frame._tag === "Taken") return queue.offer(() => channels.acknowledged(from, frame))
+    if (frame._tag === "Taken") {
+      if (frame.full === undefined) return queue.offer(() => channels.acknowledged(from, frame))
+      fullPeers.report(from, frame.full)
+      return Effect.void
+    }
     if (frame._tag === "Rejected") {
       return queue.offer(() => {
         if (frame.run === journal.stamp.run) recovery.rejection ??= [from, frame.objection]

@@ -29,7 +29,7 @@ import { TCP_OPTIONS, type TcpOptions, tcpTransport } from "./tcp.ts"
  * | unacknowledged messages to one peer, on a network without loss | 100,000, besides those that can be superseded | the sender stops |
  * | bytes waiting to be sent to one peer | 16 × `messageBytes` | messages are dropped, and retransmitted on a network without loss |
  * | pending `reply` and `changed` calls | 1,000 | the node waits, unless a call takes 250 ms; at 100,000 it stops |
- * | instances (`instances`) | 100,000 | a message starts no new one, with a warning; `begin` of a forgetful process fails |
+ * | instances (`instances`) | 100,000 | a message starts no new one, with a warning; `propose`, `transact`, `withLock`, and `begin` of a forgetful process fail |
  * | name of an instance | 1 to 200 UTF-16 code units, well-formed | `begin` fails; a peer is disconnected |
  * | incoming connections (`connections`) | 100 | further ones are closed |
  * | time to connect, or without a heartbeat (`peerTimeout`) | 10,000 ms | the peer is reported as unreachable, and the sender reconnects |

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { withLockAfterCrash } from "../../system/process/lock-after-crash.ts"
 import { withProbes } from "../../system/process/probes.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
@@ -96,5 +97,5 @@ export const replicatedLockClient = (primary: string, replica: string, requests:
     },
     observed: ["phase"],
   })
-  return withProbes(rules, "crashStop")
+  return withLockAfterCrash(withProbes(rules, "crashStop"), "retired")
 }

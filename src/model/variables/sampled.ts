@@ -4,7 +4,9 @@
  * @module
  */
 import { Schema } from "effect"
+import { encoder } from "../values/encoding.ts"
 import { rejectForeignSchema } from "../values/foreign-schema.ts"
+import { instancesOf, registerPlainData } from "../values/instance.ts"
 
 /** The key under which an array of samples stores the Schema that they represent. */
 const DOMAIN = Symbol("the domain of the samples")
@@ -34,6 +36,17 @@ export const sampled = <const A>(schema: Schema.Schema<A>, samples: ReadonlyArra
 /** The Schema that a {@link sampled} domain represents, or undefined for any other domain. */
 export const sampledSchemaOf = (domain: unknown): Schema.Schema<unknown> | undefined =>
   (domain as { readonly [DOMAIN]?: Schema.Schema<unknown> })[DOMAIN]
+
+/** Lets samples be the arguments of an input although they contain instances, such as bytes, that need their Schema. */
+export const registerSamples = (schema: Schema.Schema<unknown>, samples: ReadonlyArray<unknown>): void => {
+  const convert = instancesOf(schema)
+  const visit = encoder((instance) => {
+    const form = convert(instance)
+    registerPlainData(instance, form.plain)
+    return form
+  })
+  for (const sample of samples) visit(sample)
+}
 
 /** The membership test of the Schema that a {@link sampled} domain represents, or undefined for any other domain. */
 export const sampledGuardOf = (domain: unknown): ((value: unknown) => boolean) | undefined => {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect, Fiber, type Layer, type Scope } from "effect"
+import { Effect, Exit, Fiber, type Layer, Scope } from "effect"
 import { TestClock } from "effect/testing"
 import { mkdtempSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -25,6 +25,13 @@ import { collectedLog } from "./logged.ts"
 export type StoreOf = (name: string) => Layer.Layer<Store, StoreFailed>
 
 type Program<A> = (storeOf: StoreOf) => Effect.Effect<A, unknown, Transport | Scope.Scope>
+
+/** Starts a node, and returns it with an Effect that crashes it. */
+export const crashable = <A, E, R>(start: Effect.Effect<A, E, R>) =>
+  Effect.gen(function*() {
+    const scope = yield* Scope.fork(yield* Effect.scope)
+    return [yield* Scope.provide(start, scope), Scope.close(scope, Exit.void)] as const
+  })
 
 /** Runs a program in memory. It fails after a minute of virtual time. */
 export const inMemory = <A>(program: Program<A>, copies?: (from: string, to: string) => number): Promise<A> => {

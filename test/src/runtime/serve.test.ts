@@ -59,7 +59,7 @@ const agreement = Effect.fn(function*(storeOf: StoreOf) {
   for (const name of ["a1", "a2", "a3"]) yield* serve(paxos, { name, store: storeOf(name) })
   const propose = Effect.fn(function*(name: "p1" | "p2") {
     const { begin, until } = yield* serve(paxos, { name, milliseconds: [200, 600], store: storeOf(name) })
-    return yield* Effect.andThen(begin(), until((state) => "decided" in state && state.decided))
+    return yield* Effect.andThen(begin(), until((state) => state.decided))
   })
   return yield* Effect.all([propose("p1"), propose("p2")], { concurrency: 2 })
 })
@@ -112,6 +112,14 @@ describe("serve", () => {
       })
       yield* Effect.andThen(node.begin("t1"), Effect.sleep(4_000))
       expect(calls.slice(-2)).toEqual(["forgotten", "forget"])
+    })))
+
+  it("runs callbacks in the node's scope", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const done = yield* Deferred.make<string>()
+      const changed = (id: string) => Effect.forkScoped(Effect.delay(Deferred.succeed(done, id), 100))
+      yield* (yield* serve(transfer, { ...p1, store: storeOf("p1"), changed })).begin("t1")
+      expect(yield* Deferred.await(done)).toBe("t1")
     })))
 
   it("releases its log if it fails to start", () =>

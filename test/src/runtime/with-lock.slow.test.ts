@@ -1,9 +1,9 @@
-import { Clock, Duration, Effect, Exit, Fiber, Scope } from "effect"
-import { describe, expect, it } from "vitest"
+import { Clock, Duration, Effect, Exit, Fiber, References, Scope } from "effect"
+import { describe, expect, it, vi } from "vitest"
 import { fifo, unordered } from "../../../src/index.ts"
 import * as locks from "../../../src/lock/index.ts"
 import { type RunnableSystem, serve, type ServedNode, withLock } from "../../../src/runtime/index.ts"
-import { inMemory, onTcp, type StoreOf } from "./effect-programs.ts"
+import { crashable, inMemory, onTcp, type StoreOf } from "./effect-programs.ts"
 import { transfer } from "./transfer.ts"
 
 const network = unordered({ loss: "unbounded" })
@@ -170,6 +170,65 @@ describe("withLock", () => {
     )
   })
 
+  it("extends the lease until the finalizer of an interrupted section has ended", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const [one, other] = yield* clientsOf(pessimistic, storeOf, 20)
+      const { count, counted } = occupancy()
+      const draining = counted(Effect.ensuring(Effect.never, Effect.sleep(3_000)))
+      yield* concurrently<unknown, unknown>([
+        Effect.timeout(withLock(one, "report", { extendEvery: 200 })(draining), 300),
+        Effect.delay(withLock(other, "report")(counted(short)), 200),
+      ])
+      expect(count.most).toBe(1)
+    })))
+
+  it("frees the lock wherever its caller is interrupted", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const [client] = yield* clientsOf(pessimistic, storeOf)
+      for (let operations = 5; operations < 40; operations++) {
+        const caller = Effect.provideService(withLock(client)(Effect.never), References.MaxOpsBeforeYield, operations)
+        yield* Fiber.interrupt(yield* Effect.forkChild(caller, { startImmediately: true }))
+        expect(yield* withLock(client)(Effect.succeed("done"))).toBe("done")
+      }
+    })))
+
+  it("enters soon after a late server has started, and then sets no timer, on a network without loss", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const lock = locks.pessimisticLock({ ...leased, extensions: "unbounded", network: unordered() })
+      const clock = yield* Clock.Clock
+      const sleep = vi.fn<typeof clock.sleep>(clock.sleep)
+      const node = <N extends "c1" | "server">(name: N) =>
+        Effect.provideService(serve(lock, { name, milliseconds: 1_000, store: storeOf(name) }), Clock.Clock, {
+          ...clock,
+          sleep,
+        })
+      const entered = yield* Effect.forkChild(withLock(yield* node("c1"))(Clock.currentTimeMillis))
+      yield* Effect.delay(node("server"), 2_000)
+      expect(yield* Fiber.join(entered)).toBeLessThan(3_000)
+      yield* Effect.sleep(1_000)
+      expect(sleep).toHaveBeenCalled()
+      sleep.mockClear()
+      yield* Effect.sleep(5_000)
+      expect(sleep).not.toHaveBeenCalled()
+    })))
+
+  it("accepts a mock of a client", async () => {
+    const state = { phase: "idle" }
+    const mock: ServedNode<typeof state> = {
+      name: "c1",
+      begin: () => Effect.void,
+      choose: (input) => Effect.as(Effect.sync(() => state.phase = input === "acquire" ? "holding" : "idle"), true),
+      until: (find) => Effect.suspend(() => find(state) ? Effect.succeed<any>(find(state)) : Effect.never),
+      request: () => Effect.never,
+      state: () => Effect.succeed(state),
+      trace: () => Effect.succeed([]),
+      end: () => Effect.void,
+      backup: () => Effect.void,
+      stopped: Effect.never,
+    }
+    expect(await Effect.runPromise(withLock(mock)(Effect.sync(() => state.phase)))).toBe("holding")
+  })
+
   it("gives each section a higher fencing token", () =>
     inMemory(Effect.fn(function*(storeOf) {
       const tokens: Array<number> = []
@@ -213,6 +272,61 @@ describe("withLock", () => {
       yield* Effect.andThen(Effect.sleep(500), Scope.close(scope, Exit.void))
       expect(yield* Fiber.join(section)).toMatchObject({ _tag: "NodeStopped" })
     })))
+})
+
+describe("withLock after a restart of its client", () => {
+  /** Crashes a client in or after a section. Returns the results of two sections in each of its next two runs. */
+  const restarted = (lock: RunnableSystem, isHolder: boolean) =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { clock, processes } = lock.definition
+      const node = (name: string) => serve(lock, { name, milliseconds: clock ? 100 : 50_000, store: storeOf(name) })
+      const { name } = processes.find(({ process }) => "acquire" in process.inputs)!
+      for (const other of processes) if (other.name !== name) yield* node(other.name)
+      const [first, crash] = yield* crashable(node(name))
+      yield* Effect.forkChild(withLock(first)(isHolder ? Effect.never : Effect.void))
+      yield* Effect.delay(crash, 1_000)
+      const run = Effect.flatMap(node(name), (client) =>
+        withLock(client)(short).pipe(
+          Effect.catchTag("InvalidDefinition", ({ message }) => Effect.succeed(message)),
+          Effect.tap(Effect.sleep(200)),
+          Effect.replicateEffect(2),
+        ))
+      return [...new Set((yield* Effect.replicateEffect(Effect.scoped(run), 2)).flat())]
+    }))
+  const orphaning = Object.entries({ database, pooled, maekawa })
+
+  it.each(Object.entries({ pessimistic, fenced, redlock, semaphore, readerWriter, queue }))(
+    "continues as a former holder: %s",
+    async (_, lock) => {
+      expect(await restarted(lock, true)).toEqual(["done"])
+    },
+  )
+
+  it.each(orphaning)("fails as a former holder, and otherwise continues: %s", async (_, lock) => {
+    const reentrant = lock === pooled ? ["done"] : []
+    expect(await restarted(lock, true)).toEqual([
+      ...reentrant,
+      expect.stringContaining("held the lock main before its restart"),
+    ])
+    expect(await restarted(lock, false)).toEqual(["done"])
+  })
+
+  it.each(orphaning)(
+    "continues if all processes have forgotten the holder: %s",
+    (_, lock) =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const [[holder], crash] = yield* crashable(clientsOf(lock, storeOf))
+        yield* Effect.andThen(Effect.forkChild(withLock(holder)(Effect.never)), Effect.delay(crash, 1_000))
+        const [client] = yield* clientsOf(lock, storeOf)
+        const long = withLock(client)(Effect.delay(short, 6_000))
+        expect(yield* concurrently([long, long])).toEqual(["done", "done"])
+      })),
+  )
+
+  it.each([true, false])("fails for a replicated lock (former holder: %s)", async (isHolder) => {
+    expect(await restarted(replicated, isHolder))
+      .toEqual([expect.stringContaining("c1 has restarted, and may not request the lock main again; use another name")])
+  })
 })
 
 /** Only the compiler checks these. */

@@ -1,0 +1,12 @@
+/**
+ * Lock clients that may be unable to continue after a crash. `withLock` would otherwise wait for them forever.
+ *
+ * @module
+ */
+import type { AnyProcess } from "./process.ts"
+
+/** Declares the `lockAfterCrash` of a client. */
+export const withLockAfterCrash = <P extends AnyProcess>(
+  client: P,
+  lockAfterCrash: NonNullable<AnyProcess["lockAfterCrash"]>,
+): P => ({ ...client, lockAfterCrash })
