@@ -29,6 +29,7 @@ const BENCHMARKS = [
   "threads",
   "trace",
   "transactions",
+  "transfer",
   "workers",
   "workloads",
 ]
