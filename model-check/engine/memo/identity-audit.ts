@@ -27,6 +27,7 @@
  * @module
  */
 import type { ModelCall } from "../../../src/model/errors.ts"
+import { markImmutableCopy } from "../../../src/model/values/immutable-cache.ts"
 import { knownInstances } from "../../../src/model/values/instance.ts"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import { isObject } from "../../../src/model/values/plain.ts"
@@ -88,14 +89,24 @@ const MAX_OCCURRENCES = 2 ** 15
 
 const NONE: ModelCall["parameters"] = {}
 
+/**
+ * Varies the objects within a value. A copy inherits the original's ID and validity, so that a trial which writes it
+ * back to the state need not examine it again.
+ */
+const varyParts = (value: object, at: Location, vary: Variation, copies = false): object => {
+  const varied = mapParts(value, at, vary, { copies })
+  if (varied !== value) markImmutableCopy(varied, value)
+  return varied
+}
+
 /** Returns a variation that makes equal objects identical: it replaces each object by the first equal one. */
 const sharing = (): Variation => {
   const firsts = new Map<string, object>()
   const vary: Variation = (value, at) => {
     if (!isObject(value)) return value
     const key = at.owner.encode(value)
-    const first = firsts.get(key) ?? mapParts(value, at, vary)
-    firsts.set(key, first)
+    let first = firsts.get(key)
+    if (first === undefined) firsts.set(key, first = varyParts(value, at, vary))
     return first
   }
   return vary
@@ -105,7 +116,7 @@ const sharing = (): Variation => {
 const unsharing = (): Variation => {
   const seen = new Set<object>()
   const vary: Variation = (value, at) =>
-    isObject(value) ? mapParts(value, at, vary, { copies: seen.size === seen.add(value).size }) : value
+    isObject(value) ? varyParts(value, at, vary, seen.size === seen.add(value).size) : value
   return vary
 }
 
@@ -129,7 +140,7 @@ function* aliasingPatterns(constants: Constants): Iterable<Variation> {
       const choice = choices[made.length] ?? 0
       made.push({ choice, isLast: choice >= equals.length })
       if (choice < equals.length) return equals[choice]
-      const distinct = mapParts(value, at, vary, { copies: seen.size === seen.add(value).size })
+      const distinct = varyParts(value, at, vary, seen.size === seen.add(value).size)
       equals.push(distinct)
       return distinct
     }
@@ -317,7 +328,8 @@ export class IdentityAudit {
       // so a constant found later cannot invalidate these trials.
       const isArgument = typeof input === "string" && input in given
       for (const { key, object } of this.#occurrencesIn(value, at)) {
-        const [earlier, isConstant] = [counts.get(key) ?? 0, isArgument || this.#orders.constants.has(key)]
+        const earlier = counts.get(key) ?? 0
+        const isConstant = isArgument || this.#orders.constants.has(key)
         count++
         objects.add(object)
         counts.set(key, earlier + 1)
@@ -345,7 +357,7 @@ export class IdentityAudit {
 
   /** Replaces each object with the constant that it was copied from, if there is one. */
   readonly #restoring: Variation = (value, at) =>
-    isObject(value) ? this.#orders.constants.find(value, at) ?? mapParts(value, at, this.#restoring) : value
+    isObject(value) ? this.#orders.constants.find(value, at) ?? varyParts(value, at, this.#restoring) : value
 
   /**
    * Returns a variation that replaces some zeros by `-0`. The candidates are the zeros at locations where the model has
