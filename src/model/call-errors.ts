@@ -4,7 +4,7 @@
  * @module
  */
 import { Data } from "effect"
-import { describeCall, type FailedCall, type Located, type ModelCall } from "./model-call.ts"
+import { CHOICE_ADVICE, describeCall, type FailedCall, type Located, type ModelCall } from "./model-call.ts"
 import type { Trace } from "./trace.ts"
 import { show } from "./values/show.ts"
 
@@ -182,6 +182,10 @@ export class NeverEqual extends Data.TaggedError("NeverEqual")<
   }
 }
 
+const orderAdvice = ({ kind }: ModelCall): string =>
+  (kind === "action" ? `${CHOICE_ADVICE}; otherwise ` : "") +
+  "use an array if the order matters, or else sort the entries before using them"
+
 /**
  * The result of a function depends on the insertion order of a `Set`, a `Map` or an object that occurs in several
  * orders. States that differ only in insertion order are treated as one, so the check could miss behaviours.
@@ -198,7 +202,7 @@ export class OrderDependent extends Data.TaggedError("OrderDependent")<{
   /** The message without its subject. */
   get reason(): string {
     return `depends on the insertion order of ${this.variable} (${this.orders.join(" or ")}), which is not part of a ` +
-      "state; use an array if the order matters, or else sort the entries before using them"
+      `state; ${orderAdvice(this.asked)}`
   }
 
   override get message(): string {
@@ -227,7 +231,7 @@ export class IdentityDependent extends Data.TaggedError("IdentityDependent")<{
     const variables = this.variables.join(" and ")
     if (this.dependsOnOrder === true) {
       return `${describeCall(this.asked)} depends on the insertion order of a Set, Map or object in ${variables}, ` +
-        "but a state records only contents; sort the entries first, or keep them in an array"
+        `but a state records only contents; ${orderAdvice(this.asked)}`
     }
     return this.distinction === "identity"
       ? `${describeCall(this.asked)} compares an object in ${variables} by reference (===, includes, indexOf, or has ` +

@@ -39,11 +39,11 @@ export class CallKeys {
     this.#memory = memory
   }
 
-  /** The symmetric names that occur in a call's name or arguments. */
+  /** The symmetric names that occur in a call's name or arguments, once for each of these that has them. */
   namesIn(call: MemoizedCall): ReadonlyArray<number> {
     const { name, parameters } = call.callee
     const parts = Object.keys(parameters).map((parameter) => this.#argument(name, parameter, parameters[parameter]))
-    return [...new Set([this.#name(call), ...parts].flatMap(({ images }) => images.names))]
+    return [this.#name(call), ...parts].flatMap(({ images }) => images.names)
   }
 
   /**

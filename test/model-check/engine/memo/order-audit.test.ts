@@ -57,7 +57,9 @@ const grant = action((s) => ({ out: first(s.queue) }))
 it("names the function, the variable, two orders and the remedy", () => {
   expect(outcomeOf(modelOf({ actions: { grant } }))).toBe(
     `action grant depends on the insertion order of queue (["a","b","c"] or ["b","a","c"]), which is not part of a ` +
-      "state; use an array if the order matters, or else sort the entries before using them",
+      "state; if it picks one of several candidates, as in a tie, make the candidate a parameter of an action or of " +
+      "a process's input, so that every choice is checked; otherwise use an array if the order matters, or else sort " +
+      "the entries before using them",
   )
 })
 

@@ -262,3 +262,38 @@ describe("the tick of a system", () => {
       .toThrow("action tick is not symmetric")
   })
 })
+
+describe("an invariant with two quorums as parameters", () => {
+  /** Each process votes once. Any list of all processes but one is a quorum. */
+  const voting = (size: number, holds: (yes: Names, no: Names, vote: State) => boolean): AnyModel => {
+    const P: Names = symmetric(names("p", size))
+    const quorums = P.map((absent) => P.filter((p) => p !== absent))
+    const { action, always, model } = variables({ vote: record(P, ["none", "yes", "no"]) })
+    return model({
+      name: "voting",
+      initial: { vote: () => "none" },
+      actions: {
+        vote: action(
+          { p: P, vote: ["yes", "no"] },
+          (s, { p, vote }) => s.vote[p] === "none" && { vote: { [p]: vote } },
+        ),
+      },
+      properties: { agreement: always({ yes: quorums, no: quorums }, (s, { no, yes }) => holds(yes, no, s.vote)) },
+    })
+  }
+
+  slow("is verified without trying each permutation of the quorums", () => {
+    const model = voting(10, (yes, no, vote) => yes.some((p) => vote[p] !== "yes") || no.some((p) => vote[p] !== "no"))
+    expect(explored(model)).toMatchObject({ verdict: "holds", distinct: 66 })
+  })
+
+  it("is violated by the shortest trace", () => {
+    const model = voting(4, (yes, no, vote) => yes.some((p) => vote[p] !== "yes") || no.every((p) => vote[p] !== "no"))
+    expect(explored(model).properties).toMatchObject([{ verdict: "violated", trace: { steps: { length: 5 } } }])
+  })
+
+  it("is rejected if it is false only in a permutation of an explored state", () => {
+    const model = voting(4, (_yes, _no, vote) => vote["p4"] === "none" || vote["p1"] !== "none")
+    expect(() => explored(model)).toThrow(/property agreement.* is not symmetric/)
+  })
+})
