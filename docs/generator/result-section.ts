@@ -27,10 +27,10 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
   })
   if (shown.length === 0) return []
   const rows = shown.map((configuration) => {
-    const { expected: { distinct, search }, long, name } = configuration
+    const { expected: { distinct, reduceAll, search }, long, name } = configuration
     return [
       scenarioOf(subject, configuration),
-      `${code(name)}${search === undefined ? "" : " (symbolic search)"}`,
+      `${code(name)}${search === undefined ? "" : " (symbolic search)"}${reduceAll ? " (all reductions)" : ""}`,
       escaped(showConstants(configuration.constants)),
       `${distinct === undefined ? "" : count(distinct)}${long ? "†" : ""}`,
     ]

@@ -68,8 +68,8 @@ for (const row of rows) {
     ? verdict === "holds"
     : violations.some(({ name, steps }) => name === expected.property && steps === (expected.steps ?? steps))
   if (isExpected) {
-    // Symbolic search generates no single states.
-    row.counts = "search" in expected ? [distinct] : [distinct, generated, depth]
+    // Symbolic and decoupled searches generate no single states.
+    row.counts = "search" in expected || expected.reduceAll ? [distinct] : [distinct, generated, depth]
     if (before?.[0] !== distinct) console.log(`${path.slice(1, -1)}: ${before?.[0] ?? "new"} -> ${distinct} states`)
     // An interrupted run keeps what it has measured.
     write()

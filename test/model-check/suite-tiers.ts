@@ -24,6 +24,12 @@ export const outcome = (report: Report, expected: Expected): object => {
     if (expected.search !== undefined) {
       return { ...report, search: report.distinctExact === undefined ? "explicit" : "symbolic" }
     }
+    if (expected.reduceAll) {
+      return {
+        ...report,
+        reduceAll: report.typedRemarks?.some(({ kind }) => kind === "reduction"),
+      }
+    }
     if (expected.fuzz === undefined) return report
     const wrong = report.properties.filter(({ kind, verdict }) =>
       verdict !== (kind === "reachable" ? "holds" : "incomplete")

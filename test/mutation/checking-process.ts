@@ -75,7 +75,8 @@ const reply = async (request: CheckerRequest): Promise<CheckerResponse> => {
   forget()
   const configurations = async () =>
     Object.values(await load(request.suite, changes)).filter(isSuite).flatMap((suite) =>
-      suite.configurations.map((configuration) => ({
+      // The counts under `reduceAll` say nothing about the cost of an unreduced search.
+      suite.configurations.filter(({ expected }) => !expected.reduceAll).map((configuration) => ({
         ...configuration,
         name: `${suite.name}/${configuration.name}`,
         unreachable: suite.unreachable,

@@ -19,7 +19,7 @@ export const estimatedStates = (
   { constants, expected }: Pick<Configuration, "constants" | "expected">,
   changed: ConstantsOf,
 ): number | undefined => {
-  if (expected.verdict !== "holds" || expected.distinct === undefined) return undefined
+  if (expected.verdict !== "holds" || expected.distinct === undefined || expected.reduceAll) return undefined
   return Object.entries(constants).reduce((states, [name, before]) => {
     const after = changed[name]
     const isNumeric = typeof before === "number" && typeof after === "number"

@@ -25,6 +25,7 @@ const showExpected = (expected: Expected): string => {
     }`
   }
   if (expected.fuzz !== undefined) return `fuzzed: no violation in ${count(expected.fuzz.walks)} walks`
+  if (expected.reduceAll === true) return "holds, with all reductions"
   return expected.search === undefined ? "holds" : "holds, by symbolic search"
 }
 

@@ -7,7 +7,11 @@ import type { AnyModel } from "../../../src/index.ts"
 
 /** The state count, estimated from the counterexample's length for a violated configuration. */
 const sizeOf = ({ expected }: Configuration): number =>
-  expected.verdict === "holds" ? expected.distinct ?? Infinity : 2 ** (expected.steps ?? Infinity)
+  expected.reduceAll
+    ? Infinity
+    : expected.verdict === "holds"
+    ? expected.distinct ?? Infinity
+    : 2 ** (expected.steps ?? Infinity)
 
 /**
  * Whether a model declares symmetric processes. Per-participant refinements are asymmetric, so those models are

@@ -3,9 +3,9 @@ import { touchstone } from "../../touchstone.ts"
 
 const SYSTEM = "commit/two-phase-commit/impatient-3"
 
-it("suggests --reduce and fuzzing when the search of a system hits a limit", async () => {
+it("suggests --reduce-all and fuzzing when the search of a system hits a limit", async () => {
   const { stderr } = await touchstone("check", SYSTEM, "--set", "participants=4", "--max-states", "10")
-  expect(stderr).toContain("\n  add --reduce to remove dead messages")
+  expect(stderr).toContain("\n  add --reduce-all to use every sound reduction")
   expect(stderr).toContain(`run: touchstone check ${SYSTEM} --set participants=4 --search walk\n`)
 })
 
