@@ -35,6 +35,27 @@ export interface Block {
   last: number | undefined
 }
 
+/** The initial state precedes everything, like a write that returned before the history started. */
+export const initialBlock = (): Block => (
+  { write: undefined, reads: [], answered: -Infinity, first: undefined, invoked: -Infinity, last: undefined }
+)
+
+/** The block of a write, before any read is added. */
+export const writeBlock = (entries: ReadonlyArray<Entry>, write: number): Block => {
+  const { answer, invoked, returned } = entries[write]
+  return { write, reads: [], answered: answer ? returned : Infinity, first: answer && write, invoked, last: write }
+}
+
+/** Adds a read to the block of its write. Returns false if the read returned before that write was invoked. */
+export const addRead = (block: Block, entries: ReadonlyArray<Entry>, read: number): boolean => {
+  const { invoked, returned } = entries[read]
+  if (block.write !== undefined && returned < entries[block.write].invoked) return false
+  block.reads.push(read)
+  if (returned <= block.answered) [block.answered, block.first] = [returned, read]
+  if (invoked > block.invoked) [block.invoked, block.last] = [invoked, read]
+  return true
+}
+
 /** Orders the blocks, or returns the operations of two blocks that must each precede the other. */
 export const orderBlocks = (blocks: ReadonlyArray<Block>, entries: ReadonlyArray<Entry>): ZoneVerdict => {
   const pair = (one: Block, other: Block): ZoneVerdict => ({
@@ -84,29 +105,11 @@ export const checkByZones = (
 ): ZoneVerdict | undefined => {
   const sources = readsFrom(object, entries)
   if (sources === undefined || "wrong" in sources) return sources
-  // The initial state precedes everything, like a write that returned before the history started.
-  const start = { reads: [], answered: -Infinity, first: undefined, invoked: -Infinity, last: undefined }
-  const blocks = new Map<number, Block>([[INITIAL_WRITE, { write: undefined, ...start }]])
-  for (const [index, { answer, invoked, operation, returned }] of entries.entries()) {
-    if (object.isQuery?.(operation) === true) continue
-    blocks.set(index, {
-      write: index,
-      reads: [],
-      answered: answer === undefined ? Infinity : returned,
-      first: answer === undefined ? undefined : index,
-      invoked,
-      last: index,
-    })
+  const blocks = new Map([[INITIAL_WRITE, initialBlock()]])
+  for (const [index, { operation }] of entries.entries()) {
+    if (object.isQuery?.(operation) !== true) blocks.set(index, writeBlock(entries, index))
   }
-  for (const [index, source] of sources) {
-    const { invoked, returned } = entries[index]
-    const block = blocks.get(source) as Block
-    // The read returned before its write was invoked.
-    if (source !== INITIAL_WRITE && returned < entries[source].invoked) return { wrong: [index] }
-    block.reads.push(index)
-    if (returned <= block.answered) [block.answered, block.first] = [returned, index]
-    if (invoked > block.invoked) [block.invoked, block.last] = [invoked, index]
-  }
+  for (const [index, source] of sources) if (!addRead(blocks.get(source)!, entries, index)) return { wrong: [index] }
   // A pending write that no read observed can be omitted.
   return orderBlocks(
     [...blocks.values()].filter(({ first, write }) => write === undefined || first !== undefined),

@@ -7,7 +7,7 @@ import { findMalformed, operationSchemasOf } from "../../../src/history/operatio
 import { encode } from "../../../src/model/values/encoding.ts"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
 import type { Criterion, JudgedObject } from "./consistency.ts"
-import { type Core, coreOf, coreOfWindow, type Subproblem } from "./core.ts"
+import { conflictIn, type Core, coreOf, coreOfConflict, coreOfWindow, type Subproblem } from "./core.ts"
 import type { InconsistentHistory } from "./history-verdict.ts"
 import { findHolder } from "./holder.ts"
 import { answerOf, isCompleted, type Operations, type RecordedOperation } from "./recorded-operation.ts"
@@ -33,6 +33,8 @@ export interface Refutation extends Pick<InconsistentHistory<any, any>, "longest
   readonly holders?: Operations | undefined
   /** An inconsistent window, if one is known. */
   readonly window?: Window | undefined
+  /** A few results that certainly conflict, if some are known. */
+  readonly conflict?: Operations | undefined
 }
 
 /** Removes structurally equal duplicates. */
@@ -76,7 +78,7 @@ export const violationOf = (
   object: JudgedObject,
   operations: Operations,
   criterion: Criterion,
-  { holders, impossible, leads = [], longest, problem, stuck, suspects, window }: Refutation,
+  { conflict, holders, impossible, leads = [], longest, problem, stuck, suspects, window }: Refutation,
 ): InconsistentHistory<any, any> => {
   const shrink = (): Core => {
     // In a long history of a lock, two overlapping holders say more than a core that shrinking would find.
@@ -85,6 +87,7 @@ export const violationOf = (
       : undefined
     if (two !== undefined) return { operations: two, isMinimal: true }
     if (impossible !== undefined) return { operations: [impossible], isMinimal: true }
+    if (conflict !== undefined) return coreOfConflict(criterion, problem, conflict)
     const withLeads = (others: Operations): Core => ({
       operations: [...new Set([...leads, ...others])].filter(isCompleted),
       isMinimal: false,
@@ -94,7 +97,9 @@ export const violationOf = (
     const found = around === undefined
       ? coreOf(criterion, problem, suspects, stuck)
       : coreOfWindow(criterion, problem, around)
-    return found.isMinimal ? found : withLeads(found.operations)
+    if (found.isMinimal) return found
+    const few = found.operations.length > MAX_LISTED ? conflictIn(criterion, problem) : undefined
+    return few === undefined ? withLeads(found.operations) : coreOfConflict(criterion, problem, few)
   }
   let core: Core | undefined
   const expectedOf = expectedAfter(object, longest)

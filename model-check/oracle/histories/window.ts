@@ -33,6 +33,8 @@ export interface Window {
 export const MIN_WINDOWED = 256
 /** A step limit that suffices for a window with about ten concurrent operations. */
 export const WINDOW_STEPS = 100_000
+/** The steps between deadline checks. */
+const SLICE = 4_096
 /** The numbers of operations on each side of a suspect, in the order in which they are tried. */
 const RADII = [4, 16, 64, 256, 1_024]
 /** Further suspects are near the first few. */
@@ -121,7 +123,7 @@ export const refutedWindow = (
       const range = [place - radius, place + radius] as const
       const exact = isCount ? counterWindow(object, operations, range) : windowOf(operations, range, isBlind)
       const window = isExact ? exact : relaxedWindow(object, exact)
-      const ending = window && endingOf(criterion, window, steps)
+      const ending = window && endingOf(criterion, window, steps, hasTime)
       if (ending === "none") return window
       if (ending === "found") consistent.push({ place, isExact })
       // A larger window would be harder still, but a relaxed one may be easier. This loop will try it.
@@ -132,7 +134,12 @@ export const refutedWindow = (
   return undefined
 }
 
-const endingOf = (criterion: Criterion, { answers, object = criterion.object, operations }: Window, steps: number) => {
+const endingOf = (
+  criterion: Criterion,
+  { answers, object = criterion.object, operations }: Window,
+  steps: number,
+  hasTime: () => boolean,
+) => {
   // Anchors are too rare here.
   if (answers.length > steps) return undefined
   const transitions = new Transitions(object)
@@ -140,7 +147,9 @@ const endingOf = (criterion: Criterion, { answers, object = criterion.object, op
   const quick = quickVerdict({ ...criterion, object }, transitions, threads)
   if (quick !== undefined) return "wrong" in quick ? "none" : "found"
   const search = criterion.search(transitions, threads)
-  search.run(steps)
+  while (search.ending === undefined && search.steps < steps && hasTime()) {
+    search.run(Math.min(SLICE, steps - search.steps))
+  }
   return search.ending
 }
 

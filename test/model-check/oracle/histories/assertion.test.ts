@@ -96,7 +96,8 @@ it("fails on an unknown verdict, even if the matcher is negated", () => {
     outcome: { _tag: "Ok", result, at: 1 },
   } as const)
   const history = [
-    ...Array.from({ length: 40 }, (_, n) => at(n, { _tag: "Write", value: n }, { _tag: "WriteOk" })),
+    // The values that are read have two writers each, so that no read identifies its write.
+    ...Array.from({ length: 40 }, (_, n) => at(n, { _tag: "Write", value: n % 37 }, { _tag: "WriteOk" })),
     // These make each written value a state of its own.
     ...Array.from(
       { length: 40 },

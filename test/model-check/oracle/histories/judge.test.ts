@@ -267,13 +267,14 @@ describe("a history", () => {
 
   it("gets the verdict unknown if a limit is reached", () => {
     // Fully concurrent, so trying all orders is infeasible.
+    // The values that are read have two writers each, so that no read identifies its write.
     const many = Array.from(
       { length: 40 },
-      (_, n) => ok(`p${n}`, 0, 1, { _tag: "Write", value: n }, { _tag: "WriteOk" }),
+      (_, n) => ok(`p${n}`, 0, 1, { _tag: "Write", value: n % 37 }, { _tag: "WriteOk" }),
     )
     const seen = [1, 2].map((value) => ok(`r${value}`, 2, 3, read, { _tag: "ReadOk", value }))
-    // With only reads and writes, a fast path decides it immediately.
-    expect(judge(register(0), [...many, ...seen]).verdict).toBe("inconsistent")
+    // With only reads and distinct writes, a fast path decides it immediately.
+    expect(judge(register(0), [...many.slice(0, 37), ...seen]).verdict).toBe("inconsistent")
     const outcome = { _tag: "Ok", result: { _tag: "CompareAndSetOk", written: false }, at: 1 } as const
     // These make each written value a state of its own.
     const different = many.map((_, expected) => (

@@ -1,7 +1,9 @@
 import * as fc from "fast-check"
 import { describe, expect, it, vi } from "vitest"
 import { criterionOf } from "../../../../model-check/oracle/histories/consistency.ts"
+import { conflictIn } from "../../../../model-check/oracle/histories/core.ts"
 import { completedAt, isCompleted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
+import { refutedWindow } from "../../../../model-check/oracle/histories/window.ts"
 import { compareAndSetRegister, judge, keyValueStore } from "../../../../model-check/oracle/index.ts"
 import { Transitions } from "../../../../src/history/transitions.ts"
 import { encode } from "../../../../src/index.ts"
@@ -101,6 +103,45 @@ describe.each(Object.entries(subjects))("the pruned search of %s", (_, subject) 
   slow("does so on histories that windows refute", () => {
     expect.hasAssertions()
     agreesOn(shapes(fc.constant(300), [0, 0.01], 1), 20)
+  })
+})
+
+it("a conflict among relaxed swaps is one for the unpruned search, whatever the other results were", () => {
+  const subject = subjects["a compare-and-set register"]
+  const { apply, initial } = subject.object
+  const seen = { none: 0, conflict: 0, withSwap: 0, withFailedSwap: 0 }
+  const property = fc.property(shapes(fc.integer({ min: 3, max: 16 }), [0, 0.1, 0.3], 1), (shape) => {
+    const operations = historyOf(subject, shape)
+    const criterion = criterionOf(subject.object, operations, "linearizable", 0)
+    const conflict = conflictIn(criterion, { operations, process: undefined })
+    seen[conflict ? "conflict" : "none"]++
+    if (conflict === undefined) return
+    expect(searched({ apply, initial }, operations, conflict).ending).toBe("none")
+    const written = conflict.map(({ outcome }) => Object(outcome).result.written)
+    if (written.includes(true)) seen.withSwap++
+    if (written.includes(false)) seen.withFailedSwap++
+  })
+  fc.assert(property, reaching(2_000, { none: 500, conflict: 100, withSwap: 20, withFailedSwap: 5 }, () => seen))
+})
+
+slowGroup("stale results among 50 clients with timeouts", () => {
+  const subject = subjects["a compare-and-set register"]
+  const shape = { seed: 1, count: 3_000, clients: 50, timeouts: 0.05, lag: 100 }
+  const history = () => historyOf(subject, { ...shape, stale: [2_000, 2_010, 2_020] })
+
+  it("are refuted by a few operations, in little memory", () => {
+    const verdict = judge(subject.object, history(), { bytes: 2 ** 20 })
+    expect(verdict.verdict === "inconsistent" ? verdict.core.length : Infinity).toBeLessThanOrEqual(4)
+  })
+
+  it("do not keep the search of a window running after the time limit", () => {
+    const operations = history()
+    const criterion = criterionOf(subject.object, operations, "linearizable", 0)
+    const search = vi.fn<typeof criterion.search>(criterion.search)
+    const steps = (): number => search.mock.results.at(-1)?.value.steps ?? 0
+    refutedWindow({ ...criterion, search }, operations, [operations[2_000]], 500_000, () => steps() < 10_000)
+    expect(steps()).toBeGreaterThanOrEqual(10_000)
+    expect(steps()).toBeLessThan(20_000)
   })
 })
 
