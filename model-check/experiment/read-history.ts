@@ -4,8 +4,10 @@
  * @module
  */
 import { readFileSync } from "node:fs"
+import { EventTimes, type OrderOptions } from "../oracle/formats/event-times.ts"
 import { eventValidator } from "../oracle/formats/json-lines.ts"
 import { JsonText } from "../oracle/formats/json-text.ts"
+import { withNumbers } from "../oracle/formats/written-time.ts"
 import { type HistoryEvent, operationsOf, type RecordedOperation } from "../oracle/histories/recorded-operation.ts"
 import { LINE_START } from "./history-file.ts"
 
@@ -54,21 +56,25 @@ const eventAfter = (text: string, line: number): HistoryEvent<any, any> | undefi
  */
 export const eventsIn = (
   path: string,
+  times?: EventTimes,
 ): { readonly events: ReadonlyArray<HistoryEvent<any, any>>; readonly torn: number } => {
   const lines = readFileSync(path, "utf8").split("\n")
   const events: Array<HistoryEvent<any, any>> = []
   let torn = 0
   for (const [index, text] of lines.entries()) {
     if (text === "") continue
+    let event: HistoryEvent | undefined
     try {
-      events.push(eventIn(text, index + 1, 1))
+      event = eventIn(text, index + 1, 1)
     } catch (error) {
-      const next = eventAfter(text, index + 1)
+      event = eventAfter(text, index + 1)
       const isTorn = index === lines.length - 1 && LINE_START.startsWith(text.slice(0, LINE_START.length))
-      if (next === undefined && !isTorn) throw error
-      if (next !== undefined) events.push(next)
+      if (event === undefined && !isTorn) throw error
       torn++
     }
+    if (event === undefined) continue
+    events.push(event)
+    times?.add(event, event.milliseconds, index + 1)
   }
   return { events, torn }
 }
@@ -76,7 +82,8 @@ export const eventsIn = (
 /**
  * Reads the history that {@link HistoryFile} wrote.
  *
- * @throws UnreadableHistory if the file has another format; InvalidHistory if several clients used the same name.
+ * @throws UnreadableHistory if the file has another format, or its times contradict its lines; InvalidHistory if
+ *   several clients used the same name.
  *
  * @example
  * ```ts
@@ -96,7 +103,13 @@ export const eventsIn = (
  *
  * @category History files
  */
-export const readHistory = <Operation = any, Result = any>(path: string): ReadHistory<Operation, Result> => {
-  const { events, torn } = eventsIn(path)
-  return { operations: operationsOf<Operation, Result>(events), torn }
+export const readHistory = <Operation = any, Result = any>(
+  path: string,
+  options: OrderOptions = {},
+): ReadHistory<Operation, Result> => {
+  const times = new EventTimes(options)
+  const { events, torn } = eventsIn(path, times)
+  const byLines = operationsOf<Operation, Result>(events)
+  const timed = times.timed(byLines)
+  return { operations: timed === undefined ? byLines : withNumbers(timed) as typeof byLines, torn }
 }

@@ -8,6 +8,7 @@ import { Schema } from "effect"
 import { nearest, typoCandidates } from "../model/validation/nearest.ts"
 import { getOrInsert } from "../model/values/lookup.ts"
 import { show } from "../model/values/show.ts"
+import type { Fields } from "./registers.ts"
 
 /** Schemas by `_tag`. */
 type Cases = { readonly [tag: string]: Schema.Top & { readonly fields: Schema.Struct.Fields } }
@@ -97,6 +98,59 @@ const fieldError = (value: object, cases: Cases): string | undefined => {
     `the ${wrong[0]} of ${tag} cannot be ${show((value as { readonly [name: string]: unknown })[wrong[0]])}`
 }
 
+/** The fields in which people name one of several objects. */
+export const KEY_FIELDS: ReadonlyArray<string> = ["object", "key", "lock"]
+
+/** The value of the first of the {@link KEY_FIELDS} that has one. It runs for each operation, and so has no loop. */
+export const keyIn = (fields: Fields | undefined): unknown =>
+  fields?.["object"] ?? fields?.["key"] ?? fields?.["lock"] ?? undefined
+
+/** Accepts the values of a field on which an object works as intended. These include any number for a name. */
+const lenientTest = (schema: Schema.Top): (value: unknown) => boolean => {
+  const is = Schema.is(schema)
+  const takesNumbers = is(1) || is("1")
+  return (value) =>
+    (takesNumbers && (typeof value === "number" || typeof value === "bigint")) ||
+    (value === undefined && schema.ast.context?.isOptional === true) || is(value)
+}
+
+const lenientTests = new WeakMap<Schema.Struct.Fields, ReadonlyArray<readonly [string, (value: unknown) => boolean]>>()
+
+/**
+ * Checks the operations of one history for mistakes that could hide a violation: a field that violates its Schema, such
+ * as an undefined key, or several keys in a field that the object does not read.
+ *
+ * @returns a function that gives the mistake of the next operation, which has passed {@link unknownOperation}.
+ */
+export const operationCheck = ({ operations }: OperationSchemas): (operation: any) => string | undefined => {
+  const firstKeys = new Map<string, unknown>()
+  return (operation) => {
+    const { fields } = operations[operation._tag]
+    const tests = getOrInsert(
+      lenientTests,
+      fields,
+      () =>
+        Object.keys(fields).filter((name) => name !== "_tag" && fields[name].ast._tag !== "Unknown")
+          .map((name) => [name, lenientTest(fields[name] as Schema.Top)] as const),
+    )
+    for (const [name, is] of tests) {
+      if (!is(operation[name])) return `the ${name} of ${operation._tag} cannot be ${show(operation[name])}`
+    }
+    if (keyIn(operation) === undefined) return undefined
+    for (const name of KEY_FIELDS) {
+      const key: unknown = operation[name]
+      // Other values, such as the handle of a lock, are no names.
+      if (typeof key !== "string" && typeof key !== "number") continue
+      if (name in fields || KEY_FIELDS.some((read) => read in fields && operation[read] === key)) continue
+      const first = getOrInsert(firstKeys, name, () => key)
+      if (first === key) continue
+      return `the field ${name} is ${show(key)} here, but ${show(first)} earlier. If it names separate objects, ` +
+        "use independentObjects and the field object; otherwise rename it"
+    }
+    return undefined
+  }
+}
+
 /** An error message if a result is invalid for an operation in every state. */
 const resultError = (schemas: OperationSchemas, operation: object, result: unknown): string | undefined => {
   const tag = tagOf(operation) as string
@@ -124,8 +178,9 @@ export const findMalformed = (
     const named = schemas.named?.(operation, answer?.result)
     if (named?.isNew === true) known.add(named.name)
   }
+  const check = operationCheck(schemas)
   for (const [index, { answer, operation }] of recorded.entries()) {
-    const wrong = fieldError(operation as object, schemas.operations) ??
+    const wrong = fieldError(operation as object, schemas.operations) ?? check(operation) ??
       (answer && resultError(schemas, operation as object, answer.result))
     if (wrong !== undefined) return { index, reason: wrong }
     const name = schemas.named?.(operation, answer?.result)?.name

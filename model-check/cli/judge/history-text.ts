@@ -1,5 +1,5 @@
 /**
- * Reads a history file, and suggests `--format` if the file looks like one of Jepsen's formats.
+ * Reads a history file, and says so if the file looks like another format.
  *
  * @module
  */
@@ -19,6 +19,12 @@ interface Reader<A> {
 
 /** The characters that are kept, to try other formats on: standard input cannot be read twice. */
 const PREFIX_LENGTH = 2 ** 16
+
+/** Marks Jepsen's maps, even if their reader would reject the file for another reason. */
+const JEPSEN_TYPE = /"type"\s*:\s*"invoke"|:type\s+:invoke/
+
+/** A row of at least three plain cells, before any bracket. */
+const TABLE_ROW = /^(?:[^{[\n]*\n)*?[\w" .-]+([,;\t])[\w" .-]*\1/
 
 /** Whether a reader finds an operation in the beginning of a text, and no error. */
 const canParse = (reader: Reader<unknown>, prefix: string): boolean => {
@@ -46,11 +52,14 @@ export const readHistoryText = Effect.fnUntraced(function*<R extends Reader<unkn
   }
   const recorded = yield* readText(file, { read, end: () => reader.end(flags) }, format !== "jepsen-log").pipe(
     Effect.mapError((failure) => {
-      const better = reader.lines.length > 0 ? undefined : (["jepsen", "jepsen-log"] as const)
-        .find((other) => other !== format && canParse(readerFor(other), prefix))
-      return better === undefined
-        ? failure
-        : new UsageError(`${failure.message}\nThis looks like a Jepsen history: try --format ${better}`)
+      if (reader.lines.length > 0) return failure
+      const better = (["jepsen", "jepsen-log"] as const).find((other) =>
+        other !== format && (canParse(readerFor(other), prefix) || (other === "jepsen" && JEPSEN_TYPE.test(prefix)))
+      )
+      const hint = better === undefined
+        ? TABLE_ROW.test(prefix) && "This looks like a CSV table: convert each row to a line of JSON"
+        : `This looks like a Jepsen history: try --format ${better}`
+      return hint ? new UsageError(`${failure.message}\n${hint}`) : failure
     }),
   )
   return { reader, recorded: recorded as ReturnType<R["end"]> }

@@ -5,6 +5,7 @@
  */
 import { type RecordableName, recordableObjects } from "../histories/recordable-object.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
+import type { OrderOptions } from "./event-times.ts"
 import {
   dequeues,
   jepsenEvents,
@@ -44,7 +45,7 @@ export const jepsenReader = (
  *
  * @category Reading files
  */
-export interface ReadingOptions extends JepsenSettings {
+export interface ReadingOptions extends JepsenSettings, OrderOptions {
   /** The format of the text; `json-lines` by default. */
   readonly format?: HistoryFormat
 }
@@ -70,13 +71,13 @@ export class HistoryReader extends RecordingReader {
 
   /** @param object - the name of the specification, which determines the valid operations. */
   constructor(object: RecordableName, { format = "json-lines", ...settings }: ReadingOptions = {}) {
-    if (format === "json-lines") super(valuesOf(format), jsonLine(recordableObjects[object]))
+    if (format === "json-lines") super(valuesOf(format), jsonLine(recordableObjects[object]), settings)
     else {
       const [read, event] = [jepsenReader(format), jepsenEvents(object, settings)]
       super(valuesOf(format), (written) => {
         const operation = read(written)
         return operation && event(operation)
-      })
+      }, settings)
     }
   }
 

@@ -8,7 +8,7 @@ import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { Validator } from "./json-text.ts"
 
 /** A timestamp as written: a number, a bigint, or a string of digits. */
-type WrittenTime = number | bigint | string
+export type WrittenTime = number | bigint | string
 
 /** An operation whose timestamps are not yet normalised. */
 export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {
@@ -26,7 +26,7 @@ export const isTime: Validator = (value) =>
     : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
 
 /** Converts a timestamp to a number, or to a bigint if it is an unsafe integer. */
-const exact = (time: WrittenTime): number | bigint => {
+export const exact = (time: WrittenTime): number | bigint => {
   if (typeof time === "string") return exact(/\.0*[1-9]/.test(time) ? Number(time) : BigInt(time.replace(/\..*/, "")))
   return typeof time === "bigint" && Number.isSafeInteger(Number(time)) ? Number(time) : time
 }

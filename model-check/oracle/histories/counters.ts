@@ -11,7 +11,7 @@ import type { Answer } from "../../../src/history/sequential-object.ts"
 import type { JudgedObject } from "./consistency.ts"
 import { answerOf, type Operations, type RecordedOperation } from "./recorded-operation.ts"
 
-/** Whether an object is the built-in counter. Independent counters have its operations, but another state. */
+/** Whether an object is the built-in counter. */
 export const isCounter = (object: JudgedObject): boolean =>
   isBuiltIn(object) && "apply" in object && typeof object.initial === "number" &&
   operationSchemasOf(object)?.operations === CounterOperation.cases

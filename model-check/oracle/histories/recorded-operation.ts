@@ -260,6 +260,10 @@ export class HistoryBuilder<Operation, Result> {
     return this.#operations
   }
 
+  operationAt(index: number): Operation {
+    return this.#operations[index].operation
+  }
+
   isPending(process: string): boolean {
     return this.#open.has(process)
   }

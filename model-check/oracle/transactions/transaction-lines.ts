@@ -5,10 +5,10 @@
  */
 import { Schema } from "effect"
 import { jsonSchemaOf } from "../../../src/model/validation/json-schema.ts"
-import { outcomeIn, Process, Time } from "../formats/json-lines.ts"
+import { extraOfTimed, outcomeIn, Process, Time } from "../formats/json-lines.ts"
 import { byTag, JsonText, validator } from "../formats/json-text.ts"
+import type { ParsedLine } from "../formats/recording-reader.ts"
 import type { WrittenValue } from "../formats/text-values.ts"
-import type { TimedOperation } from "../formats/written-time.ts"
 import type { keyNames } from "./key-names.ts"
 
 const Key = Schema.Union([Schema.String, Schema.Int]).annotate({
@@ -63,6 +63,7 @@ const Transaction = Schema.Struct({
  */
 export const transactionLineJsonSchema = (): object => jsonSchemaOf(Transaction)
 
+const FIELDS = ["process", "steps", "invoked", "outcome"]
 const shape = validator(
   Schema.Struct({
     process: Process,
@@ -75,13 +76,13 @@ const shape = validator(
 const step = byTag("a step", steps)
 
 /**
- * Parses a transaction as an operation whose payload is its steps. Unknown fields are ignored.
+ * Parses a transaction as an operation whose payload is its steps.
  *
  * @throws UnreadableHistory
  */
-export const transactionLine = (written: WrittenValue, nameOf: ReturnType<typeof keyNames>): TimedOperation => {
+export const transactionLine = (written: WrittenValue, nameOf: ReturnType<typeof keyNames>): ParsedLine => {
   const json = new JsonText(written)
-  json.validateSpelling(["process", "steps", "invoked", "outcome"])
+  json.validateSpelling(FIELDS)
   json.validate(shape)
   const { process, steps } = json.value as { readonly process: string | number; readonly steps: ReadonlyArray<any> }
   steps.forEach((_, index) => json.validate(step, ["steps", index]))
@@ -90,5 +91,5 @@ export const transactionLine = (written: WrittenValue, nameOf: ReturnType<typeof
     // Go serialises a nil slice as null.
     return step._tag === "ReadList" ? { ...step, key, values: step.values ?? [] } : { ...step, key }
   })
-  return { process: String(process), operation, ...outcomeIn(json) }
+  return { entry: { process: String(process), operation, ...outcomeIn(json) }, extra: extraOfTimed(json.value, FIELDS) }
 }

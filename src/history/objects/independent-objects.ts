@@ -3,13 +3,16 @@
  *
  * @module
  */
+import { Schema } from "effect"
+import { InvalidDefinition } from "../../model/errors.ts"
 import { encode } from "../../model/values/encoding.ts"
 import { isSameInOrder } from "../../model/values/insertion-order.ts"
+import { show } from "../../model/values/show.ts"
 import { aliasingOf } from "../aliasing.ts"
 import { isBuiltIn, markBuiltIn } from "../built-in.ts"
 import { dependsOnOrder } from "../guarded-object.ts"
 import { QueryChangesState } from "../object-errors.ts"
-import { operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
+import { type OperationSchemas, operationSchemasOf, withOperationSchemas } from "../operation-schemas.ts"
 import { callPurely, type Method, type Outcome } from "../pure-call.ts"
 import { registersOf, withRegisters } from "../registers.ts"
 import type { NondeterministicObject, SequentialObject } from "../sequential-object.ts"
@@ -28,6 +31,22 @@ export type OnObject<Operation> = Operation & { readonly object: string }
  * @category Combining specifications
  */
 export type ObjectStates<S> = { readonly [object: string]: S }
+
+/** Without a name, all operations would share one copy. A user's object has no Schemas that would reject them. */
+const nameIn = (operation: OnObject<unknown>): string => {
+  const { object } = operation
+  if (object !== undefined && typeof object !== "object") return object
+  const reason = `an operation of independentObjects needs a name in its field object, but is ${show(operation)}`
+  throw new InvalidDefinition({ reason })
+}
+
+const withObjectField = (schemas: OperationSchemas): OperationSchemas => ({
+  ...schemas,
+  operations: Object.fromEntries(
+    Object.entries(schemas.operations)
+      .map(([tag, { fields }]) => [tag, Schema.Struct({ ...fields, object: Schema.Unknown })]),
+  ),
+})
 
 /**
  * Lifts a specification to any number of independent copies, like `jepsen.independent`. Each operation names its copy
@@ -68,8 +87,8 @@ export const independentObjects = <S, Operation, Result>(
     if (!isInOrder) reordering = operation
     return true
   }
-  const stateOf = (states: ObjectStates<S>, { object }: OnObject<Operation>): S =>
-    Object.hasOwn(states, object) ? states[object] : one.initial
+  const stateOf = (states: ObjectStates<S>, operation: OnObject<Operation>): S =>
+    Object.hasOwn(states, nameIn(operation)) ? states[operation.object] : one.initial
   const call = <A extends Outcome>(
     method: Method,
     of: (state: S, operation: Operation) => A,
@@ -98,12 +117,12 @@ export const independentObjects = <S, Operation, Result>(
   const same = {
     initial: {},
     part: (operation: OnObject<Operation>) =>
-      part === undefined ? operation.object : JSON.stringify([operation.object, part(operation)]),
+      part === undefined ? nameIn(operation) : JSON.stringify([nameIn(operation), part(operation)]),
     ...(isQuery !== undefined && { isQuery }),
   }
   const schemas = operationSchemasOf(one)
   const withSameSchemas = <O extends object>(object: O): O =>
-    schemas === undefined ? object : withOperationSchemas(schemas, markBuiltIn(object, isTrusted))
+    schemas === undefined ? object : withOperationSchemas(withObjectField(schemas), markBuiltIn(object, isTrusted))
   if ("step" in one) {
     const { locked, timed } = one
     const lifted = withSameSchemas<NondeterministicObject<ObjectStates<S>, OnObject<Operation>, Result>>({

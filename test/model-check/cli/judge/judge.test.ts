@@ -113,7 +113,7 @@ describe("touchstone judge", () => {
     // The format is inferred from the extension.
     expect((await touchstone(...judged)).stdout).toContain("is linearizable as a register")
     expect((await touchstone(...judged, "--format", "json-lines")).stderr).toContain(
-      "--independent with --format json-lines does not apply to",
+      "try --format jepsen",
     )
   })
 
