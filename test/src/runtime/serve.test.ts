@@ -118,7 +118,7 @@ describe("serve", () => {
     inMemory(Effect.fn(function*(storeOf) {
       const done = yield* Deferred.make<string>()
       const changed = (id: string) => Effect.forkScoped(Effect.delay(Deferred.succeed(done, id), 100))
-      yield* (yield* serve(transfer, { ...p1, store: storeOf("p1"), changed })).begin("t1")
+      yield* (yield* serve(transfer, { ...p1, milliseconds: 100, store: storeOf("p1"), changed })).begin("t1")
       expect(yield* Deferred.await(done)).toBe("t1")
     })))
 
