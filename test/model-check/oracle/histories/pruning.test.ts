@@ -117,9 +117,9 @@ it("a conflict among relaxed swaps is one for the unpruned search, whatever the 
     seen[conflict ? "conflict" : "none"]++
     if (conflict === undefined) return
     expect(searched({ apply, initial }, operations, conflict).ending).toBe("none")
-    const written = conflict.map(({ outcome }) => Object(outcome).result.written)
-    if (written.includes(true)) seen.withSwap++
-    if (written.includes(false)) seen.withFailedSwap++
+    const written = new Set(conflict.map(({ outcome }) => Object(outcome).result.written))
+    if (written.has(true)) seen.withSwap++
+    if (written.has(false)) seen.withFailedSwap++
   })
   fc.assert(property, reaching(2_000, { none: 500, conflict: 100, withSwap: 20, withFailedSwap: 5 }, () => seen))
 })
