@@ -71,7 +71,7 @@ export class Incidents {
     const { errors, hasDuplicate, isDisturbed } = logs.get(execution)!
     if (isDisturbed) return
     if (hasDuplicate) this.#counts.duplicateEvent++
-    if (execution.hasDeadlockVictim) this.#counts.deadlock++
+    if (execution.seen.deadlockVictim) this.#counts.deadlock++
     // Messages that differ only in ids or numbers count as one.
     for (const [key, [message]] of Map.groupBy(errors.map(messageOf), (text) => text.replaceAll(/\S*\d\S*/g, ""))) {
       getOrInsert(this.#errors, key, () => ({ message, executions: 0 })).executions++

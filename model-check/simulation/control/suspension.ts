@@ -10,9 +10,9 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks"
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import type { Environment } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import { callingProject, isCalledBy, type PackageSite, withoutFolder } from "../base/source-place.ts"
+import type { Network } from "../remote/connection.ts"
 import { currentProgram } from "../remote/program.ts"
 
 /** The timers of a package, each of which was set by the one before. */
@@ -33,19 +33,19 @@ const running = new AsyncLocalStorage<TimerChain>()
 /** The places that have scheduled the cron jobs of each program, or else of each execution. */
 const scheduled = new WeakMap<object, Array<string>>()
 
-const newJob = (environment: Environment): number => {
+const newJob = (network: Network): number => {
   const place = withoutFolder(callingProject("far") ?? "")
-  const places = getOrInsert(scheduled, currentProgram() ?? environment, () => [])
+  const places = getOrInsert(scheduled, currentProgram() ?? network, () => [])
   places.push(place)
   return mixText(places.filter((one) => one === place).length, place)
 }
 
 /** The chain that a new timer continues or starts. Effect has none, since it reads the clock for the user's code. */
-export const chainFor = (environment: Environment, site: PackageSite, repeats: boolean): TimerChain | undefined => {
+export const chainFor = (network: Network, site: PackageSite, repeats: boolean): TimerChain | undefined => {
   const [chain, { name }] = [running.getStore(), site]
   if (name === "effect") return undefined
   if (chain?.name === name && isCalledBy(name)) return chain
-  return { name, job: !repeats && environment.isScheduler(site) ? newJob(environment) : undefined, lag: 0 }
+  return { name, job: !repeats && network.horizon.isScheduler?.(site) ? newJob(network) : undefined, lag: 0 }
 }
 
 /** Runs the callback of one of its timers. */

@@ -13,7 +13,7 @@ import { setTimeout as sleep } from "node:timers/promises"
 import { outside } from "../base/actor.ts"
 import { mixText } from "../base/hash.ts"
 import { invalid } from "../base/simulation-error.ts"
-import { Restart } from "../scheduling/facts.ts"
+import type { Knowledge } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 import { NO_TIMEOUTS } from "./guardian.ts"
@@ -80,13 +80,13 @@ export class Registrations {
   }
 
   /** After a failure while another simulation used the same tables, the search runs again without that one. */
-  async restartIfDisturbed(isError: boolean): Promise<Restart | undefined> {
+  async restartIfDisturbed(knowledge: Knowledge, isError: boolean): Promise<void> {
     const registrations = [...this.joined]
     // A single write causes an error. It cannot cause a violation, which has been repeated.
     if (isError && registrations.length > 0) await sleep(ARRIVAL)
     const disturbed = await Promise.all(registrations.map((registration) => registration.wasDisturbed()))
     const registration = registrations.find((_, index) => disturbed[index])
-    return registration && new Restart("otherSimulation", {}, () => registration.waitUntil("claims"))
+    if (registration) knowledge.restart("otherSimulation", {}, () => registration.waitUntil("claims"))
   }
 }
 
@@ -131,7 +131,7 @@ export class Registration {
     const others = await this.#announce(this.#state).then(() => this.#others(), () => [])
     this.#hasMetOther ||= others.some(({ state }) => state === "runs")
     if (!others.some(excludes)) return
-    this.#fixture.knowledge.request(new Restart("otherSimulation", {}, () => this.waitUntil(this.#state)))
+    this.#fixture.knowledge.restart("otherSimulation", {}, () => this.waitUntil(this.#state))
   }
 
   /** Whether another simulation may have changed the data during the search. */

@@ -6,7 +6,6 @@
  *
  * @module
  */
-import { Restart } from "../scheduling/facts.ts"
 import type { Fixture } from "../scheduling/fixture.ts"
 import { EPOCH } from "../scheduling/timeline.ts"
 import { type Deadline, idOf } from "./deadlines.ts"
@@ -53,7 +52,7 @@ export class SeededKeys {
     const { knowledge, timeline: { generation } } = this.#fixture
     if (!this.#keys.has(key.toString("hex")) && this.#generations.add(generation).size <= MAX_RESTARTS) {
       this.#keys.set(key.toString("hex"), generation)
-      knowledge.request(new Restart("clocks"))
+      knowledge.restart("clocks")
     }
     return this.#keys.get(key.toString("hex")) === generation
   }

@@ -18,25 +18,19 @@ export interface Period {
 
 /** The periods of one execution, and its position in them. */
 export class Periods {
-  /** Whether the scenario has given any. */
-  areGiven = false
-  /** Whether the next step skips time. No fault is offered at that step, unlike at an ordinary advance. */
+  /** Whether the next step skips time. */
   isSkipping = false
   readonly #agenda: Agenda
-  readonly #remaining: Array<Period> = []
+  readonly #remaining: Array<Period>
   /** An empty period comes first, in which the messages in flight arrive. */
   #length = 0
   #end = 0
   #faults = 0
   #wasDisturbed = false
 
-  constructor(agenda: Agenda) {
+  constructor(agenda: Agenda, periods: ReadonlyArray<Period>) {
     this.#agenda = agenda
-  }
-
-  add(period: Period): void {
-    this.areGiven = true
-    this.#remaining.push(period)
+    this.#remaining = [...periods]
   }
 
   /**

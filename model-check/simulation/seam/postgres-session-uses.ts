@@ -41,7 +41,7 @@ export class SessionUses {
   sent(statements: ReadonlyArray<Tokens>, isGreeting: boolean): void {
     if (!this.#network.isPooled || !this.#network.isScheduling) return
     this.#hasSetting ||= statements.some((tokens) => changesSession(tokens) && (!isGreeting || selectsTenant(tokens)))
-    this.#network.hasSessionSetting ||= this.#hasSetting
+    this.#network.seen.sessionSetting ||= this.#hasSetting
   }
 
   /** Notes a response that leaves the session idle. */
@@ -49,7 +49,7 @@ export class SessionUses {
     const { isPooled, step, tableUses } = this.#network
     if (!isPooled) return
     // The order in which connections return to a pool decides which one it lends next.
-    if (!isInTransaction && this.#network.hasSessionSetting) tableUses.push(["borrow"])
+    if (!isInTransaction && this.#network.seen.sessionSetting) tableUses.push(["borrow"])
     if (!isInTransaction && !this.#hasSetting) return
     this.#pause = { step, uses: ["lend"] }
     tableUses.push(this.#pause.uses)

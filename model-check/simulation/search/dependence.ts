@@ -37,9 +37,10 @@ const footprintOf = ({ actor, event }: Choice, execution: Execution): Footprint 
   const { agenda, population } = execution
   if (actor === undefined) return EVERYTHING
   const isAwaited = actor.kind === "process" && actor.service === undefined && !actor.isDaemon && !actor.hasEnded
-  // `world.runFor` may end the execution, or skip time, before a timer is due.
+  // The horizon may end the execution, or skip time, before a timer is due.
   const mustHappen = (pending: PendingEvent): boolean =>
-    keepsAlive(pending) && !(execution.isTimed && pending.timer !== undefined && pending.timer.due > agenda.now)
+    keepsAlive(pending) &&
+    !(execution.horizon.dropsTimers && pending.timer !== undefined && pending.timer.due > agenda.now)
   // A fault of a handler precedes the end of the execution if one of the handler's own events does.
   const needed = actor.service !== undefined && (event === undefined || event.kind === "connection")
     ? agenda.events.find((pending) => pending.actor === actor && mustHappen(pending))

@@ -29,49 +29,42 @@
  *
  * @module
  */
-import type { SimulatedViolation } from "../../base/ending.ts"
 import type { Execution } from "../execution.ts"
-import { isPackageTimer, loopOf, wokenAmong } from "./package-timers.ts"
+import { Gate } from "./gate.ts"
+import { type Effects, isPackageTimer, loopOf, type PackageTimer, wokenAmong } from "./package-timers.ts"
 
 const LEAPS =
   "The clock leaps to the time at which a poller finds work, and other periodic timers do not fire meanwhile."
 
-/** Says how a violation depends on the guess, if it does. */
-export const adviceOnGuess = (execution: Execution, { kind }: SimulatedViolation): ReadonlyArray<string> => {
-  const { now, session: { packageTimers }, settledAt = now, unfired } = execution
-  if (execution.kit !== undefined) return []
-  if (now > settledAt) {
-    return [
-      "A delayed job ran first, because the simulator guessed that it should. To check before it, call " +
-      "world.runFor(0) in the setup.",
-    ]
-  }
-  return kind === "check" && unfired.some((timer) => packageTimers.isEndless(timer))
-    ? ["The simulator guessed that the periodic timers have no work. If the check needs them, call world.runFor."]
-    : []
-}
-
 /** Follows the plan of the search in one execution. */
 export class Guess {
-  readonly #execution: Execution
+  readonly gate: Gate
+  /** The timers of packages that were pending at the final check. */
+  unfired: ReadonlyArray<PackageTimer> = []
+  /** The time at which nothing but such timers first kept the execution alive. */
+  settledAt: number | undefined
+  /** The unfired timers that have work beyond the end of the execution, with its effects. */
+  distant: ReadonlyMap<PackageTimer, Effects> = new Map()
+  protected readonly execution: Execution
   /** How many leaps of the plan it has passed. */
   #leaps = 0
 
   constructor(execution: Execution) {
-    this.#execution = execution
+    this.execution = execution
+    this.gate = new Gate(execution)
   }
 
   /** Whether the execution continues, although nothing but the timers of packages keeps it alive. */
   continues(): boolean {
-    const { agenda, session: { packageTimers } } = this.#execution
+    const { agenda, session: { packageTimers } } = this.execution
     if (!agenda.events.some(isPackageTimer)) return false
-    const settledAt = this.#execution.settledAt ??= agenda.now
+    const settledAt = this.settledAt ??= agenda.now
     return agenda.events.some((event) => packageTimers.isAwaited(event, settledAt)) || this.#leap()
   }
 
   /** Prepares the next leap of the plan that wakes a timer, and returns whether there is one. */
   #leap(): boolean {
-    const { agenda, session: { packageTimers: { plan } }, trace } = this.#execution
+    const { agenda, session: { packageTimers: { plan } }, trace } = this.execution
     while (this.#leaps < plan.leaps.length) {
       const [length, loop] = plan.leaps[this.#leaps++]
       const timers = agenda.events.filter(isPackageTimer)
@@ -79,9 +72,13 @@ export class Guess {
       if (woken.length === 0) continue
       agenda.leap(length, woken, timers.filter((event) => plan.racing.has(loopOf(event))))
       trace?.note(undefined, `the clock leaps by ${length.toLocaleString("en-US")} ms, past idle polls and heartbeats`)
-      this.#execution.assume(LEAPS)
+      this.execution.assume(LEAPS)
       return true
     }
     return false
   }
 }
+
+/** The guess of an execution. It is empty if the scenario calls `world.runFor` in that schedule. */
+export const guessOf = (execution: Execution): Guess =>
+  execution.horizon instanceof Guess ? execution.horizon : new Guess(execution)

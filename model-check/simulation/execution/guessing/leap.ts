@@ -6,17 +6,15 @@
  *
  * @module
  */
-import type { Ending } from "../../base/ending.ts"
+import type { Reruns } from "../../scheduling/horizon.ts"
 import type { Execution } from "../execution.ts"
+import { guessOf } from "./guess.ts"
 import { YEAR } from "./look-ahead.ts"
 import { codeIn, type Effects, FAILED_ATTEMPT, HORIZON, keyOf, type PackageTimer } from "./package-timers.ts"
 import { fire, fireWithPollers, lookingAhead } from "./round.ts"
 
-/** Fires timers after the last step of an execution. */
-export type Probe = (execution: Execution) => Promise<void>
-
-/** Repeats an execution, with a probe before its final check. */
-export type Repeat = (probe: Probe) => Promise<Ending>
+/** What the review of an execution needs from the search. */
+export type Review = Reruns<Execution>
 
 /** A pass narrows the interval by this factor. The first pass, over a year, needs about 120 rounds. */
 const ROUNDS_PER_PASS = 128
@@ -85,30 +83,24 @@ export type Selector = (again: Execution) => PackageTimer | undefined
 
 /** Selects one of an execution's unfired timers. */
 export const selectorOf = (execution: Execution, timer: PackageTimer): Selector => {
-  const siblings = ({ unfired }: Execution): Array<PackageTimer> => unfired.filter((one) => keyOf(one) === keyOf(timer))
+  const siblings = (of: Execution): Array<PackageTimer> =>
+    guessOf(of).unfired.filter((one) => keyOf(one) === keyOf(timer))
   return (again) => siblings(again).at(siblings(execution).indexOf(timer))
 }
 
 /** The first work of a timer, if it has any when it runs alone. */
-export const firstWork = async (select: Selector, repeat: Repeat, known = WHOLE_YEAR): Promise<Work | undefined> => {
+export const firstWork = async (
+  select: Selector,
+  repeat: Review["repeat"],
+  known = WHOLE_YEAR,
+): Promise<Work | undefined> => {
   let found = { ...known, effects: new Set(), isExact: false, isSweep: false } as Work | undefined
   await repeat(async (again) => {
     const timer = select(again)
     if (timer !== undefined) found = await lookingAhead(again, () => narrowed(again, timer, known))
-    again.isAbandoned = true
+    again.abandonedBy ??= "search"
   })
   if (found === undefined || found.isExact) return found
   // The time may differ between executions, and then never be exact.
   return found.busy - found.idle < known.busy - known.idle ? firstWork(select, repeat, found) : found
-}
-
-/** What the review of an execution needs from the search. */
-export interface Review {
-  readonly execution: Execution
-  readonly ending: Ending
-  readonly repeat: Repeat
-  /** Runs the schedule without deviations and faults. */
-  readonly runPlain: () => Promise<Pick<Review, "ending" | "execution">>
-  /** Identifies the messages that the execution has lost, and its crashes. */
-  readonly losses: () => string
 }

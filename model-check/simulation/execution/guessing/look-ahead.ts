@@ -9,6 +9,7 @@
  */
 import type { PackageSite } from "../../base/source-place.ts"
 import type { Execution } from "../execution.ts"
+import { type Guess, guessOf } from "./guess.ts"
 import {
   codeIn,
   type Effects,
@@ -183,7 +184,8 @@ const findRecovery = async (
 
 /** Follows all timers that an execution has left, and names those that it ignores. */
 const findWork = async (execution: Execution): Promise<Work> => {
-  const { now, session: { packageTimers }, unfired } = execution
+  const { now, session: { packageTimers } } = execution
+  const { unfired } = guessOf(execution)
   const chains: Array<Chain> = []
   for (const timer of unfired.filter((one) => packageTimers.mayLeap || !isExpiry(one)).toSorted(byDueTime)) {
     chains.push(await follow(execution, timer, now, { horizon: now + HORIZON, isBrief: true }))
@@ -226,8 +228,9 @@ const findWork = async (execution: Execution): Promise<Work> => {
  * Restarts the search if the execution has ended before work that it can wait for. Otherwise returns the timers that have
  * work further away.
  */
-export const lookAhead = async (execution: Execution): Promise<Execution["distant"]> => {
-  const { session, settledAt } = execution
+export const lookAhead = async (execution: Execution): Promise<Guess["distant"]> => {
+  const { session } = execution
+  const { settledAt } = guessOf(execution)
   const { fixture, packageTimers } = session
   const { finite, polled } = await lookingAhead(execution, () => findWork(execution))
   if (session.error !== undefined) return new Map()
@@ -240,8 +243,8 @@ export const lookAhead = async (execution: Execution): Promise<Execution["distan
 }
 
 /** The unfired timers that run the user's code forever. */
-export const cronJobsIn = ({ session, unfired }: Execution): Array<PackageTimer> =>
-  unfired.filter((timer) => codeIn(session.packageTimers.idleOf(timer)).size > 0)
+export const cronJobsIn = (execution: Execution): Array<PackageTimer> =>
+  guessOf(execution).unfired.filter((timer) => codeIn(execution.session.packageTimers.idleOf(timer)).size > 0)
 
 /** Runs each cron job once, if that is due within a day. A scheduler that polls the clock needs a leap for that. */
 export const fireCronJobs = (execution: Execution): Promise<void> =>
@@ -256,7 +259,8 @@ export const fireCronJobs = (execution: Execution): Promise<void> =>
 /** Fires all remaining timers, idle or not, except for cron jobs that would only remove the evidence of a race. */
 export const fireAll = (execution: Execution): Promise<void> =>
   lookingAhead(execution, async () => {
-    const { agenda, faults, session: { packageTimers }, unfired } = execution
+    const { agenda, faults, session: { packageTimers } } = execution
+    const { unfired } = guessOf(execution)
     if (packageTimers.cronJobs === "optional" && faults.length === 0) {
       for (const job of unfired) if (job.packageSite.job !== undefined) agenda.remove(job)
     }

@@ -18,7 +18,7 @@ import { mix, mixText } from "../../base/hash.ts"
 import type { SimulationError } from "../../base/simulation-error.ts"
 import { atPlace, type PackageSite, withoutFolder } from "../../base/source-place.ts"
 import { TICK } from "../../control/missed-runs.ts"
-import { type Knowledge, type Leap, Restart, type TimerPlan } from "../../scheduling/facts.ts"
+import type { Knowledge, Leap, TimerPlan } from "../../scheduling/facts.ts"
 
 /** A chain of more timers than this is endless. */
 export const MAX_TIMERS = 25
@@ -175,7 +175,7 @@ export class PackageTimers {
   findHeartbeats(timeouts: ReadonlyMap<string, number>): void {
     const heartbeats = new Set(this.plan.heartbeats)
     for (const [place, count] of timeouts) if (count > MAX_TIMERS) heartbeats.add(hashOf({ place }))
-    if (heartbeats.size > this.plan.heartbeats.size) throw new Restart("timerPlan", { heartbeats })
+    if (heartbeats.size > this.plan.heartbeats.size) throw this.#knowledge.restart("timerPlan", { heartbeats })
   }
 
   /** Restarts the search, which then also waits for timers like these. */
@@ -186,7 +186,7 @@ export class PackageTimers {
     }
     this.#earlyEndings.clear()
     this.undecided = undefined
-    throw new Restart("timerPlan", { ...change, work })
+    throw this.#knowledge.restart("timerPlan", { ...change, work })
   }
 
   /**
@@ -217,6 +217,6 @@ export class PackageTimers {
     const leap = leaps.reduce((first, other) => other[0] < first[0] ? other : first)
     const loops = new Set(leaps.map(([, loop]) => loop))
     const racing = loops.size > 1 ? this.plan.racing.union(loops) : this.plan.racing
-    throw new Restart("timerPlan", { leaps: [...this.plan.leaps, leap], racing })
+    throw this.#knowledge.restart("timerPlan", { leaps: [...this.plan.leaps, leap], racing })
   }
 }

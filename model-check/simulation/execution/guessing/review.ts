@@ -7,6 +7,7 @@ import type { Ending } from "../../base/ending.ts"
 import { invalid } from "../../base/simulation-error.ts"
 import type { Leap } from "../../scheduling/facts.ts"
 import type { Execution } from "../execution.ts"
+import { guessOf } from "./guess.ts"
 import { firstWork, type Review, selectorOf } from "./leap.ts"
 import { cronJobsIn, fireAll, fireCronJobs } from "./look-ahead.ts"
 import { isExpiry, loopOf, type PackageTimer } from "./package-timers.ts"
@@ -23,7 +24,8 @@ const namesOf = (timers: Iterable<PackageTimer>): string =>
 /** The leap to the first work of a timer that executions must wait for. The sweeps before that are skipped. */
 const leapFor = async (review: Review, timer: PackageTimer): Promise<Leap | undefined> => {
   const { ending, execution, repeat } = review
-  const { distant, session: { packageTimers } } = execution
+  const { packageTimers } = execution.session
+  const { distant } = guessOf(execution)
   // This check does not need the repair. But that of another execution may, so it must not be skipped for good.
   if (ending.type === "passed" && isRepair(execution, timer, distant.get(timer)!)) return undefined
   let hasSwept = false
@@ -60,7 +62,7 @@ const classifyWork = async (review: Review): Promise<void> => {
   const { execution: { faults, session: { packageTimers } }, runPlain } = review
   if (faults.length === 0 || packageTimers.awaitsExpiry) return
   const plain = await runPlain()
-  packageTimers.isRecovery = plain.execution.distant.size === 0 && !await awaitsRepair(review)
+  packageTimers.isRecovery = guessOf(plain.execution).distant.size === 0 && !await awaitsRepair(review)
   packageTimers.noteEarly(plain.ending, packageTimers.isRecovery ? "" : undefined)
 }
 
@@ -82,7 +84,8 @@ const withoutRequest = (
 /** Restarts the search if an execution has left work for which it needs a leap. Otherwise returns its ending. */
 export const reviewed = async (review: Review): Promise<Ending> => {
   const { ending, execution, repeat } = review
-  const { distant, session: { deadline, packageTimers, settings }, unfired } = execution
+  const { deadline, packageTimers, settings } = execution.session
+  const { distant, unfired } = guessOf(execution)
   if (execution.session.ignoresEndings) return ending
   const leaps: Array<Leap> = []
   for (const timer of packageTimers.mayLeap ? distant.keys() : []) {
@@ -129,7 +132,7 @@ export const reviewed = async (review: Review): Promise<Ending> => {
   const mayHaveWork = unfired.some((timer) => !isExpiry(timer) || packageTimers.isEndless(timer))
   if (!mayHaveWork) return ending
   let withheld: string | undefined
-  const probed = await repeat((again) => fireAll(again).then(() => void (withheld = again.gate.withheld[0])))
+  const probed = await repeat((again) => fireAll(again).then(() => void (withheld = guessOf(again).gate.withheld[0])))
   if (probed.type !== "passed") return withheld === undefined ? ending : withoutRequest(execution, ending, withheld)
   if (mayNeedJob) packageTimers.cronJobs = "needed"
   const reason = `the final check passes only after the timers of ${namesOf(unfired)} have fired, which seem to be ` +

@@ -8,6 +8,7 @@ import { promiseHooks } from "node:v8"
 import { currentActor, outside, type PendingEvent, receiverOf } from "../../base/actor.ts"
 import { callingProject } from "../../base/source-place.ts"
 import type { Execution } from "../execution.ts"
+import { guessOf } from "./guess.ts"
 import {
   codeIn,
   type Effects,
@@ -60,14 +61,14 @@ const makeCurrent = (execution: Execution, event: PendingEvent, isGuarded: boole
 }
 
 const take = async (execution: Execution, event: PendingEvent): Promise<void> => {
-  const { agenda, arrivals, openCalls, realTime, watchdog } = execution
+  const { agenda, openCalls, realTime, watchdog } = execution
   agenda.now = Math.max(agenda.now, event.timer?.due ?? 0)
   agenda.remove(event)
   realTime.stepped()
   watchdog.stepped()
   receiverOf(event).dispatch(event.run)
   await realTime.servers(openCalls)
-  for (const reply of arrivals.splice(0)) execution.schedule(reply)
+  for (const reply of realTime.arrivals.splice(0)) execution.schedule(reply)
 }
 
 /**
@@ -84,12 +85,13 @@ export const fire = async (
   isSerial = false,
 ): Promise<Round> => {
   const { agenda, session } = execution
+  const { gate } = guessOf(execution)
   // A cron job that no execution reaches must neither do real I/O, nor end the simulation by trying to.
   const isAhead = earliest > timer.timer.due || timer.timer.due > horizon
   let next: PendingEvent | undefined = timer
   const time = agenda.now = Math.max(earliest, timer.timer.due)
   Object.assign(timer.timer, { due: time })
-  if (time > horizon) execution.dryRun ??= { rollbacks: [] }
+  if (time > horizon) gate.dryRun ??= { rollbacks: [] }
   const others = new Set(agenda.events)
   const caused = (): Array<PendingEvent> => agenda.events.filter((event) => !others.has(event)).toSorted(byDueTime)
   const following = (): PendingEvent | undefined => {
@@ -99,7 +101,7 @@ export const fire = async (
   const effects = new Set<string>()
   const [places, findings] = [new Set<string>(), new Set<string>()]
   const taken = { requests: 0, timers: 0, steps: 0 }
-  const withheld = execution.gate.withheld.length
+  const withheld = gate.withheld.length
   let handler: Promise<unknown> | undefined
   // The user's code shows itself by the promises that it creates. A handler without any is seen by its acknowledgement.
   const stop = promiseHooks.onInit((promise) => {
@@ -127,7 +129,7 @@ export const fire = async (
   } finally {
     stop()
   }
-  if (execution.gate.withheld.length > withheld) effects.add(REAL_IO).add(WITHHELD)
+  if (gate.withheld.length > withheld) effects.add(REAL_IO).add(WITHHELD)
   const isRejected = await Promise.race([handler, undefined]).then(() => false, () => true)
   if (isRejected && !effects.has(REAL_IO)) effects.add(FAILED_ATTEMPT)
   // The user's poller may send the same requests with and without work. A package that deletes its old rows has none.
@@ -164,9 +166,10 @@ export const fireWithPollers: typeof fire = async (execution, timer, earliest, h
 
 /** Ends the dry run, if there is one. */
 export const rollBack = async (execution: Execution): Promise<void> => {
-  const rollbacks = execution.dryRun?.rollbacks ?? []
+  const { gate } = guessOf(execution)
+  const rollbacks = gate.dryRun?.rollbacks ?? []
   while (rollbacks.length > 0) await outside(rollbacks.pop()!)
-  execution.dryRun = undefined
+  gate.dryRun = undefined
 }
 
 /** Runs code that fires timers. The execution keeps its time, its trace and its violation. */
@@ -175,11 +178,11 @@ export const lookingAhead = async <A>(execution: Execution, body: () => Promise<
   const lines = trace?.steps.length ?? 0
   const earlier = new Set(agenda.events)
   execution.violation = undefined
-  execution.isScheduling = execution.isLookingAhead = true
+  execution.phase = "lookAhead"
   execution.timeline.usage.looksAhead = execution.session.packageTimers.mayLeap
   const result = await body().finally(() => rollBack(execution))
   for (const event of agenda.events.filter((one) => !earlier.has(one))) agenda.remove(event)
-  execution.isScheduling = execution.isLookingAhead = false
+  execution.phase = "check"
   execution.violation = violation
   execution.current = current
   agenda.now = now

@@ -9,14 +9,15 @@
  * @module
  */
 import type { Execution } from "../execution.ts"
+import { guessOf } from "./guess.ts"
 import { firstWork, type Review, selectorOf, type Work } from "./leap.ts"
 import { DAY } from "./look-ahead.ts"
 import { codeIn, type Effects, HORIZON, loopOf, type PackageTimer } from "./package-timers.ts"
 import { fire, lookingAhead, REAL_IO } from "./round.ts"
 
 /** The effects of the work that each timer of a loop has left. */
-const pendingIn = ({ distant }: Execution, loop: number): Array<Effects> =>
-  [...distant].filter(([timer]) => loopOf(timer) === loop).map(([, effects]) => effects)
+const pendingIn = (execution: Execution, loop: number): Array<Effects> =>
+  [...guessOf(execution).distant].filter(([timer]) => loopOf(timer) === loop).map(([, effects]) => effects)
 
 /**
  * Whether the check can pass while a sweep is still to come. After a fault, that says nothing about other faults. If it
@@ -45,7 +46,7 @@ const survives = async ({ execution, repeat }: Review, timer: PackageTimer, { bu
   const { type } = await repeat(async (again) => {
     const same = selectorOf(execution, timer)(again)
     if (same !== undefined) await lookingAhead(again, () => fire(again, same, again.now + busy, Infinity, true))
-    hasRun = again.gate.withheld.length === 0
+    hasRun = guessOf(again).gate.withheld.length === 0
   })
   return hasRun && type === "passed"
 }
@@ -58,15 +59,15 @@ export const isRepair = ({ faults, session }: Execution, timer: PackageTimer, ef
 
 /** Whether the leaps of an execution, or the time after it, include a repair. */
 export const awaitsRepair = async ({ execution, repeat }: Review): Promise<boolean> => {
-  const { distant, faults, now, session: { packageTimers } } = execution
+  const { faults, now, session: { packageTimers } } = execution
   if (faults.length === 0 || packageTimers.plainSweeps.size === 0) return false
-  let isFound = distant.entries().some(([timer, effects]) => isRepair(execution, timer, effects))
+  let isFound = guessOf(execution).distant.entries().some(([timer, effects]) => isRepair(execution, timer, effects))
   const probe = async (early: Execution): Promise<void> => {
-    for (const timer of early.unfired.filter((one) => packageTimers.plainSweeps.has(loopOf(one)))) {
+    for (const timer of guessOf(early).unfired.filter((one) => packageTimers.plainSweeps.has(loopOf(one)))) {
       const { effects } = await lookingAhead(early, () => fire(early, timer, now, early.now + HORIZON))
       isFound ||= isRepair(early, timer, effects)
     }
-    early.isAbandoned = true
+    early.abandonedBy ??= "search"
   }
   if (execution.agenda.hasLeapt) await packageTimers.withoutDelayedWork(() => repeat(probe))
   return isFound
@@ -103,7 +104,7 @@ export const awaitsSweep = async (review: Review, timer: PackageTimer, work: Wor
 export const dismissSweeper = async ({ execution, repeat }: Review, passesEarly: boolean): Promise<void> => {
   const { faults, session: { packageTimers } } = execution
   const isPending = async (loop: number): Promise<boolean> => {
-    const select = ({ unfired }: Execution) => unfired.find((timer) => loopOf(timer) === loop)
+    const select = (again: Execution) => guessOf(again).unfired.find((timer) => loopOf(timer) === loop)
     return (await packageTimers.withoutDelayedWork(() => firstWork(select, repeat)))?.isSweep === true
   }
   for (const [loop, role] of packageTimers.sweepers) {
