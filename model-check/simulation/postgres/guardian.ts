@@ -5,11 +5,16 @@
  *
  * @module
  */
+import type { Fixture } from "../scheduling/fixture.ts"
 import { discard, ignore, type PoolClient, type RealPool, rowsOf } from "./driver.ts"
 
 /** Lets a session wait, or stay idle, for as long as a search takes. Older servers lack some of these settings. */
 export const NO_TIMEOUTS = `select set_config(name, '0', false) from pg_settings where name in
   ('statement_timeout', 'transaction_timeout', 'idle_session_timeout', 'client_connection_check_interval')`
+
+const BEHIND_POOLER =
+  "PostgreSQL is behind a pooler or proxy, such as PgBouncer, so if this test is killed, only the " +
+  "next simulation restores the database. Use the server's direct address."
 
 /**
  * It polls, because a lock would show in a scenario's own check for leaked locks. It commits, because a snapshot would
@@ -29,6 +34,7 @@ const watch = (pid: number, undo: string): string => `
  */
 export const guard = async (
   pool: RealPool,
+  fixture: Fixture,
   names: { readonly watched: string; readonly guardian: string },
   undo: string,
 ): Promise<() => Promise<void>> => {
@@ -40,21 +46,27 @@ export const guard = async (
     return client
   }
   const watched = await open(names.watched)
-  const guardian = await open(names.guardian).catch((error) => discard(watched).then(() => Promise.reject(error)))
-  // Behind a proxy, `processID` is not the server's.
-  const pidOf = async (client: PoolClient): Promise<number> =>
-    Number((await rowsOf<{ pid: string }>(client, "select pg_backend_pid() as pid"))[0].pid)
-  const [watchedPid, guardianPid] = [await pidOf(watched), await pidOf(guardian)]
-  void guardian.query(watch(watchedPid, undo)).catch(ignore)
-  const dismiss = async (): Promise<void> => {
-    // A cancellation would have no effect before the block has started.
-    const terminate = `select pg_terminate_backend(pid), pg_sleep(0.002) from pg_stat_get_activity(${guardianPid})`
-    while ((await rowsOf(pool, terminate).catch(() => [])).length > 0);
-    guardian.release(true)
-    // A guardian that the role could not end must not keep watching a connection of the pool.
+  const release = async (): Promise<void> => {
     await watched.query("reset application_name").catch(ignore)
     watched.release(true)
   }
   let dismissal: Promise<void> | undefined
+  const [{ pid }] = await rowsOf<{ pid: string }>(watched, "select pg_backend_pid() as pid")
+  // A pooler keeps the watched backend after the program has died. The guardian would wake much later, and undo new writes.
+  if (Number(pid) !== watched.processID) {
+    fixture.warn({ kind: "unprotectedData", message: BEHIND_POOLER })
+    return () => dismissal ??= release()
+  }
+  const guardian = await open(names.guardian).catch((error) => discard(watched).then(() => Promise.reject(error)))
+  void guardian.query(watch(watched.processID, undo)).catch(ignore)
+  const dismiss = async (): Promise<void> => {
+    // A cancellation would have no effect before the block has started.
+    const terminate =
+      `select pg_terminate_backend(pid), pg_sleep(0.002) from pg_stat_get_activity(${guardian.processID})`
+    while ((await rowsOf(pool, terminate).catch(() => [])).length > 0);
+    guardian.release(true)
+    // A guardian that the role could not end must not keep watching a connection of the pool.
+    await release()
+  }
   return () => dismissal ??= dismiss()
 }

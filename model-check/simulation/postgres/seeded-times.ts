@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { Timeline } from "../scheduling/timeline.ts"
 import { type RealPool, rowsOf } from "./driver.ts"
 import type { Column } from "./reach.ts"
 
@@ -25,16 +26,16 @@ interface Summary extends Required<Column> {
   readonly sum: string
   /** The server's real time. */
   readonly now: string
-  /** The number of values that are in the real past, but in the virtual future. */
+  /** The number of values that are in the real past, but later than any virtual time of the setup. */
   readonly ahead: string
 }
 
-const summariesOf = async (pool: RealPool, start: number): Promise<ReadonlyArray<Summary>> => {
+const summariesOf = async (pool: RealPool, { setupTime, start }: Timeline): Promise<ReadonlyArray<Summary>> => {
   const columns = await rowsOf<{ readonly query: string }>(pool, TIMEOUT + COLUMNS)
   return columns.length === 0 ? [] : rowsOf(
     pool,
     `${TIMEOUT} select id, "table", name, count(*)::text, sum(time - ${start})::text, (now - ${start})::text as now,
-      (count(*) filter (where time between ${start + 1} and now))::text as ahead
+      (count(*) filter (where time between ${start + setupTime + 1} and now))::text as ahead
     from (${columns.map(({ query }) => `(${query})`).join(" union all ")}) as times,
       (select extract(epoch from now()) * 1000 as now) as clock
     group by id, "table", name, clock.now`,
@@ -55,10 +56,10 @@ export class SeededTimes {
   #executions = 0
 
   /** Is called after each setup. It reads the data only in the executions 1, 2, 4, 8 and so on. */
-  async inspect(pool: RealPool, start: number): Promise<void> {
+  async inspect(pool: RealPool, timeline: Timeline): Promise<void> {
     if (!Number.isInteger(Math.log2(++this.#executions))) return
     const first = this.#first
-    const summaries = new Map((await summariesOf(pool, start)).map((one) => [`${one.id} ${one.name}`, one]))
+    const summaries = new Map((await summariesOf(pool, timeline)).map((one) => [`${one.id} ${one.name}`, one]))
     for (const [key, summary] of summaries) {
       if (first ? hasDrifted(first.get(key), summary) : Number(summary.ahead) > 0) this.realColumns.push(summary)
     }

@@ -36,6 +36,8 @@ export class Program {
   crashedBy: Actor | undefined
   /** Under `world.start`, receives each HTTP server that would listen on a port. */
   listens: ((server: Server) => void) | undefined
+  /** Under `world.start`, the name of this instance in traces. */
+  name: string | undefined
   readonly #network: Controller
   readonly #roleOf: Role
   readonly #processes = new Set<Actor>()

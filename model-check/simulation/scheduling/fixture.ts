@@ -38,6 +38,8 @@ export class Fixture {
   readonly warnings: Array<SimulationWarning> = []
   /** Whether it has found another simulation resetting its database. */
   hasMetReset = false
+  /** Whether a setup has run to its end. */
+  hasSetUp = false
   readonly #parts = new Map<unknown, unknown>()
 
   /** Whether executions with the same choices must have the same payloads. */
@@ -48,6 +50,11 @@ export class Fixture {
   /** The state that a higher layer keeps in the fixture, as one instance of a class. */
   part<A>(Part: new(fixture: Fixture) => A): A {
     return getOrInsert(this.#parts, Part, () => new Part(this)) as A
+  }
+
+  /** Adds a warning, unless it has that one already. */
+  warn(warning: SimulationWarning): void {
+    if (!this.warnings.some(({ message }) => message === warning.message)) this.warnings.push(warning)
   }
 
   /** Undoes the changes of the servers. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { writeFileSync } from "node:fs"
 import { runInThisContext } from "node:vm"
 import { Pool } from "pg"
 import { afterEach, beforeAll, describe, expect, it, vi } from "vitest"
@@ -74,9 +75,54 @@ describe.each([
     expect(await failureOf(renewing(RACY, after))).toContain("expected 2 to be 1")
   })
 
+  it("charges twice if the test seeds a real time, and the report names both instances", async () => {
+    // Half an hour away, so that the time of day does not matter.
+    const minute = (new Date().getMinutes() + 30) % 60
+    const url = application(`${POOL}\n${scheduler}\nschedule("${minute} * * * *", async () => { ${RACY} })`, "")
+    const seeding: Scenario = async (world) => {
+      await admin.postgres.query("truncate subscriptions, charges")
+      world.server(urls.postgres)
+      await world.start(url)
+      await admin.postgres.query("insert into subscriptions values (now() - interval '1 hour')")
+      await world.start(url)
+      world.runFor(HOUR)
+      return async () => (await admin.postgres.query("table charges")).rowCount === 1
+    }
+    const { diagram, replay, report } = await simulate(seeding, { ...LIMITS, maxExecutions: 100 })
+    for (const name of ["main.js", "main.js #2"]) expect(report).toContain(`${name} → postgres: insert into charges`)
+    expect(diagram!.lanes.toSorted()).toEqual(["main.js", "main.js #2", "postgres"])
+    expect((await simulate(seeding, { ...LIMITS, replay: replay! })).verdict).toBe("violated")
+  })
+
   it("holds with the fix", async () => {
     expect((await simulate(renewing(FIXED, DAY), { ...LIMITS, maxExecutions: 500 })).report).toMatch(/^holds/)
   })
+})
+
+it("keeps one date for all executions if the setup writes a virtual time", async () => {
+  const dates = new Set<number>()
+  await simulate(async (world) => {
+    world.server(urls.postgres)
+    world.runFor(0)
+    const pool = new Pool({ connectionString: urls.postgres })
+    await new Promise((resolve) => setTimeout(resolve, 5))
+    await pool.query("delete from subscriptions; insert into subscriptions values (now())")
+    // The real clock passes that time.
+    await admin.postgres.query("select pg_sleep_until(due + '10 ms') from subscriptions")
+    for (const name of "ab") world.process(name, () => pool.query("select from subscriptions where due < now()"))
+    return () => void dates.add(Date.now())
+  }, { ...LIMITS, maxExecutions: 3 })
+  expect(dates.size).toBe(1)
+})
+
+it("advises world.start if a package rejects the second setup of world.load", async () => {
+  const url = new URL("worker.js", application("", ""))
+  writeFileSync(url, `import { schedule } from "node-cron"\nschedule("* * * * *", () => {})`)
+  const loading = simulate(async (world) => {
+    await world.load(url)
+    world.runFor(world.choose("time", [1, 2]))
+  }, LIMITS)
+  await expect(loading).rejects.toThrow(/succeeded at first.*already registered[^]*world\.start/)
 })
 
 it("finds the deadlock of two cron jobs that first meet after each has run alone", async () => {

@@ -26,7 +26,7 @@ interface Selection {
 
 /** With programs and libraries, but no system setup scripts. */
 const SERVERS: Selection = {
-  packages: ["etcd-server", "haproxy", "nginx", "postgresql", "redis-server", "socat", "tini"],
+  packages: ["etcd-server", "haproxy", "nginx", "pgbouncer", "postgresql", "redis-server", "socat", "tini"],
   dependencies: /^(?:lib|redis-tools$|postgresql-\d|postgresql-client-\d)/,
 }
 

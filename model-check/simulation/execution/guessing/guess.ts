@@ -30,7 +30,7 @@
  * @module
  */
 import type { Execution } from "../execution.ts"
-import { Gate } from "./gate.ts"
+import { WithholdingGate } from "./gate.ts"
 import { type Effects, isPackageTimer, loopOf, type PackageTimer, wokenAmong } from "./package-timers.ts"
 
 const LEAPS =
@@ -38,7 +38,7 @@ const LEAPS =
 
 /** Follows the plan of the search in one execution. */
 export class Guess {
-  readonly gate: Gate
+  readonly gate: WithholdingGate
   /** The timers of packages that were pending at the final check. */
   unfired: ReadonlyArray<PackageTimer> = []
   /** The time at which nothing but such timers first kept the execution alive. */
@@ -51,7 +51,7 @@ export class Guess {
 
   constructor(execution: Execution) {
     this.execution = execution
-    this.gate = new Gate(execution)
+    this.gate = new WithholdingGate(execution)
   }
 
   /** Whether the execution continues, although nothing but the timers of packages keeps it alive. */

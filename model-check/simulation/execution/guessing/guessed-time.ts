@@ -22,6 +22,9 @@ import { reviewed } from "./review.ts"
 
 const LIMIT = "Which timers have work is a guess; world.runFor says how long time runs."
 
+const GUESSED_JOBS = "The simulator has guessed which background jobs to run, and may have missed their races. Say " +
+  "how long time runs with world.runFor."
+
 /** Applies the guess to each phase of one execution. */
 export class GuessedTime extends Guess implements Horizon<Execution> {
   readonly hidesSkips = true
@@ -87,6 +90,12 @@ export class GuessedTime extends Guess implements Horizon<Execution> {
 
   advance(time: number): void {
     this.gate.advance(time, this.settledAt !== undefined)
+  }
+
+  /** A pool's idle timeout calls nothing, so it is no job. */
+  called(): void {
+    if (this.settledAt === undefined || this.execution.kit !== undefined) return
+    this.execution.warn({ kind: "guessedJobs", message: GUESSED_JOBS })
   }
 
   end(stop: Stop): void {

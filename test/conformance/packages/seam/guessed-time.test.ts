@@ -1,5 +1,5 @@
 /**
- * Time that a scenario has not asked for destroys no data.
+ * Background jobs destroy no data, whether their time is guessed or given.
  *
  * @module
  */
@@ -88,19 +88,23 @@ interface Test {
   readonly check: "passes" | "fails" | "races"
   readonly reset?: "none" | "postgres" | "redis"
   readonly user?: string
+  /** Whether `world.runFor` lets the job run once all data has its age. */
+  readonly isTimed?: boolean
 }
 
-const scenarioOf = ({ age = 365 * DAY, check, job, period = DAY, reset, user }: Test): Scenario => async (world) => {
-  const connectionString = real.postgresUrl.replace("postgres@", `${user ?? "postgres"}@`)
-  world.server(connectionString, { reset: reset === "postgres" })
-  world.server(real.redisUrl, { reset: reset === "redis" })
-  await real.sql.query("update counter set n = 0")
-  const pool = () => newPool({ connectionString })
-  every(period, user === undefined ? JOBS[job](world, age) : JOBS.deletes(world, age, pool()))
-  world.process("ann", () => (check === "races" ? readAndWrite : increment)(pool()))
-  if (check === "races") world.process("bob", () => readAndWrite(pool()))
-  return async () => await count() === (check === "passes" ? 1 : 2)
-}
+const scenarioOf =
+  ({ age = 365 * DAY, check, isTimed, job, period = DAY, reset, user }: Test): Scenario => async (world) => {
+    const connectionString = real.postgresUrl.replace("postgres@", `${user ?? "postgres"}@`)
+    world.server(connectionString, { reset: reset === "postgres" })
+    world.server(real.redisUrl, { reset: reset === "redis" })
+    await real.sql.query("update counter set n = 0")
+    if (isTimed) world.runFor(period, { after: age })
+    const pool = () => newPool({ connectionString })
+    every(period, user === undefined ? JOBS[job](world, age) : JOBS.deletes(world, age, pool()))
+    world.process("ann", () => (check === "races" ? readAndWrite : increment)(pool()))
+    if (check === "races") world.process("bob", () => readAndWrite(pool()))
+    return async () => await count() === (check === "passes" ? 1 : 2)
+  }
 
 /** The report, or the message of the error. The data must be as before. */
 const outcomeOf = async (scenario: Scenario, options?: SimulationOptions): Promise<string> => {
@@ -114,15 +118,16 @@ const outcomeOf = async (scenario: Scenario, options?: SimulationOptions): Promi
   return outcome
 }
 
-it("keeps the data that existed before, whatever the job, the check and the server with reset", async () => {
-  const seen = { passes: 0, fails: 0, races: 0, restored: 0, withheld: 0 }
+it("keeps the data that existed before, whatever the job, its time, the check and the server with reset", async () => {
+  const seen = { passes: 0, fails: 0, races: 0, restored: 0, withheld: 0, timedRows: 0, timedKeys: 0 }
   const tests = fc.noBias(fc.record<Test>({
     job: fc.constantFrom("deletes", "deletes", "updates", "trims", "purges"),
     period: fc.constantFrom(30_000, HOUR, DAY),
     age: fc.constantFrom(10 * MINUTE, 3 * DAY, 365 * DAY),
     check: fc.constantFrom("passes", "fails", "races"),
     reset: fc.constantFrom("none", "postgres", "redis"),
-  }))
+    isTimed: fc.boolean(),
+  })).map((test) => ({ ...test, isTimed: test.isTimed! && test.job !== "purges" }))
   await fc.assert(
     fc.asyncProperty(tests, async (test) => {
       const outcome = await outcomeOf(scenarioOf(test))
@@ -131,8 +136,10 @@ it("keeps the data that existed before, whatever the job, the check and the serv
       seen[test.check]++
       seen.restored += Number(outcome.includes("The database is restored"))
       seen.withheld += Number(outcome.includes("does no real I/O"))
+      seen.timedRows += Number(test.isTimed && outcome.includes("The database is restored"))
+      seen.timedKeys += Number(test.isTimed && test.job === "trims" && test.reset !== "redis")
     }),
-    reaching(16, { passes: 2, fails: 2, races: 2, restored: 1, withheld: 1 }, () => seen),
+    reaching(26, { passes: 2, fails: 2, races: 2, restored: 1, withheld: 1, timedRows: 1, timedKeys: 1 }, () => seen),
   )
 })
 
@@ -140,6 +147,7 @@ describe("a retention job", () => {
   it.each<Test>([
     { job: "deletes", check: "fails" },
     { job: "deletes", check: "passes", reset: "redis" },
+    { job: "deletes", check: "passes", isTimed: true },
   ])("has its rows restored, and the result says so: %o", async (test) => {
     expect(await outcomeOf(scenarioOf(test))).toMatch(/restored.*schema touchstone_replaced_\d+.*world\.runFor/)
   })
@@ -290,6 +298,103 @@ describe("a retention job", () => {
   })
 })
 
+describe("under world.runFor", () => {
+  it.each<Test>([
+    { job: "deletes", check: "passes", user: "clerk" },
+    { job: "purges", check: "passes" },
+  ])("a job that nothing can undo runs, with a warning: %o", async (test) => {
+    await seed()
+    const before = await data()
+    const result = await simulate(scenarioOf({ ...test, isTimed: true }), { ...LIMITS, isolated: true })
+    expect(result).toMatchObject({ verdict: "holds", warnings: [{ kind: "unprotectedData" }] })
+    expect(await data()).not.toEqual(before)
+  })
+
+  it.each(["a command", "a script"])("so does %s that Redis cannot undo", async (how) => {
+    await seed()
+    await real.keys.call("ACL", "SETUSER", "clerk", "on", ">secret", "~*", "+@all", "-restore")
+    const url = real.redisUrl.replace("//", "//clerk:secret@")
+    const result = await simulate((world) => {
+      world.server(url)
+      world.runFor(DAY)
+      const redis = new Redis(url)
+      every(DAY, () => how === "a command" ? redis.del("sessions") : redis.eval("redis.call('del', 'sessions')", 0))
+      return async () => await real.keys.exists("sessions") === 0
+    }, LIMITS)
+    expect(result).toMatchObject({ verdict: "holds", warnings: [{ kind: "unprotectedData" }] })
+  })
+
+  it("the copy does not make the processes of a single schedule run again", async () => {
+    await seed()
+    const { verdict, warnings } = await simulate((world) => {
+      world.server(real.postgresUrl)
+      world.runFor(DAY)
+      const pool = newPool()
+      every(DAY, () => pool.query("update orders set state = 'sent' where id = 6"))
+      world.process("ann", () => pool.query("insert into orders values (6)"))
+    }, LIMITS)
+    expect([verdict, warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
+  })
+
+  it("the copy gives way to a setup that empties the tables of every schema", async () => {
+    const result = await simulate(async (world) => {
+      const { rows } = await real.sql.query("select relid::regclass::text as name from pg_stat_user_tables")
+      await real.sql.query(`truncate ${rows.map(({ name }) => name).join()}; insert into counter values (0)`)
+      world.server(real.postgresUrl)
+      world.runFor(DAY)
+      every(DAY, JOBS.deletes(world, HOUR))
+    }, LIMITS)
+    expect(result).toMatchObject({ verdict: "holds", warnings: [{ kind: "unprotectedData" }] })
+    expect(await ownSchemas()).toEqual([])
+  })
+
+  it("a job does not run in the teardown after a violation", async () => {
+    const outcome = await outcomeOf((world) => {
+      world.server(real.postgresUrl)
+      world.runFor(1_000, { after: DAY })
+      const purge = JOBS.deletes(world, HOUR)
+      const hasRun = new Promise((resolve) => setTimeout(() => purge().then(resolve), DAY + 500))
+      world.teardown(() => hasRun)
+      setTimeout(() => world.fail("works", "a bug"), DAY + 100)
+    })
+    expect(outcome).toMatch(/^violated/)
+  })
+})
+
+describe("a process that polls with its own interval", () => {
+  const polling = (poll: () => Promise<unknown>) => () =>
+    new Promise((resolve) => {
+      const timer = setInterval(() => (clearInterval(timer), resolve(poll())), DAY)
+    })
+
+  it.each(["directly", "through a handler"])("reaches a real store %s", async (how) => {
+    const outcome = await outcomeOf((world) => {
+      const store = world.remote("store", { count })
+      const request = world.fetch(async () => Response.json(await store.count()))
+      world.process("ann", polling(() => how === "directly" ? store.count() : request("http://shop.test")))
+    })
+    expect(outcome).toMatch(/^holds/)
+  })
+
+  it("still has the rows restored that it destroys", async () => {
+    const outcome = await outcomeOf((world) => {
+      world.server(real.postgresUrl)
+      world.process("ann", polling(JOBS.deletes(world, HOUR)))
+    })
+    expect(outcome).toMatch(/^holds[^]*The database is restored/)
+  })
+})
+
+it.each([true, false])("warns of a guess only if a job sends requests, unlike a pool's timeout: %s", async (hasJob) => {
+  const { verdict, warnings = [] } = await simulate((world) => {
+    world.server(real.postgresUrl)
+    const pool = newPool()
+    if (hasJob) every(5_000, () => pool.query("table holds"))
+    world.process("ann", () => pool.query("select"))
+  }, LIMITS)
+  expect([verdict, warnings.map(({ kind }) => kind)]).toEqual(["holds", hasJob ? ["guessedJobs"] : []])
+})
+
 it("does not take the execution that the gate has abandoned for one with a cache", async () => {
   const url = project({ "main.js": "" })
   const outcome = await outcomeOf(async (world) => {
@@ -334,13 +439,17 @@ describe("a sweeper that changes only the test's own rows", () => {
     return async () => (await pool.query("table releases")).rowCount === 1
   }
 
-  it("leaves no schema, and gets no warning", async () => {
+  it("leaves no schema, and gets no warning about data", async () => {
     await seed()
     const result = await simulate(sweeping(async () => real.postgresUrl), LIMITS)
-    expect([result.verdict, result.warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
+    expect([result.verdict, result.warnings, await ownSchemas()]).toMatchObject([
+      "holds",
+      [{ kind: "guessedJobs" }],
+      [],
+    ])
   })
 
-  it("gets no warning either if the setup refills its table", async () => {
+  it("gets none either if the setup refills its table", async () => {
     await seed()
     const { verdict, warnings } = await simulate(async (world) => {
       await seed()
@@ -349,7 +458,7 @@ describe("a sweeper that changes only the test's own rows", () => {
       world.process("ann", () => increment(newPool()))
       return async () => (await real.sql.query("table orders")).rowCount === 0
     }, LIMITS)
-    expect([verdict, warnings, await ownSchemas()]).toEqual(["holds", undefined, []])
+    expect([verdict, warnings, await ownSchemas()]).toMatchObject(["holds", [{ kind: "guessedJobs" }], []])
   })
 
   it("needs no copy of a database that each setup creates", async () => {

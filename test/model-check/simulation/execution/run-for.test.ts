@@ -109,6 +109,38 @@ describe("world.runFor", () => {
     expect([verdict, checked]).toEqual(["holds", [10, 20]])
   })
 
+  it.each([[0, []], [MINUTE, ["noJob"]], [HOUR, []]])("warns if no job runs in %d ms: %j", async (time, kinds) => {
+    const { warnings = [] } = await simulate((world) => {
+      const db = world.remote("db", { write: async () => {} })
+      world.runFor(time)
+      setTimeout(() => {}, 1_000)
+      setTimeout(() => db.write(), HOUR)
+      world.process("ann", () => sleep(5).then(() => db.write()))
+    })
+    expect(warnings.map(({ kind }) => kind)).toEqual(kinds)
+  })
+
+  it("needs no job in a scenario without a remote", async () => {
+    const result = await simulate((world) => (world.runFor(MINUTE), world.process("ann", () => sleep(5))))
+    expect(result.warnings).toBeUndefined()
+  })
+
+  it("names an abandoned teardown, in a pass and in the error that its skipped clean-up causes", async () => {
+    const run = (cleanup: "separate" | "after the stop") => {
+      let rows = 0
+      return simulate((world) => {
+        const db = world.remote("db", { insert: async () => ++rows })
+        const stopped = sleep(1_000)
+        world.runFor(0)
+        if (cleanup === "separate") world.teardown(() => rows = 0)
+        world.teardown(() => stopped.then(() => rows = 0))
+        for (const name of "ab") world.process(name, () => db.insert())
+      })
+    }
+    expect(await run("separate")).toMatchObject({ verdict: "holds", warnings: [{ kind: "abandonedTeardown" }] })
+    await expect(run("after the stop")).rejects.toThrow(/different execution[^]*separate world\.teardown/)
+  })
+
   it("is the advice for an endless interval", async () => {
     const endless: Scenario = (world) => world.process("ann", () => void setInterval(() => {}, 1_000))
     expect((await simulate(endless, { maxSteps: 20 })).reason).toMatch(/still has a timer.*world\.runFor/)
