@@ -18,6 +18,7 @@ const BENCHMARKS = [
   "oracle",
   "program",
   "quorums",
+  "reach",
   "real-clusters",
   "scaling",
   "servers",

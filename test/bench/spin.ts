@@ -44,11 +44,12 @@ ${[...decisions, ...steps.flat()].map((step) => `  :: d_step { ${step} }`).join(
  * Compiles a verifier in `folder`, and returns a function that runs it, or nothing if `spin` or `cc` is not installed.
  *
  * @param states - the expected number of states; the hash table gets at least a slot for each.
+ * @param flags - further flags for the compiler.
  */
-export const spin = (folder: string, promela: string, states: number): (() => Run) | undefined => {
+export const spin = (folder: string, promela: string, states: number, flags = ""): (() => Run) | undefined => {
   if (["spin", "cc"].some((program) => spawnSync(program, ["--version"]).error !== undefined)) return undefined
   writeFileSync(join(folder, "model.pml"), promela)
-  execFileSync("sh", ["-c", "spin -a model.pml && cc -O2 -DSAFETY -DNOFAIR -DNOBOUNDCHECK -o pan pan.c"], {
+  execFileSync("sh", ["-c", `spin -a model.pml && cc -O2 -DSAFETY -DNOFAIR -DNOBOUNDCHECK ${flags} -o pan pan.c`], {
     cwd: folder,
   })
   return () => {

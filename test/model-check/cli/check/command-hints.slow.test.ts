@@ -16,3 +16,10 @@ it("names a configuration of the user's own suite by its file", async () => {
   const fuzzed = await touchstone(...command.split(" "), "--walks", "1", "--json")
   expect(fuzzed.stdout.trim().split("\n").map((line) => JSON.parse(line).configuration)).toEqual([expect.any(String)])
 })
+
+it("prints the safety verdicts of --reduce-all before the other properties have theirs", async () => {
+  const paxos = ["single-decree-paxos/lossy", "--set", "crashes=1", "--set", "negativeAnswers=true"]
+  const { stderr } = await touchstone("check", ...paxos, "--reduce-all", "--max-states", "40000")
+  expect(stderr).toMatch(/: agreement holds, .*; still checking votes/)
+  expect(stderr).not.toContain("add --reduce-all")
+})
