@@ -12,7 +12,7 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import { typoCandidates } from "../../../src/model/validation/nearest.ts"
 import { isPlain } from "../../../src/model/values/plain.ts"
 import { show } from "../../../src/model/values/show.ts"
-import { sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
+import { registerSamples, sampledSchemaOf } from "../../../src/model/variables/sampled.ts"
 import type { Variable, Variables } from "../../../src/model/variables/variable.ts"
 import { showValue } from "../../report/text/value.ts"
 import { at } from "../../report/trace/trace.ts"
@@ -301,7 +301,9 @@ export class Expected {
         )
         if (schema === undefined) continue
         const value = sampledArgument(schema, domain as ReadonlyArray<unknown>, argument, ["parameters", name])
-        if (Option.isSome(value)) sampled[name] = value.value
+        if (Option.isNone(value)) continue
+        registerSamples(schema, [value.value])
+        sampled[name] = value.value
       }
     } else if (Object.keys(parameters).length > 0) {
       throw new InvalidEvent({ path: ["parameters"], reason: "the event has parameters, but no action" })

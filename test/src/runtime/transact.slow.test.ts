@@ -165,13 +165,15 @@ describe("a payload", () => {
           Effect.scoped(Effect.flatMap(coordinator, (node) => transact(node, "t", { file })))
         yield* Effect.scoped(Effect.andThen(participant(files, { ...p1, commit: () => Effect.never }), upload(file)))
         const committed = yield* Deferred.make<unknown>()
-        yield* participant(files, {
+        const { trace } = yield* participant(files, {
           ...p1,
           commit: (_, payload) => Deferred.succeed(committed, payload),
         })
         expect(yield* upload(file)).toBe("committed")
         expect(yield* Deferred.await(committed)).toStrictEqual({ file: Uint8Array.of(0, 255) })
         expect((yield* Effect.flip(upload(Uint8Array.of(0)))).message).toContain("has another payload")
+        const traces = [yield* trace("t"), yield* (yield* coordinator).trace("t")]
+        expect(judgeTrace(files.model(), traces)).toMatchObject({ verdict: { verdict: "consistent" } })
       })),
   )
 
