@@ -10,6 +10,7 @@
  *
  * **Assumes** that processes write their log before they send, and read it on recovery. Messages may be lost,
  * duplicated, reordered and delayed, processes may crash any number of times, and safety does not depend on timing.
+ * `loses-and-crashes-5` checks the guarantees exhaustively for five participants, with a crash and a lost message.
  *
  * **Liveness.** Every participant eventually decides, however many messages are lost, provided that the coordinator
  * recovers from every crash and each participant votes when asked. If a condition is not met, participants can block

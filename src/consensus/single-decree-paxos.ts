@@ -48,8 +48,9 @@
  * **The exhaustively checked configurations** are small: two proposers, of which one or both start a second ballot, and
  * three acceptors (four in a grid, two with many ballots, five with a single proposer). They allow one crash of any
  * process, or one permanent crash of an acceptor (any two of five), or one lost message (two with a single proposer);
- * with unbounded or no duplication; on unordered or FIFO channels. Fuzzing covers seven acceptors, three proposers, six
- * crashes and six lost messages.
+ * with unbounded or no duplication; on unordered or FIFO channels. The invariants are also checked with two proposers
+ * and five acceptors (seven without nacks), under a crash and a loss together. Fuzzing covers seven acceptors, three
+ * proposers, six crashes and six lost messages.
  *
  * **Differences from the paper.** A preempted proposer starts its next ballot when its timer `retry` fires, not
  * immediately, so that two proposers need not preempt each other forever.

@@ -14,7 +14,7 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
-import { fuzzed, holds, violated } from "../rows.ts"
+import { fuzzed, holds, reduced, violated } from "../rows.ts"
 import { afterEachStep, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock.page.ts"
@@ -107,6 +107,9 @@ export const optimisticLockSuite: Suite = suite({
       constants: { ...twice, updates: [1, 2, 4] }, model: modelWith({}, safety, conflicting, termination),
     }),
     holds("loses-and-crashes-2", "A message is lost, and any process crashes", { constants: twice, model: failing }),
+    reduced("two-crashes-5", "A message is lost, and any two processes crash", {
+      constants: { ...twice, updates: [1, 2, 4, 8, 16] }, model: failing,
+    }),
     holds("message-repeated-3", "Duplicated messages", {
       constants: { ...twice, updates: [1, -1, 4] }, model: modelWith({ network: duplicating }, safety, termination),
       covers: ["retry + duplication"],
