@@ -2,8 +2,7 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import {
-  adaptedManager,
-  adaptedServer,
+  adaptedProcesses,
   decodeManager,
   decodeServer,
   encodeMessage,
@@ -37,18 +36,17 @@ const messagesOf = (reaction: Reaction<unknown>) =>
     .filter(({ message, to }) => message._tag !== "NewView" || to !== "c1")
 
 it.each([
-  ["a detector", failover({ ...service, network: fifo(), detector: "unreliable" }), {}],
-  ["heartbeats", failoverByHeartbeats({ ...service, ...heartbeat, allowUnsafeTiming: true, network, clock: {} }), {
+  ["a detector", failover({ ...service, network: fifo(), detector: "unreliable" }), undefined],
+  [
+    "heartbeats",
+    failoverByHeartbeats({ ...service, ...heartbeat, allowUnsafeTiming: true, network, clock: {} }),
     heartbeat,
-  }],
-])("the adapted processes take every step of failover with %s on FIFO channels", (_, { definition }, options) => {
+  ],
+])("the adapted processes take every step of failover with %s on FIFO channels", (_, { definition }, timing) => {
   const deployed = new Map<string, AnyProcess>(definition.processes.map(({ name, process }) => [name, process]))
-  const adapted = new Map<string, AnyProcess>([
-    ["manager", adaptedManager(servers)],
-    ...servers.map((self) =>
-      [self, adaptedServer({ ...options, self, servers, object, chunkedTransfer: false })] as const
-    ),
-  ])
+  const adapted = new Map<string, AnyProcess>(
+    adaptedProcesses({ servers, object, chunkedTransfer: false }, timing).map(({ name, process }) => [name, process]),
+  )
   for (const [name, { receive, start }] of adapted) {
     const { inputs, receive: handled, start: started } = deployed.get(name)!
     expect([Object.keys(receive).toSorted(), inputs]).toEqual([Object.keys(handled).toSorted(), {}])

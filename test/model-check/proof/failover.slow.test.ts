@@ -8,6 +8,7 @@ const PROOF = "spec/replication/failover-proof.ts"
 const IMPORTERS = [
   PROOF,
   "spec/replication/failover/adapter.ts",
+  "src/replication/failover.ts",
   "src/replication/failover/manager.ts",
   "src/replication/failover/reconfiguration.ts",
   "src/replication/failover/server.ts",
