@@ -4,6 +4,7 @@
  * @module
  */
 import { Data, Deferred, Effect, Queue } from "effect"
+import type { Ticker } from "./ticker.ts"
 
 /** The capacity of the event queue. Producers wait when it is full. */
 const QUEUE_CAPACITY = 1_000
@@ -30,14 +31,18 @@ export class EventQueue {
   readonly tasks: Queue.Queue<() => void>
   /** The application's pending calls. Racing each against `stopped` would cost it two fibers. */
   readonly #calls = new Set<Deferred.Deferred<any, any>>()
+  readonly #ticker: Ticker
 
-  static readonly make = Effect.map(Queue.bounded<() => void>(QUEUE_CAPACITY), (tasks) => new EventQueue(tasks))
+  static readonly make = (ticker: Ticker): Effect.Effect<EventQueue> =>
+    Effect.map(Queue.bounded<() => void>(QUEUE_CAPACITY), (tasks) => new EventQueue(tasks, ticker))
 
-  private constructor(tasks: Queue.Queue<() => void>) {
+  private constructor(tasks: Queue.Queue<() => void>, ticker: Ticker) {
     this.tasks = tasks
+    this.#ticker = ticker
   }
 
   offer(task: () => void): Effect.Effect<boolean> {
+    this.#ticker.wake()
     return Queue.offer(this.tasks, task)
   }
 

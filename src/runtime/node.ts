@@ -120,6 +120,7 @@ export const startNode = Effect.fnUntraced(function*(
   if (tolerance.acceptsLoss && runnable.afterDataLoss === undefined) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
   }
+  const channels = new Channels(definition, name, journal, transport, yield* notesOf("taken"), stamps, isTraced)
   const parts: NodeParts = {
     name,
     process: runnable,
@@ -127,7 +128,7 @@ export const startNode = Effect.fnUntraced(function*(
     maxInstances,
     tolerance,
     journal,
-    channels: new Channels(definition, name, journal, transport, yield* notesOf("taken"), stamps, isTraced),
+    channels,
     ended: new Set((yield* notesOf("ended")).map(([instance]) => instance)),
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
@@ -136,7 +137,7 @@ export const startNode = Effect.fnUntraced(function*(
     orphanedLocks: runnable.lockAfterCrash === "orphaned"
       ? new OrphanedLocks(journal, (yield* notesOf("held")).map(([lock]) => lock))
       : undefined,
-    queue: yield* EventQueue.make,
+    queue: yield* EventQueue.make(channels.ticker),
   }
   // The timer of a lease interrupts a critical section, and so must not wait for the application.
   const slowsNode = !isServed || definition.clock === undefined

@@ -1,8 +1,16 @@
 import { Clock, Duration, Effect, Exit, Fiber, References, Scope } from "effect"
+import { TestClock } from "effect/testing"
 import { describe, expect, it, vi } from "vitest"
 import { fifo, unordered } from "../../../src/index.ts"
 import * as locks from "../../../src/lock/index.ts"
-import { type RunnableSystem, serve, type ServedNode, withLock } from "../../../src/runtime/index.ts"
+import {
+  inMemoryNetwork,
+  inMemoryStore,
+  type RunnableSystem,
+  serve,
+  type ServedNode,
+  withLock,
+} from "../../../src/runtime/index.ts"
 import { crashable, inMemory, onTcp, type StoreOf } from "./effect-programs.ts"
 import { transfer } from "./transfer.ts"
 
@@ -205,12 +213,22 @@ describe("withLock", () => {
       const entered = yield* Effect.forkChild(withLock(yield* node("c1"))(Clock.currentTimeMillis))
       yield* Effect.delay(node("server"), 2_000)
       expect(yield* Fiber.join(entered)).toBeLessThan(3_000)
-      yield* Effect.sleep(1_000)
+      yield* Effect.sleep(2_000)
       expect(sleep).toHaveBeenCalled()
       sleep.mockClear()
       yield* Effect.sleep(5_000)
       expect(sleep).not.toHaveBeenCalled()
     })))
+
+  it("enters within one adjustment of a test clock, also after the nodes were idle", () =>
+    Effect.gen(function*() {
+      const [client] = yield* clientsOf(pessimistic, () => inMemoryStore(), 1_000)
+      for (const lock of ["first", "second"]) {
+        const caller = yield* Effect.forkChild(withLock(client, lock)(short))
+        yield* TestClock.adjust("1 minute")
+        expect(caller.pollUnsafe()).toEqual(Exit.succeed("done"))
+      }
+    }).pipe(Effect.scoped, Effect.provide([inMemoryNetwork(), TestClock.layer()]), Effect.runPromise))
 
   it("accepts a mock of a client", async () => {
     const state = { phase: "idle" }
