@@ -6,8 +6,8 @@ import { expect, it } from "vitest"
 const RECORD = {
   Sets: 11_712_686,
   Maps: 1_743_403,
-  processes: 1_597_296,
-  clock: 2_804_395,
+  processes: 1_430_584,
+  clock: 2_671_866,
   "step properties": 5_150_473,
   "message set": 2_425_954,
 }

@@ -6,7 +6,6 @@
  * @module
  */
 import { ImpureFunction, InputMutated, type ModelCall, UnencodableValue } from "../../../src/model/errors.ts"
-import { lendHandlerMemo } from "../../../src/model/reduction/handler-memo.ts"
 import { show, showThrown } from "../../../src/model/values/show.ts"
 import { isUnchanged } from "../state/snapshot.ts"
 import type { CallCache } from "./call-cache.ts"
@@ -44,19 +43,16 @@ export class HypotheticalCall {
   }
 
   /**
-   * Checks that a function is pure by calling it twice. Memoisation of handlers is off, so that both calls really run.
+   * Checks that a function is pure by calling it twice.
    *
    * @throws ImpureFunction; InputMutated.
    */
   assertPure(of: OfValues<unknown>): void {
     const outcomeOf: OfValues<unknown> = (values) => {
-      const memo = lendHandlerMemo(undefined)
       try {
         return of(values)
       } catch (error) {
         return showThrown(error)
-      } finally {
-        lendHandlerMemo(memo)
       }
     }
     // A handler may reuse the object that it has returned, so encode the first result before making the second call.

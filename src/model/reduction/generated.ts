@@ -16,7 +16,7 @@ export const isMarkedGenerated = (run: object): boolean => marked.has(run)
 
 /** Learns what a marked action passes to handlers. */
 export interface HandlerWatcher {
-  /** A handler is consulted, or its memoised reaction is. */
+  /** A handler is consulted. */
   consult(process: string, from: string | undefined, state: unknown, event: object): void
   /** The handler reads a clock or a timer. */
   readTime(): void

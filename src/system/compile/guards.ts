@@ -29,7 +29,7 @@ import {
 } from "../process/process.ts"
 import { rejectClockRead } from "../process/reaction-validation.ts"
 import { Budgets } from "./budgets.ts"
-import { memoizedReaction } from "./memoized-reaction.ts"
+import { observedReaction } from "./observed-reaction.ts"
 import { channelsOf } from "./variables.ts"
 
 /** The handler that is running. Handlers are synchronous, so there is at most one. */
@@ -219,7 +219,7 @@ export class SystemGuards {
     const discarded: Array<string> = []
     this.#running = running
     handlerWatch.current?.consult(name, from, state, event._tag === "Message" ? event.message : event)
-    const reaction = memoizedReaction(name, processes.get(name)!, state, event, context, discarded)
+    const reaction = observedReaction(name, processes.get(name)!, state, event, context, discarded)
     for (const command of discarded) warnings.add(warnOfDiscarded(name, event, command))
     // A handler that was impure when the system was defined may look pure by now.
     const impurity = impurities.size === 0 ? undefined : impurities.get(handlerKey(name, event))

@@ -6,7 +6,7 @@
 import type { Blueprint } from "../blueprint.ts"
 import type { Envelope } from "../environment/network.ts"
 import type { LocalState, Reaction } from "../process/process.ts"
-import { memoizedReaction } from "./memoized-reaction.ts"
+import { observedReaction } from "./observed-reaction.ts"
 
 /**
  * The receiver's reaction in a local state, or undefined if it may depend on the time.
@@ -34,6 +34,6 @@ export const probe = (
     },
   }
   const event = { _tag: "Message", message } as const
-  const reaction = memoizedReaction(to, processes.get(to)!, state as LocalState, event, context, discarded)
+  const reaction = observedReaction(to, processes.get(to)!, state as LocalState, event, context, discarded)
   return readsTime ? undefined : reaction
 }

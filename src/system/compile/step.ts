@@ -22,7 +22,7 @@ import { rolledBack, trackUnforcedWrites, type Unforced, writesUnforced } from "
 import { reachedBy, sentBy } from "./coverage-goals.ts"
 import { type Effects, effectsOf, extendHistory, recordsAny } from "./effects.ts"
 import { SystemGuards } from "./guards.ts"
-import { caughtBy } from "./memoized-reaction.ts"
+import { caughtBy } from "./observed-reaction.ts"
 
 /** A fault by which a process may crash in the middle of a step. */
 export type CrashInStep = "crashRecovery" | "crashStop"

@@ -81,6 +81,12 @@ it("reports the error of a handler as the unreduced search does", () => {
   expect(reason).toMatchObject({ _tag: "FunctionThrew", trace: { steps: { length: 3 } } })
 })
 
+it("reports a handler whose second call returns something else", () => {
+  const seen = new Set<string>()
+  const { model } = ballots(unordered(), [1, 2, 3], (own, n) => seen.size < seen.add(`${own} ${n}`).size && n > own)
+  expect(Effect.runSync(Effect.flip(check(model(), { reduce: true }))).reason._tag).toBe("ImpureFunction")
+})
+
 describe("a trace", () => {
   const { always, deadlockFree, model } = ballots(fifo(), [2, 1, 3, 1])
 

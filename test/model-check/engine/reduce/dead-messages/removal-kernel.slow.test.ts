@@ -23,7 +23,6 @@ const thresholds = fc.record({
   RECENT: fc.constantFrom(4, 64, 2 ** 14),
   FRONTIER_PAGE: fc.constantFrom(2, 1_024),
   SMALLEST_HEAP: fc.constantFrom(2 ** 16, 2 ** 22),
-  MEMOISED_HANDLERS: fc.constantFrom(2, 2 ** 16),
   REMOVAL_BUDGET: fc.constantFrom(100, 2 ** 21, 2 ** 21),
 })
 
