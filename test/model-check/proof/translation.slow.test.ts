@@ -114,6 +114,7 @@ describe("the translation agrees with plain evaluation", () => {
     "next({ ...s, n: (({ n, receive: { a, b }, timers }) => n + 2 * a + 4 * b + (timers.t ?? 9))(" +
     "overriding({ n: 1, receive: { a: $int, b: $int } }, s.b ? { n: $int } : {}, m.c ? { receive: { b: $int } } : { timers: { t: $int } })) })",
     "next({ ...s, e: Struct.keys({ y: 1, z: 2 })[m.c ? 0 : 1] })",
+    "next({ ...s, ...Struct.pick({ n: 1, b: true }, [m.c ? 'n' : 'b']) })",
     "next({ ...s, xs: distinctNames({}, all.filter((X) => X !== $name)) })",
   ])("for stored strings, timers, JSON and callbacks: %s", async (handler) => {
     expect((await comparing(handler, true)).steps).toBeGreaterThan(0)
