@@ -4,11 +4,11 @@ import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { expectedUnder, optionsFor } from "../../../model-check/check/configured-search.ts"
 import { DecoupledSearch } from "../../../model-check/engine/explore/decoupled-search.ts"
 import { differences } from "../../../model-check/report/outcome/judgement.ts"
-import type { AnyModel } from "../../../src/index.ts"
+import { type AnyModel, variant } from "../../../src/index.ts"
 import { lower } from "../../support/thresholds.ts"
 import { ballots } from "./ballots.ts"
 
-const { deadlockFree, live, model, safe } = ballots(3)
+const { always, deadlockFree, live, model, safe } = ballots(3)
 
 const checked = (given: AnyModel, options: CheckOptions = {}) => {
   const report = Effect.runSync(check(given, { reduceAll: true, ...options }))
@@ -58,6 +58,23 @@ it("does without symmetry if the system lacks it, unless symmetry was requested"
   expect(checked(wrong))
     .toMatchObject({ verdict: "holds", said: expect.stringContaining("symmetry reduction is off") })
   expect(() => checked(wrong, { symmetry: true })).toThrow("symmetric")
+})
+
+it("quotes an error that only the decoupled search reaches", () => {
+  const throwing = always(({ state: { a, b } }) => {
+    if (a.promised + b.promised === 6) throw new Error("too high")
+    return true
+  })
+  expect(checked(model({ throwing }), { maxStates: 2 }))
+    .toMatchObject({ verdict: "incomplete", said: expect.stringContaining("too high") })
+})
+
+it("decouples without symmetry if only the decoupled search finds it broken", () => {
+  const given: AnyModel = model({ safe })
+  const { deliver } = given.actions
+  const run = (s: any, args: any) => !(s.state.a.promised === 1 && s.state.b.promised === 2) && deliver.run(s, args)
+  const lopsided = variant(given, "lopsided", () => ({ actions: { deliver: { ...deliver, run } } }))
+  expect(checked(lopsided, { maxStates: 2 }).said).toContain("symmetry reduction is off")
 })
 
 it("compares the counts of a configuration that sets it, unless an option takes a reduction away", () => {
