@@ -1,10 +1,10 @@
-import { Effect } from "effect"
+import { Effect, Schema } from "effect"
 import { beforeEach, expect, it } from "vitest"
 import { check, type CheckOptions } from "../../../model-check/check/check.ts"
 import { expectedUnder, optionsFor } from "../../../model-check/check/configured-search.ts"
 import { DecoupledSearch } from "../../../model-check/engine/explore/decoupled-search.ts"
 import { differences } from "../../../model-check/report/outcome/judgement.ts"
-import { type AnyModel, variant } from "../../../src/index.ts"
+import { type AnyModel, ignore, machine, named, system, unordered } from "../../../src/index.ts"
 import { lower } from "../../support/thresholds.ts"
 import { ballots } from "./ballots.ts"
 
@@ -70,11 +70,14 @@ it("quotes an error that only the decoupled search reaches", () => {
 })
 
 it("decouples without symmetry if only the decoupled search finds it broken", () => {
-  const given: AnyModel = model({ safe })
-  const { deliver } = given.actions
-  const run = (s: any, args: any) => !(s.state.a.promised === 1 && s.state.b.promised === 2) && deliver.run(s, args)
-  const lopsided = variant(given, "lopsided", () => ({ actions: { deliver: { ...deliver, run } } }))
-  expect(checked(lopsided, { maxStates: 2 }).said).toContain("symmetry reduction is off")
+  const { input, next, process } = machine({ durable: { n: Schema.Int }, messages: Schema.TaggedUnion({ Unused: {} }) })
+  const counter = (max: number) =>
+    process({ initial: { n: 0 }, inputs: { count: input(({ n }) => n < max ? next({ n: n + 1 }) : ignore) } })
+  const processes = [named("a", counter(8)), named("b", counter(9))]
+  const unequal = system({ name: "unequal", processes, network: unordered(), symmetric: [["a", "b"]] })
+  const small = unequal.always(({ state: { a, b } }) => a.n + b.n < 17)
+  expect(checked(unequal.model({ small }), { maxStates: 2 }))
+    .toMatchObject({ verdict: "violated", said: expect.stringContaining("symmetry reduction is off") })
 })
 
 it("compares the counts of a configuration that sets it, unless an option takes a reduction away", () => {
