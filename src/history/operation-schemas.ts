@@ -40,10 +40,15 @@ const tagOf = (value: unknown): string | undefined =>
 
 const requiredFields = new WeakMap<Schema.Struct.Fields, ReadonlyArray<string>>()
 
-/** The first required field that a value lacks. */
-const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined =>
-  getOrInsert(requiredFields, fields, () => Object.keys(fields).filter((name) => !fields[name].ast.context?.isOptional))
-    .find((name) => !(name in value))
+/** The first required field that a tagged value lacks. */
+const missingField = (value: object, fields: Schema.Struct.Fields): string | undefined => {
+  const required = getOrInsert(
+    requiredFields,
+    fields,
+    () => Object.keys(fields).filter((name) => name !== "_tag" && !fields[name].ast.context?.isOptional),
+  )
+  return required.find((name) => !(name in value))
+}
 
 /** An error message if a value has an unknown tag or lacks a required field. Extra fields are ignored. */
 const shapeError = (what: string, value: unknown, cases: Cases): string | undefined => {
@@ -110,11 +115,19 @@ const lenientTest = (schema: Schema.Top): (value: unknown) => boolean => {
   const is = Schema.is(schema)
   const takesNumbers = is(1) || is("1")
   return (value) =>
+    (schema === Schema.String && typeof value === "string") ||
     (takesNumbers && (typeof value === "number" || typeof value === "bigint")) ||
     (value === undefined && schema.ast.context?.isOptional === true) || is(value)
 }
 
-const lenientTests = new WeakMap<Schema.Struct.Fields, ReadonlyArray<readonly [string, (value: unknown) => boolean]>>()
+/** The tests of an operation's fields, and the key fields that its object does not read. */
+const planOf = (fields: Schema.Struct.Fields) => ({
+  tests: Object.keys(fields).filter((name) => name !== "_tag" && fields[name].ast._tag !== "Unknown")
+    .map((name) => ({ name, is: lenientTest(fields[name] as Schema.Top) })),
+  unread: KEY_FIELDS.filter((name) => !(name in fields)),
+})
+
+const plans = new WeakMap<Cases, ReadonlyMap<string, ReturnType<typeof planOf>>>()
 
 /**
  * Checks the operations of one history for mistakes that could hide a violation: a field that violates its Schema, such
@@ -124,24 +137,22 @@ const lenientTests = new WeakMap<Schema.Struct.Fields, ReadonlyArray<readonly [s
  */
 export const operationCheck = ({ operations }: OperationSchemas): (operation: any) => string | undefined => {
   const firstKeys = new Map<string, unknown>()
+  const byTag = getOrInsert(
+    plans,
+    operations,
+    () => new Map(Object.entries(operations).map(([tag, { fields }]) => [tag, planOf(fields)])),
+  )
   return (operation) => {
-    const { fields } = operations[operation._tag]
-    const tests = getOrInsert(
-      lenientTests,
-      fields,
-      () =>
-        Object.keys(fields).filter((name) => name !== "_tag" && fields[name].ast._tag !== "Unknown")
-          .map((name) => [name, lenientTest(fields[name] as Schema.Top)] as const),
-    )
-    for (const [name, is] of tests) {
+    const { tests, unread } = byTag.get(String(operation._tag))!
+    for (const { is, name } of tests) {
       if (!is(operation[name])) return `the ${name} of ${operation._tag} cannot be ${show(operation[name])}`
     }
     if (keyIn(operation) === undefined) return undefined
-    for (const name of KEY_FIELDS) {
+    for (const name of unread) {
       const key: unknown = operation[name]
       // Other values, such as the handle of a lock, are no names.
       if (typeof key !== "string" && typeof key !== "number") continue
-      if (name in fields || KEY_FIELDS.some((read) => read in fields && operation[read] === key)) continue
+      if (KEY_FIELDS.some((read) => !unread.includes(read) && operation[read] === key)) continue
       const first = getOrInsert(firstKeys, name, () => key)
       if (first === key) continue
       return `the field ${name} is ${show(key)} here, but ${show(first)} earlier. If it names separate objects, ` +
