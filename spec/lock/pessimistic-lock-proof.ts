@@ -22,7 +22,10 @@ export const pessimisticLockProof: Proof = proof({ name: "lock/pessimistic-lock"
   const lease = { lease: any.integer("lease", 1), term: any.integer("term", 1) }
   const budgets = { requests: any.budget("requests"), extensions: any.budget("extensions") }
   const { always } = any.system({
-    processes: pessimisticLockProcesses(clients, lease, budgets),
+    processes: pessimisticLockProcesses(clients, lease, {
+      ...budgets,
+      resendsExtend: any.fixed("resendsExtend", true),
+    }),
     ghosts: {
       foreignRelease: { ...withReleases.ghost, of: ["server"] as const },
       revived: { ...withExtensions.ghost, of: ["server"] as const },

@@ -5,8 +5,7 @@
  *
  * @module
  */
-import { supervisedWorker, taskService } from "../../src/replication/redundant-workers.ts"
-import { named } from "../../src/system/blueprint.ts"
+import { redundantWorkersProcesses } from "../../src/replication/redundant-workers.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
 /**
@@ -18,12 +17,8 @@ export const redundantWorkersProof: Proof = proof(
   { name: "replication/redundant-workers", module: import.meta.url },
   (any) => {
     const workers = any.names("w", "workers")
-    const options = { service: "service", attempts: any.budget("attempts"), keyOf: any.fixed("keyOf", "task") }
     const { always, lemma } = any.system({
-      processes: [
-        named("service", taskService()),
-        ...workers.map((self) => named(self, supervisedWorker({ ...options, self }))),
-      ],
+      processes: redundantWorkersProcesses(workers, any.fixed("keyOf", "task"), any.budget("attempts")),
     })
     return {
       once: always("The task is performed at most once.", (s) => s.state("service").performed <= 1),

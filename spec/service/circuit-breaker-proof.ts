@@ -7,11 +7,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { caller, fallibleService } from "../../src/service/call.ts"
-import { type BreakerState, circuitBreaker } from "../../src/service/circuit-breaker.ts"
-import { named } from "../../src/system/blueprint.ts"
+import type { BreakerState } from "../../src/service/circuit-breaker.ts"
 import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
+import { breakerSetup } from "./circuit-breaker/setup.ts"
 
 /** The number of calls that were forwarded since the circuit last changed, including the step that changed it. */
 const passed = ghost({
@@ -30,17 +29,8 @@ const passed = ghost({
  * @category Proofs
  */
 export const circuitBreakerProof: Proof = proof({ name: "service/circuit-breaker", module: import.meta.url }, (any) => {
-  const [callers, calls] = [any.names("c", "callers"), any.budget("calls")]
-  const failures = any.integer("failures", 1)
-  const { always, lemma } = any.system({
-    processes: [
-      named("breaker", circuitBreaker({ callers, service: "service", failures })),
-      named("service", fallibleService({ outages: "unbounded" })),
-      ...callers.map((self) => named(self, caller({ self, to: "breaker", calls }))),
-    ],
-    ghosts: { passed },
-    unreachable: { "breaker receives Refused": "there is no second breaker" },
-  })
+  const { processes, unreachable } = breakerSetup(any)
+  const { always, lemma } = any.system({ processes, ghosts: { passed }, unreachable })
   return {
     refusesWhileOpen: always(
       "An open breaker forwards no call.",

@@ -5,8 +5,7 @@
  *
  * @module
  */
-import { keyedClient, keyedService } from "../../src/service/idempotency-key.ts"
-import { named } from "../../src/system/blueprint.ts"
+import { idempotencyKeyProcesses } from "../../src/service/idempotency-key.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { countingObject } from "./counting-object.ts"
 
@@ -24,12 +23,10 @@ export const idempotencyKeyProof: Proof = proof({ name: "service/idempotency-key
   any.fixed("object", "a counter of the watched request")
   const options = { immediate: any.fixed("immediate", false), keyScope: any.fixed("keyScope", "client") }
   const { always, lemma } = any.system({
-    processes: [
-      named("service", keyedService({ ...options, object: countingObject(watched) })),
-      ...clients.map((c, index) =>
-        named(c, keyedClient({ service: "service", key: keyOf(c), request: index + 1, attempts }))
-      ),
-    ],
+    processes: idempotencyKeyProcesses(clients, (c, index) => ({ key: keyOf(c), request: index + 1 }), { attempts }, {
+      ...options,
+      object: countingObject(watched),
+    }),
     unreachable: { "c receives KeyReused": "a client has one request, and its own scope of keys" },
   })
   const isGenuine = (client: unknown, { key, request }: { readonly key: string; readonly request: unknown }) =>

@@ -9,7 +9,7 @@
  */
 import { Schema } from "effect"
 import { caller, fallibleService } from "../../src/service/call.ts"
-import { retrier, type RetrierState } from "../../src/service/retry-budget.ts"
+import { retrierProcesses, type RetrierState } from "../../src/service/retry-budget.ts"
 import { named } from "../../src/system/blueprint.ts"
 import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
@@ -41,9 +41,12 @@ export const retryBudgetProof: Proof = proof({ name: "service/retry-budget", mod
   const [callers, calls] = [any.names("c", "callers"), any.budget("calls")]
   const [attempts, reserve] = [any.integer("attempts", 1), any.integer("reserve", 1)]
   const callsPerRetry = any.fixed("callsPerRetry", 10)
+  any.fixed("retriers", 1)
+  any.fixed("payloads", "none")
+  any.fixed("failsReplaced", true)
   const { always, lemma } = any.system({
     processes: [
-      named("retrier", retrier({ callers, service: "service", attempts, budget: { reserve, callsPerRetry } })),
+      ...retrierProcesses(["retrier" as const], "service", callers, { attempts, budget: { reserve, callsPerRetry } }),
       named("service", fallibleService({ outages: "unbounded" })),
       ...callers.map((self) => named(self, caller({ self, to: "retrier", calls }))),
     ],

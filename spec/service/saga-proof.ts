@@ -6,9 +6,8 @@
  *
  * @module
  */
-import { sagaOrchestrator, sagaParticipant, type SagaStep } from "../../src/service/saga.ts"
+import { sagaProcesses, type SagaStep } from "../../src/service/saga.ts"
 import { stepOf } from "../../src/service/saga/participant.ts"
-import { named } from "../../src/system/blueprint.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 
@@ -37,10 +36,11 @@ export const sagaProof: Proof = proof({ name: "service/saga", module: import.met
     undoes: (data, saga) => data + (isWatched(saga) ? UNDONE : 0),
   }))
   const { always, lemma } = any.system({
-    processes: [
-      ...sagas.map((saga) => named(saga, sagaOrchestrator({ saga, steps, deadline: 1 }))),
-      ...SERVICES.map((self) => named(self, sagaParticipant({ self, steps, initialData: 0 }))),
-    ],
+    processes: sagaProcesses(
+      sagas.map((saga) => [saga, steps] as const),
+      SERVICES.map((self) => [self, 0] as const),
+      { steps, deadline: any.integer("deadline", 1), dropsWaiting: any.fixed("dropsWaiting", false) },
+    ),
   })
   type View = ViewOf<typeof always>
   type Service = (typeof SERVICES)[number]

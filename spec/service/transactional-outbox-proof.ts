@@ -5,9 +5,7 @@
  *
  * @module
  */
-import { keyedService } from "../../src/service/idempotency-key.ts"
-import { outboxService } from "../../src/service/transactional-outbox.ts"
-import { named } from "../../src/system/blueprint.ts"
+import { outboxProcesses } from "../../src/service/transactional-outbox.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { countingObject } from "./counting-object.ts"
 
@@ -24,12 +22,11 @@ export const transactionalOutboxProof: Proof = proof(
     const eventOf = (order: unknown) => orders.indexOf(order as (typeof orders)[number]) + 1
     any.fixed("object", "a counter of the watched event")
     any.fixed("expiry", "never")
-    const options = { immediate: any.fixed("immediate", true), keyScope: any.fixed("keyScope", "global") }
+    any.fixed("immediate", true)
+    any.fixed("keyScope", "global")
+    any.fixed("eventOf", "the number of the order")
     const { always, lemma } = any.system({
-      processes: [
-        named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-        named("consumer", keyedService({ ...options, object: countingObject(watched) })),
-      ],
+      processes: outboxProcesses(orders, eventOf, countingObject(watched)),
       unreachable: {
         "service receives InProgress": "the consumer applies each event at once",
         "consumer timer work": "the consumer applies each event at once",

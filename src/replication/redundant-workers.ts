@@ -191,6 +191,17 @@ export const supervisedWorker = (
   return withSubjects(rules, byTag)
 }
 
+/** The processes of `redundantWorkers`. Its proof uses the same function, with an unknown number of names. */
+export const redundantWorkersProcesses = <N extends string>(
+  workers: ReadonlyArray<N>,
+  keyOf: KeyOf,
+  attempts: Budget,
+) =>
+  [
+    named("service", taskService()),
+    ...workers.map((self) => named(self, supervisedWorker({ self, service: "service", keyOf, attempts }))),
+  ] as const
+
 /**
  * A system of workers `w1`, `w2`, … that request one task from a `service`.
  *
@@ -227,12 +238,7 @@ export const redundantWorkers = (definition: {
   return system({
     options: definition,
     name: "redundant workers",
-    processes: [
-      named("service", taskService()),
-      ...names("w", workers).map((self) =>
-        named(self, supervisedWorker({ self, service: "service", keyOf, attempts }))
-      ),
-    ],
+    processes: redundantWorkersProcesses(names("w", workers), keyOf, attempts),
     network,
     faults,
     symmetric: [names("w", workers)],

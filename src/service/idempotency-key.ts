@@ -429,6 +429,20 @@ export class KeyLifeTooShort extends Data.TaggedError("KeyLifeTooShort")<{
   }
 }
 
+/** The processes of `idempotencyKey`. Its proof uses the same function, with an unknown number of names. */
+export const idempotencyKeyProcesses = <N extends string>(
+  clients: ReadonlyArray<N>,
+  requestOf: (client: N, index: number) => { readonly key: string; readonly request: Schema.Json },
+  attempts: Attempts,
+  service: Parameters<typeof keyedService>[0],
+) =>
+  [
+    named("service", keyedService(service)),
+    ...clients.map((name, index) =>
+      named(name, keyedClient({ service: "service", ...requestOf(name, index), ...attempts }))
+    ),
+  ] as const
+
 /**
  * A system of a `service` with idempotency keys, and clients `c1`, `c2`, … with one request each.
  *
@@ -494,12 +508,11 @@ export const idempotencyKey = <N extends AnyNetwork>(
   return system({
     options: definition,
     name: "idempotency key",
-    processes: [
-      named("service", keyedService({ object, keyScope, ...life !== undefined && { life } })),
-      ...clients.map((name, index) =>
-        named(name, keyedClient({ service: "service", ...requests[index], ...attempts }))
-      ),
-    ],
+    processes: idempotencyKeyProcesses(clients, (_, index) => requests[index], attempts, {
+      object,
+      keyScope,
+      ...life !== undefined && { life },
+    }),
     network,
     ...clock !== undefined && { clock },
     faults,

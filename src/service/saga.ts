@@ -283,6 +283,25 @@ export const sagaParticipant = (
   return withSettings(responding, settings, (earlier): AnyProcess => sagaParticipant({ ...definition, ...earlier }))
 }
 
+/** The processes of `saga`. Its proof uses the same function, with an unknown number of names. */
+export const sagaProcesses = <G extends string, S extends string>(
+  sagas: ReadonlyArray<readonly [G, ReadonlyArray<SagaStep>]>,
+  services: ReadonlyArray<readonly [S, Schema.Json]>,
+  { deadline, dropsWaiting, steps: all }: {
+    readonly steps: ReadonlyArray<SagaStep>
+    readonly deadline: number | undefined
+    readonly dropsWaiting: boolean
+  },
+) =>
+  [
+    ...sagas.map(([saga, steps]) =>
+      named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
+    ),
+    ...services.map(([self, initialData]) =>
+      named(self, sagaParticipant({ self, initialData, steps: all, ...dropsWaiting && { dropsWaiting } }))
+    ),
+  ] as const
+
 /**
  * A system of sagas, each with its own orchestrator, and the participating services.
  *
@@ -333,14 +352,7 @@ export const saga = (definition: {
   return system({
     options: definition,
     name: "saga",
-    processes: [
-      ...Object.entries(sagas).map(([saga, steps]) =>
-        named(saga, sagaOrchestrator({ saga, steps, ...deadline !== undefined && { deadline } }))
-      ),
-      ...Object.entries(services).map(([self, initialData]) =>
-        named(self, sagaParticipant({ self, initialData, steps: all, ...dropsWaiting && { dropsWaiting } }))
-      ),
-    ],
+    processes: sagaProcesses(Object.entries(sagas), Object.entries(services), { steps: all, deadline, dropsWaiting }),
     network,
     ...(clock !== undefined && { clock }),
     faults,

@@ -174,6 +174,17 @@ export const outboxService = (
   return withSubjects(rules, ({ key }) => key)
 }
 
+/** The processes of `transactionalOutbox`. Its proof uses the same function, with an unknown number of orders. */
+export const outboxProcesses = (
+  orders: ReadonlyArray<Schema.Json>,
+  eventOf: (order: Schema.Json) => Schema.Json,
+  object: SequentialObject<any, any, any>,
+) =>
+  [
+    named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
+    named("consumer", keyedService({ object, immediate: true, keyScope: "global" })),
+  ] as const
+
 /**
  * A system of a `service` with an outbox, and a `consumer` of its events.
  *
@@ -218,10 +229,7 @@ export const transactionalOutbox = <N extends AnyNetwork>(definition: {
   ])
   return system({
     name: "transactional outbox",
-    processes: [
-      named("service", outboxService({ self: "service", consumer: "consumer", orders, eventOf })),
-      named("consumer", keyedService({ object, immediate: true, keyScope: "global" })),
-    ],
+    processes: outboxProcesses(orders, eventOf, object),
     network,
     ...(clock !== undefined && { clock }),
     faults,

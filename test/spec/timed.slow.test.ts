@@ -2,11 +2,14 @@ import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
 import { pessimisticLockExclusionProof } from "../../spec/lock/pessimistic-lock/exclusion-proof.ts"
-import { timed } from "../../spec/lock/pessimistic-lock/timed.ts"
+import { deadlineProof } from "../../spec/service/deadline-proof.ts"
+import { timed } from "../../spec/timed.ts"
 import { machine, react, recovered, unordered } from "../../src/index.ts"
 import { minLease, pessimisticLock } from "../../src/lock/index.ts"
+import { callsWithDeadline } from "../../src/service/index.ts"
 import type { Event } from "../../src/system/process/process.ts"
 import { instantiate } from "../../src/system/proof/instance.ts"
+import type { ProofSystem } from "../../src/system/proof/language.ts"
 import { choices } from "../model-check/proof/random-protocol.ts"
 import { deployedRun, type DeployedStep } from "../support/deployed-run.ts"
 import { reaching } from "../support/reaching.ts"
@@ -18,6 +21,28 @@ const weightOf = ({ action, before, process }: DeployedStep): number => {
   // The proof excludes a paused holder.
   if (action === "pause") return before.state[process!]["phase"] === "holding" ? 0 : 2
   return action === "deliver" ? 24 : /tick|timeout|acquire|extend$/.test(action) ? 6 : 1
+}
+
+/** The timed processes of a proof, ready to follow a deployed run. */
+const following = (system: ProofSystem) => {
+  const adapted = new Map(system.processes.map(({ name, process }) => [name, process]))
+  const states = new Map(Array.from(adapted, ([name, { start }]) => [name, start.state]))
+  /** The latest stamp of each message. */
+  const stamps = new Map<string, number>()
+  /** The adapter may refuse no tick and no timeout, and defer no message. */
+  const take = (name: string, event: Event, from?: string): void => {
+    const process = adapted.get(name)!
+    if (event._tag === "Restart") states.set(name, recovered(process, states.get(name)))
+    const reaction = react(name, process, states.get(name), event, { now: 0, from })
+    const isOwn = event._tag === "Input" && ["tick", "timeout"].includes(event.input)
+    expect(isOwn ? ["Next"] : ["Next", "Ignored"]).toContain(reaction._tag)
+    if (reaction._tag !== "Next") return
+    states.set(name, reaction.state)
+    for (const { message: { sentAt, ...message }, to } of reaction.commands as any) {
+      stamps.set(text([name, to, message]), sentAt)
+    }
+  }
+  return { adapted, stamps, states, take }
 }
 
 it("the timed processes take every step of the deployed lock, with the margin that minLease leaves", () => {
@@ -35,23 +60,7 @@ it("the timed processes take every step of the deployed lock, with the margin th
       faults: { crashRecovery: 3, pause: 3 },
     })
     const { system } = instantiate(pessimisticLockExclusionProof.define, { term, margin: lease - term - 1, excess: 1 })
-    const adapted = new Map(system.processes.map(({ name, process }) => [name, process]))
-    const states = new Map(Array.from(adapted, ([name, { start }]) => [name, start.state]))
-    /** The latest stamp of each message. */
-    const stamps = new Map<string, number>()
-    /** The adapter may refuse no tick and no timeout, and defer no message. */
-    const take = (name: string, event: Event, from?: string): void => {
-      const process = adapted.get(name)!
-      if (event._tag === "Restart") states.set(name, recovered(process, states.get(name)))
-      const reaction = react(name, process, states.get(name), event, { now: 0, from })
-      const isOwn = event._tag === "Input" && ["tick", "timeout"].includes(event.input)
-      expect(isOwn ? ["Next"] : ["Next", "Ignored"]).toContain(reaction._tag)
-      if (reaction._tag !== "Next") return
-      states.set(name, reaction.state)
-      for (const { message: { sentAt, ...message }, to } of reaction.commands as any) {
-        stamps.set(text([name, to, message]), sentAt)
-      }
-    }
+    const { adapted, stamps, states, take } = following(system)
 
     for (const { action, after, before, event, from, process: name } of deployedRun(definition, pick, 120, weightOf)) {
       const now = (s: typeof before, process: string) => s.clock + s.offset[process]
@@ -89,6 +98,41 @@ it("the timed processes take every step of the deployed lock, with the margin th
     }
   })
   fc.assert(agrees, reaching(200, { extended: 40, expired: 40, lateGrant: 4, restartWithOwner: 8 }, () => seen))
+})
+
+it("the timed processes take every step of a deployed chain of calls with a deadline", () => {
+  const seen = { forwarded: 0, expired: 0, slowest: 0 }
+  const agrees = fc.property(choices, fc.constantFrom(1, 2), fc.nat(2), (pick, maxDelay, spare) => {
+    const timeouts = [3, 1].map((hops) => hops * (maxDelay + 1) + spare)
+    const network = unordered({ delay: { min: 0, max: maxDelay } })
+    const { definition } = callsWithDeadline({ timeouts, network, horizon: 20 })
+    const { system } = instantiate(deadlineProof.define, {
+      maxDelay,
+      excess: 0,
+      timeout: timeouts[0],
+      "next timeout": { s1: timeouts[1], s2: 1 },
+      "clock offset": { s1: 0, s2: 0 },
+    })
+    const { stamps, states, take } = following(system)
+    for (const { after, before, event, from, process: name } of deployedRun(definition, pick, 30, () => 1)) {
+      for (let time = before.clock; time < after.clock; time++) {
+        for (const process of states.keys()) take(process, input("tick"))
+      }
+      if (event?._tag === "Message") {
+        const message = { ...event.message, sentAt: stamps.get(text([from, name, event.message]))! }
+        take(name!, { ...event, message }, from)
+        seen.forwarded += Number(name === "s2")
+        seen.slowest += Number(message.sentAt + maxDelay === before.clock)
+      } else if (event !== undefined) {
+        take(name!, event._tag === "Timer" ? input("timeout", { timer: event.timer }) : event)
+      }
+      seen.expired += Number(event?._tag === "Timer")
+      for (const [process, { ends: _, isDue: __, time: ___, ...own }] of states) {
+        expect(own).toEqual(after.state[process])
+      }
+    }
+  })
+  fc.assert(agrees, reaching(200, { forwarded: 20, expired: 10, slowest: 20 }, () => seen))
 })
 
 const { input: declareInput, next, process, setTimer } = machine({

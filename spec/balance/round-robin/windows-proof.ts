@@ -24,6 +24,8 @@ export const roundRobinWindowsProof: Proof = proof(
     const positionOf = (cursor: number) => cursor === start && start >= members.length ? 0 : cursor
     const { always, lemma } = routing(any, members, (cursor, request) => {
       const { backend, state } = roundRobin.choose({ members, next: positionOf(cursor) }, request, null)
+      // Otherwise a balancer that serves nobody would be even.
+      if (request.candidates.length > 0 && !members.includes(backend!)) throw new RangeError("no member was chosen")
       // The router stores only the cursor.
       if (
         state.members.length !== members.length || members.some((name, index) => state.members.indexOf(name) !== index)

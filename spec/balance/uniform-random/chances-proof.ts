@@ -32,7 +32,7 @@ export const uniformRandomChancesProof: Proof = proof(
     const healthy: ReadonlyArray<string> = any.names("b", "healthy backends")
     const down = any.names("d", "backends that are down")
     const weight = any.fixed("weights", 1)
-    const request = { key: "", candidates: healthy.map((name) => ({ name, weight })) }
+    const request = { key: any.fixed("key", ""), candidates: healthy.map((name) => ({ name, weight })) }
     const joining = (names: ReadonlyArray<string>) =>
       input(
         { name: names },

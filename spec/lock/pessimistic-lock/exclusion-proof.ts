@@ -10,12 +10,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { pessimisticLockClient } from "../../../src/lock/pessimistic-lock/client.ts"
-import { pessimisticLockServer } from "../../../src/lock/pessimistic-lock/server.ts"
-import { named } from "../../../src/system/blueprint.ts"
+import { pessimisticLockProcesses } from "../../../src/lock/pessimistic-lock.ts"
 import type { ViewOf } from "../../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
-import { type Time, timed } from "./timed.ts"
+import { allTimed, type Time } from "../../timed.ts"
 
 const stamped = { request: Schema.Int, sentAt: Schema.Int }
 const messages = Schema.TaggedUnion({
@@ -51,15 +49,11 @@ export const pessimisticLockExclusionProof: Proof = proof(
     const [term, margin] = [any.integer("term", 1), any.integer("margin", 0)]
     const lease = term + margin + any.integer("excess", 1)
     const budgets = { requests: any.fixed("requests", "unbounded"), extensions: any.fixed("extensions", "unbounded") }
-    const client = timed(pessimisticLockClient("server", term, budgets), messages, {
-      margin,
-      isAwake: ({ phase }) => phase === "holding",
-    })
+    const resendsExtend = any.fixed("resendsExtend", true)
+    const lateness = { margin, isAwake: ({ phase }: { readonly phase: string }) => phase === "holding" }
+    const deployed = pessimisticLockProcesses(clients, { lease, term }, { ...budgets, resendsExtend })
     const { always, lemma } = any.system({
-      processes: [
-        named("server", timed(pessimisticLockServer(lease), messages)),
-        ...clients.map((name) => named(name, client)),
-      ],
+      processes: allTimed(deployed, messages, (name) => name === "server" ? undefined : lateness),
       adapter,
     })
 

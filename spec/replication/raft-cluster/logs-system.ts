@@ -46,6 +46,7 @@ export const logsSystem = (any: Unknowns) => {
   const clientCode = any.integers("clientCode", clients)
   const operationCode = any.integers("operationCode", operations)
   const takesSnapshots = any.fixed("takesSnapshots", false)
+  any.fixed("other options", "default")
 
   /**
    * One integer for an entry's request, which keeps the ghosts small. The proof holds for all codes, and two entries

@@ -7,23 +7,11 @@
  * @module
  */
 import { Schema } from "effect"
-import { caller, type CallMessage, callTimer, fallibleService } from "../../../src/service/call.ts"
-import { type BreakerState, circuitBreaker } from "../../../src/service/circuit-breaker.ts"
-import { named } from "../../../src/system/blueprint.ts"
+import { type CallMessage, callTimer } from "../../../src/service/call.ts"
+import type { BreakerState } from "../../../src/service/circuit-breaker.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
-import type { AnyProcess, MessageContext } from "../../../src/system/process/process.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
-
-/** A ghost sees only steps, so an ignored message becomes a step that changes nothing. Otherwise it could hide a failure. */
-const observed = <P extends AnyProcess>(process: P): P => ({
-  ...process,
-  receive: Object.fromEntries(
-    Object.keys(process.receive).map((tag) => [tag, (state: unknown, message: unknown, context: MessageContext) => {
-      const reaction = process.receive[tag](state, message, context)
-      return reaction._tag === "Ignored" ? { _tag: "Next", state, commands: [] } : reaction
-    }]),
-  ),
-})
+import { breakerSetup, observed } from "./setup.ts"
 
 /** The id of each caller's outstanding call, and the consecutive failures, since the breaker last closed. */
 const streak = (callers: ReadonlyArray<string>) =>
@@ -54,16 +42,11 @@ const streak = (callers: ReadonlyArray<string>) =>
 export const circuitBreakerThresholdProof: Proof = proof(
   { name: "service/circuit-breaker/threshold", module: import.meta.url },
   (any) => {
-    const [callers, calls] = [any.names("c", "callers"), any.budget("calls")]
-    const failures = any.integer("failures", 1)
+    const { callers, failures, processes, unreachable } = breakerSetup(any)
     const { always, lemma, step } = any.system({
-      processes: [
-        named("breaker", observed(circuitBreaker({ callers, service: "service", failures }))),
-        named("service", fallibleService({ outages: "unbounded" })),
-        ...callers.map((self) => named(self, caller({ self, to: "breaker", calls }))),
-      ],
+      processes: observed(processes),
       ghosts: { streak: streak(callers) },
-      unreachable: { "breaker receives Refused": "there is no second breaker" },
+      unreachable,
     })
     return {
       opensAtThreshold: step(

@@ -11,7 +11,7 @@ import { reaching } from "../../support/reaching.ts"
 import { all, replay } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
-import { outcomeOfHandler, plainResultOf, resultOf } from "./solver.ts"
+import { isPreserved, outcomeOfHandler, plainResultOf, resultOf } from "./solver.ts"
 
 /** The protocols in which the solver must refute at least one seeded bug. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
@@ -151,7 +151,7 @@ describe("a seeded bug in the source", () => {
     const shipped = proofs.find((proof) => proof.name === name)!
     return withText(
       shipped,
-      [`src/${suiteOf(shipped)}.ts`, path, ...others],
+      [`src/${suiteOf(shipped)}.ts`, path, "spec/service/circuit-breaker/setup.ts", ...others],
       path,
       sourceOf(path).replace(right, wrong),
     )
@@ -193,11 +193,23 @@ describe("a seeded bug in the source", () => {
     ["service/idempotency-key/requests", "a reused key is forgotten", "", `next(state, send(from, { _tag: "KeyReused"`, `next({ ...state, done: state.done.filter((one) => one.key !== key) }, send(from, { _tag: "KeyReused"`],
     ["service/circuit-breaker/threshold", "it ignores reported failures", "", "Failed: end,", "Failed: () => ignore,"],
     ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
+    ["service/circuit-breaker/probe", "it closes without a probe", "", `next(transition("half-open", state))`, `next(transition("closed", state))`],
+    ["lock/pessimistic-lock/exclusion", "the server is given the term", "", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
+    ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
+    ["replication/redundant-workers", "the workers are given no key", "", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
     const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
     expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  })
+
+  it.each([
+    ["the allowance is a tick too small", "max + 1", "max", "c1 input call"],
+    ["a service subtracts no allowance", "until - now - allowance)", "until - now)", "s input work"],
+  ])("fails the proof of deadlines, if %s", async (_, right, wrong, handler) => {
+    const proof = await seeded("service/deadline", "src/service/deadline.ts", right, wrong)
+    expect(await isPreserved(proof, "callsAreAwaited", handler)).toBe(false)
   })
 
   const [PAYLOAD, VALUES] = ["commit/two-phase-commit/payload", "consensus/single-decree-paxos/values"]

@@ -7,7 +7,8 @@
  * @module
  */
 import { Schema } from "effect"
-import { invalid } from "../../../src/model/validation/definition.ts"
+import { invalid } from "../src/model/validation/definition.ts"
+import { type Named, named, type Processes } from "../src/system/blueprint.ts"
 import {
   type AnyProcess,
   type Command,
@@ -16,9 +17,11 @@ import {
   type MessageContext,
   type Process,
   type Reaction,
+  type StateOf,
   type Tagged,
-} from "../../../src/system/process/process.ts"
-import { machine } from "../../../src/system/process/shipped-machine.ts"
+  type TimerOf,
+} from "../src/system/process/process.ts"
+import { machine } from "../src/system/process/shipped-machine.ts"
 
 /** The fields that {@link timed} adds to a state. */
 export interface Time<T extends string> {
@@ -38,21 +41,33 @@ export interface Lateness<S> {
   readonly isAwake: (state: S) => boolean
 }
 
+/** A clock at the reference clock's rate, timers that are neither early nor late, and a bound on message delay. */
+export interface Synchrony {
+  /** The ticks by which the process's clock is ahead of the reference clock. */
+  readonly offset: number
+  /** A message that is older than this is lost. */
+  readonly maxDelay: number
+}
+
 /**
  * The same process with a time. Its timers become the input `timeout`.
  *
  * @param messages - its messages, each with the further field `sentAt`.
- * @param lateness - without it, timers are never early, and may be arbitrarily late.
- * @throws InvalidDefinition when the process starts with a command, has an unforced field, or reads its clock.
+ * @param bounds - without it, timers are never early, and may be arbitrarily late.
+ * @throws InvalidDefinition when the process starts with a command, has an unforced field, or reads its clock
+ *   without {@link Synchrony}.
  */
 export const timed = <S extends object, M extends Tagged, T extends string>(
   inner: Process<S, any, any, any, T, any>,
   messages: Schema.Schema<M>,
-  lateness?: Lateness<S>,
+  bounds?: Lateness<S> | Synchrony,
 ): Process<S & Time<T>, M> => {
   if (inner.start.commands.length > 0 || Object.keys(inner.unforced).length > 0) {
     throw invalid("timed supports neither commands at the start nor unforced fields")
   }
+  const synchrony = bounds !== undefined && "maxDelay" in bounds ? bounds : undefined
+  const lateness = bounds !== undefined && "maxDelay" in bounds ? { margin: 0, isAwake: () => true } : bounds
+  const mayBeEarly = lateness !== undefined && synchrony === undefined
   const timers = Object.keys(inner.timers) as Array<T>
   const byName = <K extends string, A>(names: ReadonlyArray<K>, value: (name: K) => A) =>
     Object.fromEntries(names.map((name) => [name, value(name)]))
@@ -67,7 +82,7 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
   }) as any
   type State = S & Time<T>
 
-  const mayBeDue = (end: number | null, time: number) => end !== null && (lateness !== undefined || time >= end)
+  const mayBeDue = (end: number | null, time: number) => end !== null && (mayBeEarly || time >= end)
   const mustBeDue = (end: number | null, time: number) =>
     end !== null && lateness !== undefined && time > end + lateness.margin
 
@@ -76,9 +91,12 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
     const { ends, isDue, time, ...own } = state
     const reaction = handle(own as S, {
       from: from!,
-      isDue: (timer) => mustBeDue(ends[timer as T], time) || (isDue[timer as T] && mayBeDue(ends[timer as T], time)),
+      isDue: (timer) =>
+        mustBeDue(ends[timer as T], time) ||
+        ((synchrony !== undefined || isDue[timer as T]) && mayBeDue(ends[timer as T], time)),
       get now(): number {
-        throw invalid("timed does not support a process that reads its clock")
+        if (synchrony === undefined) throw invalid("timed needs synchrony for a process that reads its clock")
+        return time + synchrony.offset
       },
     })
     if (reaction._tag !== "Next") return reaction
@@ -100,8 +118,11 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
     restart: (state: State) => run(state, inner.restart),
     receive: byName(
       Object.keys(inner.receive),
-      (tag) => (state: State, { sentAt, ...message }: { sentAt: number }, { from }: MessageContext) =>
-        sentAt > state.time ? defer : run(state, (own, context) => inner.receive[tag](own, message, context), from),
+      (tag) => (state: State, { sentAt, ...message }: { sentAt: number }, { from }: MessageContext) => {
+        if (sentAt > state.time) return defer
+        if (synchrony !== undefined && state.time > sentAt + synchrony.maxDelay) return ignore
+        return run(state, (own, context) => inner.receive[tag](own, message, context), from)
+      },
     ),
     inputs: {
       ...byName(Object.keys(inner.inputs), (name) => ({
@@ -115,11 +136,13 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
         // A timer that stayed set would stop time, and so hide a handler that ignores it.
         return reaction._tag === "Next" ? reaction : next(fired)
       }),
-      drift: input(
-        { timer: timers },
-        (state: State, { timer }: { timer: T }) =>
-          next({ ...state, isDue: { ...state.isDue, [timer]: !state.isDue[timer] } }),
-      ),
+      ...synchrony === undefined && {
+        drift: input(
+          { timer: timers },
+          (state: State, { timer }: { timer: T }) =>
+            next({ ...state, isDue: { ...state.isDue, [timer]: !state.isDue[timer] } }),
+        ),
+      },
       tick: input((state: State) =>
         lateness?.isAwake(state) && timers.some((timer) => mustBeDue(state.ends[timer], state.time + 1))
           ? ignore
@@ -129,3 +152,15 @@ export const timed = <S extends object, M extends Tagged, T extends string>(
   })
   return adapted
 }
+
+type Timed<E, M extends Tagged> = E extends Named<infer N, infer P>
+  ? Named<N, Process<StateOf<P> & Time<TimerOf<P>>, M>>
+  : never
+
+/** Applies {@link timed} to each process of a system, so that a proof keeps the deployed wiring. */
+export const allTimed = <L extends Processes, M extends Tagged>(
+  processes: L,
+  messages: Schema.Schema<M>,
+  boundsOf: (name: L[number]["name"]) => Lateness<any> | Synchrony | undefined,
+): ReadonlyArray<Timed<L[number], M>> =>
+  processes.map(({ name, process }) => named(name, timed(process, messages, boundsOf(name))) as Timed<L[number], M>)
