@@ -193,10 +193,15 @@ describe("withLock", () => {
   it("frees the lock wherever its caller is interrupted", () =>
     inMemory(Effect.fn(function*(storeOf) {
       const [client] = yield* clientsOf(pessimistic, storeOf)
-      for (let operations = 5; operations < 40; operations++) {
-        const caller = Effect.provideService(withLock(client)(Effect.never), References.MaxOpsBeforeYield, operations)
+      // The scheduler preempts the caller after a fixed number of operations, so earlier work moves that point.
+      const budget = yield* References.MaxOpsBeforeYield
+      for (let work = budget - 50; work < budget; work++) {
+        const caller = Effect.gen(function*() {
+          for (let done = 0; done < work; done++) yield* Effect.sync(() => done)
+          yield* withLock(client, `lock ${work}`)(Effect.never)
+        })
         yield* Fiber.interrupt(yield* Effect.forkChild(caller, { startImmediately: true }))
-        expect(yield* withLock(client)(Effect.succeed("done"))).toBe("done")
+        expect(yield* withLock(client, `lock ${work}`)(Effect.succeed("done"))).toBe("done")
       }
     })))
 
