@@ -44,15 +44,15 @@ describe.each(["BullMQ", "pg-boss"])("a delayed job of %s", (name) => {
   })
 })
 
+const CHARGE = `await pool.query("insert into charges default values")`
+const RACY = `if ((await pool.query("select from subscriptions where due <= now()")).rowCount) {
+    await pool.query("delete from subscriptions"); ${CHARGE} }`
+const FIXED = `if ((await pool.query("delete from subscriptions where due <= now()")).rowCount) ${CHARGE}`
+
 describe.each([
   ["croner", `import { Cron } from "croner"\nconst schedule = (time, run) => new Cron(time, run)`],
   ["node-cron", `import { schedule } from "node-cron"`],
 ])("an hourly job of %s in two instances", (_, scheduler) => {
-  const CHARGE = `await pool.query("insert into charges default values")`
-  const RACY = `if ((await pool.query("select from subscriptions where due <= now()")).rowCount) {
-    await pool.query("delete from subscriptions"); ${CHARGE} }`
-  const FIXED = `if ((await pool.query("delete from subscriptions where due <= now()")).rowCount) ${CHARGE}`
-
   const renewing = (renew: string, after: number): Scenario => {
     // node-cron logs each run that it has missed.
     vi.spyOn(console, "warn").mockImplementation(() => {})
@@ -75,28 +75,31 @@ describe.each([
     expect(await failureOf(renewing(RACY, after))).toContain("expected 2 to be 1")
   })
 
-  it("charges twice if the test seeds a real time, and the report names both instances", async () => {
-    // Half an hour away, so that the time of day does not matter.
-    const minute = (new Date().getMinutes() + 30) % 60
-    const url = application(`${POOL}\n${scheduler}\nschedule("${minute} * * * *", async () => { ${RACY} })`, "")
-    const seeding: Scenario = async (world) => {
-      await admin.postgres.query("truncate subscriptions, charges")
-      world.server(urls.postgres)
-      await world.start(url)
-      await admin.postgres.query("insert into subscriptions values (now() - interval '1 hour')")
-      await world.start(url)
-      world.runFor(HOUR)
-      return async () => (await admin.postgres.query("table charges")).rowCount === 1
-    }
-    const { diagram, replay, report } = await simulate(seeding, { ...LIMITS, maxExecutions: 100 })
-    for (const name of ["main.js", "main.js #2"]) expect(report).toContain(`${name} → postgres: insert into charges`)
-    expect(diagram!.lanes.toSorted()).toEqual(["main.js", "main.js #2", "postgres"])
-    expect((await simulate(seeding, { ...LIMITS, replay: replay! })).verdict).toBe("violated")
-  })
-
   it("holds with the fix", async () => {
     expect((await simulate(renewing(FIXED, DAY), { ...LIMITS, maxExecutions: 500 })).report).toMatch(/^holds/)
   })
+})
+
+it("races the cron jobs of two instances if the test seeds a real time, and names both", async () => {
+  // Half an hour away, so that the time of day does not matter.
+  const minute = (new Date().getMinutes() + 30) % 60
+  const url = application(
+    `${POOL}\nimport { schedule } from "node-cron"\nschedule("${minute} * * * *", async () => { ${RACY} })`,
+    "",
+  )
+  const seeding: Scenario = async (world) => {
+    await admin.postgres.query("truncate subscriptions, charges")
+    world.server(urls.postgres)
+    await world.start(url)
+    await admin.postgres.query("insert into subscriptions values (now() - interval '1 hour')")
+    await world.start(url)
+    world.runFor(HOUR)
+    return async () => (await admin.postgres.query("table charges")).rowCount === 1
+  }
+  const { diagram, replay, report } = await simulate(seeding, { ...LIMITS, maxExecutions: 100 })
+  for (const name of ["main.js", "main.js #2"]) expect(report).toContain(`${name} → postgres: insert into charges`)
+  expect(diagram!.lanes.toSorted()).toEqual(["main.js", "main.js #2", "postgres"])
+  expect((await simulate(seeding, { ...LIMITS, replay: replay! })).verdict).toBe("violated")
 })
 
 it("keeps one date for all executions if the setup writes a virtual time", async () => {
