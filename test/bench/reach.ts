@@ -44,7 +44,7 @@ const SIZES: Systems = {
 
 const OVERHEAD: Systems = {
   election: () => election(4),
-  "election that forgets": () => election(4, true),
+  "election that forgets": () => election(3, true),
   gossip: () => gossip(9),
   "gossip on FIFO channels": () => gossip(6, true),
   "try-lock on connections": () => tryLock(5),
