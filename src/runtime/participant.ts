@@ -6,6 +6,7 @@
 import { Deferred, Effect, type Scope, Struct } from "effect"
 import type { InvalidDefinition } from "../model/errors.ts"
 import { invalid } from "../model/validation/definition.ts"
+import { deepCopy } from "../model/values/copy.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { StateOf } from "../system/process/process.ts"
 import type { StoreMismatch } from "./log.ts"
@@ -110,7 +111,9 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       },
       changed: Effect.fnUntraced(function*(id, { decision, work }) {
         if (decision === "none" || work === null) return
-        yield* Effect.scoped<unknown, unknown, C | R>((decision === "committed" ? commit : rollback)(id, work.payload))
+        // A retry receives the same state, which a failed attempt must not have changed.
+        const payload = deepCopy(work.payload)
+        yield* Effect.scoped<unknown, unknown, C | R>((decision === "committed" ? commit : rollback)(id, payload))
         const { choose } = yield* Deferred.await(started)
         // This fails only if the node has stopped, or the application has ended the instance.
         yield* Effect.ignore(choose("applied", {}, id))

@@ -126,6 +126,31 @@ describe("transact", () => {
     }))
   })
 
+  it("retries a commit with the logged payload, even if an attempt has mutated its own", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { calls, coordinator, p1 } = setUp(storeOf)
+      const [node] = yield* coordinator
+      yield* p1({
+        commit: (_, order: { item: string }) => {
+          calls.push(order.item)
+          order.item = "consumed"
+          return calls.length < 3 ? Effect.fail("down") : Effect.void
+        },
+      })
+      yield* Effect.andThen(transact(node, "t", book), Effect.sleep(2_000))
+      expect(calls).toEqual(["prepare t book", "book", "book"])
+    })))
+
+  it("does not use up an id on a payload outside its Schema", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { coordinator, p1 } = setUp(storeOf)
+      const [[before, crash]] = [yield* coordinator, yield* p1()]
+      const { message } = yield* Effect.flip(transact(before, "t", 7 as never))
+      const [node] = yield* Effect.andThen(crash, coordinator)
+      expect(yield* transact(node, "t", book)).toBe("committed")
+      expect(message).toBe("7 does not fit the Schema of the payloads")
+    })))
+
   it("closes the scope of each call", () =>
     inMemory(Effect.fn(function*(storeOf) {
       const { calls, coordinator, p1 } = setUp(storeOf)
