@@ -176,7 +176,9 @@ describe("a mistake in the test", () => {
     ["without the method pick", () => checkBalancer({ policy: "random", create: () => ({}) as never })],
     ["the name of a backend", () => checkBalancer({ policy: "random", create: ([a]) => ({ pick: () => a as never }) })],
   ])("is an error: %s", async (message, check) => {
-    await expect(check()).rejects.toMatchObject({ reason: "invalid", message: expect.stringContaining(message) })
+    const result = check()
+    await expect(result).rejects.toThrow(message)
+    await expect(result).rejects.toMatchObject({ reason: "invalid" })
   })
 
   slow("is an error if a balancer searches forever for a healthy backend", async () => {
