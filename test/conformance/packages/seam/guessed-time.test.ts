@@ -324,6 +324,16 @@ describe("under world.runFor", () => {
     expect(result).toMatchObject({ verdict: "holds", warnings: [{ kind: "unprotectedData" }] })
   })
 
+  it("keys are restored even within a minute, if the clock starts years ahead", async () => {
+    const outcome = await outcomeOf((world) => {
+      world.server(real.redisUrl)
+      world.runFor(10_000)
+      every(10_000, JOBS.trims(world, 30 * DAY))
+      return async () => await real.keys.exists("sessions") === 0
+    })
+    expect(outcome).toMatch(/^holds/)
+  })
+
   it("the copy does not make the processes of a single schedule run again", async () => {
     await seed()
     const { verdict, warnings } = await simulate((world) => {
