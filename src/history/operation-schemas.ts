@@ -21,6 +21,8 @@ export interface OperationSchemas {
   readonly known?: ReadonlyArray<string>
   /** The name that an operation or its result mentions, and whether it introduces that name. */
   readonly named?: (operation: any, answer: any) => { readonly name: string; readonly isNew: boolean } | undefined
+  /** In a combination of objects: by `_tag`, the name of the one that has the operation. */
+  readonly owners?: ReadonlyMap<string, string>
 }
 
 /** Keyed by identity, since a copy of an object may accept more operations. */
@@ -135,7 +137,7 @@ const plans = new WeakMap<Cases, ReadonlyMap<string, ReturnType<typeof planOf>>>
  *
  * @returns a function that gives the mistake of the next operation, which has passed {@link unknownOperation}.
  */
-export const operationCheck = ({ operations }: OperationSchemas): (operation: any) => string | undefined => {
+export const operationCheck = ({ operations, owners }: OperationSchemas): (operation: any) => string | undefined => {
   const firstKeys = new Map<string, unknown>()
   const byTag = getOrInsert(
     plans,
@@ -153,7 +155,7 @@ export const operationCheck = ({ operations }: OperationSchemas): (operation: an
       // Other values, such as the handle of a lock, are no names.
       if (typeof key !== "string" && typeof key !== "number") continue
       if (KEY_FIELDS.some((read) => !unread.includes(read) && operation[read] === key)) continue
-      const first = getOrInsert(firstKeys, name, () => key)
+      const first = getOrInsert(firstKeys, owners ? `${owners.get(operation._tag)} ${name}` : name, () => key)
       if (first === key) continue
       return `the field ${name} is ${show(key)} here, but ${show(first)} earlier. If it names separate objects, ` +
         "use independentObjects and the field object; otherwise rename it"

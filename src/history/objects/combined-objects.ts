@@ -101,6 +101,7 @@ export const combinedObjects = <O extends { readonly [name: string]: AnyObject }
   return withOperationSchemas({
     operations: Object.assign({}, ...Array.from(schemas.values(), ({ operations }) => operations)),
     results: Object.assign({}, ...Array.from(schemas.values(), ({ results }) => results)),
+    owners,
     known: Array.from(schemas.values()).flatMap(({ known = [] }) => known),
     named: (operation, answer) => schemas.get(nameOf(operation))?.named?.(operation, answer),
   }, markBuiltIn(combined, Object.values(objects).every(isBuiltIn)))

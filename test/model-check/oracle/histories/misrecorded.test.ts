@@ -1,5 +1,12 @@
 import { expect, it } from "vitest"
-import { explain, independentObjects, judge, keyValueStore, OnlineJudge } from "../../../../model-check/oracle/index.ts"
+import {
+  combinedObjects,
+  explain,
+  independentObjects,
+  judge,
+  keyValueStore,
+  OnlineJudge,
+} from "../../../../model-check/oracle/index.ts"
 import { register } from "../../../../src/index.ts"
 import type { History, Spec } from "./register-histories.ts"
 
@@ -35,6 +42,13 @@ it("accepts numbers as keys, and a key that repeats the object", () => {
   const history = (tag: string) => reads(tag, [{ key: 1, object: 1 }, null], [{ key: 2, object: 2 }, null])
   expect(judge(keyValueStore(), history("Get")).verdict).toBe("consistent")
   expect(judge(independentObjects(register(null)), history("Read")).verdict).toBe("consistent")
+})
+
+it("accepts one key for each of several combined objects", () => {
+  const both = combinedObjects({ register: register(null), store: keyValueStore() })
+  const gets = reads("Get", [{ key: "k", object: "store" }, null]).map((one) => ({ ...one, process: "q" }))
+  expect(judge(both, [...reads("Read", [{ object: "register" }, null]), ...gets]).verdict).toBe("consistent")
+  expect(() => judge(both, keyed)).toThrow(`the field key is "y" here`)
 })
 
 it("blames an undefined initial value only if nothing else is wrong", () => {
