@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url"
 import { publint } from "publint"
 import ts from "typescript"
 import { beforeAll, describe, expect, it } from "vitest"
+import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 import { examples as documented, moduleOf } from "../docs/examples.ts"
 import { all } from "../support/replay.ts"
 import { long } from "../support/slow.ts"
@@ -313,7 +314,8 @@ describe("installed into an empty folder", () => {
     cpSync(join(folder, "node_modules/touchstone"), join(project, "node_modules/touchstone"), { recursive: true })
     symlinkSync(join(root, "node_modules/z3-solver"), join(project, "node_modules/z3-solver"))
     const { output, status } = await execute(process.execPath, [main, "prove", ...core], project)
-    expect(output.match(/^\S.*/gm)).toEqual([...core, `${core.length} of ${core.length} proved`])
+    const names = core.flatMap(proofsOfSuite).map(({ name }) => name)
+    expect(output.match(/^\S.*/gm)).toEqual([...names, `${names.length} of ${names.length} proved`])
     expect(output).toMatch(/^ +proved {2}\w+: \w/m)
     expect(status).toBe(0)
   })

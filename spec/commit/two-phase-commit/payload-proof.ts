@@ -32,7 +32,7 @@ export const twoPhaseCommitWithPayloadProof: Proof = proof(
     return {
       ...twoPhaseCommitStatements(language as ProofLanguage<any, any>, participants),
       samePayload: always(
-        "A participant has no other payload than the coordinator.",
+        "A participant has no payload other than the coordinator's.",
         (s) => participants.every((p) => payloadOf(s, p) === null || payloadOf(s, p) === payloadOf(s, "coordinator")),
       ),
       firstPayloadStays: step(

@@ -20,7 +20,7 @@ const payloadOf = ({ state }: Observed, process: string): string | null => state
  *
  * | property | meaning | formula |
  * |---|---|---|
- * | `samePayload` | a participant has no other payload than the coordinator | `∀ p : payload[p] ∈ {none, payload[coordinator]}` |
+ * | `samePayload` | a participant has no payload other than the coordinator's | `∀ p : payload[p] ∈ {none, payload[coordinator]}` |
  * | `firstPayloadStays` | the coordinator keeps its first payload | `payload[coordinator] ≠ none ⇒ payload′[coordinator] = payload[coordinator]` |
  * | `votesOnPayload` | an undecided participant that may vote, or has voted yes, has the payload | `∀ p : decision[p] = none ∧ (asked[p] ∨ vote[p] = yes) ⇒ payload[p] ≠ none` |
  * | `payloadOutlastsDecision` | a participant erases its payload only after the step in which it decides | `∀ p : payload[p] ≠ none ∧ payload′[p] = none ⇒ decision[p] ≠ none` |

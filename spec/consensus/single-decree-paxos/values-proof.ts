@@ -7,9 +7,23 @@
  */
 import { Schema } from "effect"
 import { paxosWithValuesProcesses } from "../../../src/consensus/paxos-with-values.ts"
+import type { PaxosDecided } from "../../../src/consensus/single-decree-paxos.ts"
+import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
 import type { ProofLanguage } from "../../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { singleDecreeStatements } from "../single-decree-paxos-proof.ts"
+
+/** Whether a proposer has ever replied with a value other than its decision. */
+const misreportedBy = <N extends string>(proposers: ReadonlyArray<N>) =>
+  ghost({
+    of: proposers,
+    schema: Schema.Boolean,
+    initial: false,
+    next: (earlier, { reaction: { commands, state } }: GhostStep<{ readonly decided: string | null }>) =>
+      commands.some((one) =>
+        one._tag === "SendReply" && (one.value as typeof PaxosDecided.Type).value !== state.decided
+      ) || earlier,
+  })
 
 /**
  * The proof that Paxos is safe whenever, and however often, its proposers are given values.
@@ -23,8 +37,10 @@ export const paxosWithValuesProof: Proof = proof(
     const acceptors = any.names("a", "acceptors")
     const quorums = any.quorums("quorums", acceptors)
     const values = any.names("v", "values")
+    any.fixed("sendsNacks", true)
     const language = any.system({
       processes: paxosWithValuesProcesses(proposers, quorums, any.budget("rounds"), values, Schema.String),
+      ghosts: { misreported: misreportedBy(proposers) },
     })
     return {
       ...singleDecreeStatements(
@@ -40,6 +56,10 @@ export const paxosWithValuesProof: Proof = proof(
             (s.state(p).own === null || t.state(p).own === s.state(p).own) &&
             (s.state(p).decided === null || t.state(p).decided === s.state(p).decided)
           ),
+      ),
+      truthful: language.always(
+        "A proposer replies only with the value that it has decided.",
+        (s) => proposers.every((p) => !s.ghost(p, "misreported")),
       ),
       leadsOnlyInBetween: language.lemma(
         "Before it has a value, and after it has decided, a proposer is idle and has no timer set.",

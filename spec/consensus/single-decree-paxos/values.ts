@@ -18,7 +18,7 @@ const ownOf = ({ state }: State<Variables>, proposer: string): string | null =>
  * |---|---|---|
  * | `decidedIsGiven` | a decision is the value that some proposer was given | `∀ p : decided[p] ≠ none ⇒ ∃ q : own[q] = decided[p]` |
  * | `firstValueStays` | a proposer keeps the first value that it is given | `∀ p : own[p] ≠ none ⇒ own′[p] = own[p]` |
- * | `mayDecideOther` | in some run, a proposer decides another value than its own | `∃ p : decided[p] ∉ {none, own[p]}` |
+ * | `mayDecideOther` | in some run, a proposer decides a value other than its own | `∃ p : decided[p] ∉ {none, own[p]}` |
  */
 export const givenValues = (
   { always, reachable, step }: Pick<Language<Variables>, "always" | "reachable" | "step">,

@@ -196,6 +196,7 @@ describe("a seeded bug in the source", () => {
     ["service/circuit-breaker/probe", "it closes without a probe", "", `next(transition("half-open", state))`, `next(transition("closed", state))`],
     ["lock/pessimistic-lock/exclusion", "the server is given the term", "", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
     ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
+    ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
     ["replication/redundant-workers", "the workers are given no key", "", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
@@ -223,6 +224,13 @@ describe("a seeded bug in the source", () => {
     const result = await plainResultOf(await seeded(name, path, right, wrong), { maxStates: 1 })
     expect(result).toMatchObject({ verdict: "not-inductive", counterexample: { step: {} } })
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
+  })
+
+  it("fails the proof of Paxos, if a proposer reports its own value instead of the decision", async () => {
+    const [path, users] = ["src/consensus/single-decree-paxos.ts", ["src/consensus/paxos-with-values.ts"]]
+    const proof = await seeded(VALUES, path, `"Decided", value: state.decided`, `"Decided", value: own`, users)
+    const outcome = await outcomeOfHandler(proof, "p restarts")
+    expect(outcome).toMatchObject({ counterexample: { obligation: { goal: { name: "truthful" } } } })
   })
 
   it("is rejected by the solver: failover, if a replica copies the sessions but not the object", async () => {
