@@ -118,14 +118,14 @@ it("keeps one date for all executions if the setup writes a virtual time", async
   expect(dates.size).toBe(1)
 })
 
-it("advises world.start if a package rejects the second setup of world.load", async () => {
+it("advises a teardown or world.start if a package rejects the second setup of world.load", async () => {
   const url = new URL("worker.js", application("", ""))
   writeFileSync(url, `import { schedule } from "node-cron"\nschedule("* * * * *", () => {})`)
   const loading = simulate(async (world) => {
     await world.load(url)
     world.runFor(world.choose("time", [1, 2]))
   }, LIMITS)
-  await expect(loading).rejects.toThrow(/succeeded at first.*already registered[^]*world\.start/)
+  await expect(loading).rejects.toThrow(/succeeded at first.*already registered[^]*world\.teardown.*world\.start/)
 })
 
 it("finds the deadlock of two cron jobs that first meet after each has run alone", async () => {

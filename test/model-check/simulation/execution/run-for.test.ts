@@ -118,6 +118,8 @@ describe("world.runFor", () => {
       world.process("ann", () => sleep(5).then(() => db.write()))
     })
     expect(warnings.map(({ kind }) => kind)).toEqual(kinds)
+    // That advice would hide a timer that a shutdown leaks.
+    for (const { message } of warnings) expect(message).not.toContain("runFor(0)")
   })
 
   it("needs no job in a scenario without a remote", async () => {
