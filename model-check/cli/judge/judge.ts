@@ -10,7 +10,15 @@ import { type RecordableName, recordableObjects } from "../../oracle/histories/r
 import type { TraceFormat } from "../../oracle/traces/trace-reader.ts"
 import type { IsolationLevel } from "../../oracle/transactions/isolation-level.ts"
 import { UsageError } from "../usage-error.ts"
-import { formatOf, type JudgeFlags, judgeFlags, type Kind, misplaced, names } from "./judge-flags.ts"
+import {
+  formatOf,
+  type JudgeFlags,
+  judgeFlags,
+  type Kind,
+  misplaced,
+  names,
+  SEPARATE_HISTORIES,
+} from "./judge-flags.ts"
 import { expandPattern, STANDARD_INPUT } from "./recorded-file.ts"
 
 /** The command. */
@@ -34,7 +42,8 @@ export const judgeCommand = Command.make("judge", judgeFlags, (given) =>
     const flag = misplaced(flags, kind)
     if (flag !== undefined) {
       const judged = kind === "transactions" ? "history of transactions" : kind
-      return yield* new UsageError(`--${flag} does not apply to --as ${as}, which checks a ${judged}`)
+      const advice = flag === "merge" ? `. ${SEPARATE_HISTORIES}` : ""
+      return yield* new UsageError(`--${flag} does not apply to --as ${as}, which checks a ${judged}${advice}`)
     }
     if (kind !== "trace") {
       const { judgeHistories } = yield* Effect.promise(() => import("./judge-histories.ts"))

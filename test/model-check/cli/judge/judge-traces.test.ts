@@ -115,7 +115,7 @@ describe("touchstone judge on traces", () => {
       ["tla/two-phase/3-rms", "--consistency", "causal"],
       "--consistency does not apply to --as tla/two-phase/3-rms, which checks a",
     ],
-    [["register", "--merge"], "--merge does not apply to --as register, which checks a history"],
+    [["register", "--merge"], "--merge does not apply to --as register, which checks a history. Each file is"],
   ])("reports a usage error for --as %j", async (args, message) => {
     const { status, stderr } = await touchstone("judge", "a.jsonl", "--as", ...args)
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)])

@@ -184,6 +184,7 @@ describe("touchstone judge", () => {
       "",
       "3 histories: 1 is linearizable as a register, 1 not, 1 unreadable",
       "checked in 0 s",
+      expect.stringMatching(/separate history.*join them.*--order time/),
       "To see why a history is rejected, run the command on that file alone.",
       "",
     ])
