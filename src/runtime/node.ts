@@ -133,7 +133,7 @@ export const startNode = Effect.fnUntraced(function*(
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
     watchers: new Watchers(),
-    fullPeers: new FullPeers(definition.network.loss === 0),
+    fullPeers: new FullPeers(runnable, definition.network.loss === 0),
     orphanedLocks: runnable.lockAfterCrash === "orphaned"
       ? new OrphanedLocks(journal, (yield* notesOf("held")).map(([lock]) => lock))
       : undefined,

@@ -135,7 +135,11 @@ export const redlockClient = (
     observed: ["phase"],
   })
   // The key of a superseded `Del` expires.
-  const timed: typeof rules = { ...withSubjects(rules, byTag), minTicks: { next: Math.min(share, 0.5) } }
+  const timed: typeof rules = {
+    ...withSubjects(rules, byTag),
+    minTicks: { next: Math.min(share, 0.5) },
+    hasQuorumWithout: ({ size }) => nodes.length - size >= quorum,
+  }
   // The rule changes only a default of a tick or more.
   if (timeout !== undefined || share < 1) return timed
   return withSettings(

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest"
 import { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
 import { majority, paxosWithValues } from "../../../src/consensus/index.ts"
 import { sampled, unordered } from "../../../src/index.ts"
-import { tokenLock } from "../../../src/lock/index.ts"
+import { redlock, tokenLock } from "../../../src/lock/index.ts"
 import { participant, propose, serve, transact, withLock } from "../../../src/runtime/index.ts"
 import { inMemory, type StoreOf } from "./effect-programs.ts"
 
@@ -34,6 +34,30 @@ describe.each([0, "unbounded"] as const)("at the limit of instances, with loss: 
       const p1 = yield* serve(paxos, node("p1"))
       yield* expectLimit(full, (instance) => propose(p1, instance, 7))
       expect(yield* propose(p1, "one", 8)).toBe(7)
+    })))
+
+  it("propose fails only if no quorum has room", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const quorums = majority(["a1", "a2", "a3"])
+      const paxos = paxosWithValues({ value: Schema.Int, proposers: 1, quorums, network })
+      for (const [at, name] of quorums.members.entries()) {
+        yield* serve(paxos, { name, instances: at + 1, store: storeOf(name) })
+      }
+      const p1 = yield* serve(paxos, { name: "p1", milliseconds: 10_000, store: storeOf("p1") })
+      for (const name of ["one", "two"]) yield* propose(p1, name, 7)
+      expect((yield* Effect.flip(propose(p1, "three", 7))).message).toContain("has reached its limit")
+    })))
+
+  it("withLock on Redlock fails only if no quorum has room", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const leased = { clients: 1, lease: { term: 30, lease: 40 }, requests: "unbounded", network, clock: {} } as const
+      const lock = redlock({ ...leased, nodes: 3, persistence: "disk" })
+      for (const [at, name] of (["n1", "n2", "n3"] as const).entries()) {
+        yield* serve(lock, { name, milliseconds: 100, instances: at + 1, store: storeOf(name) })
+      }
+      const c1 = yield* serve(lock, { name: "c1", milliseconds: 100, store: storeOf("c1") })
+      for (const name of ["one", "two"]) yield* withLock(c1, name)(Effect.void)
+      expect((yield* Effect.flip(withLock(c1, "three")(Effect.void))).message).toContain("has reached its limit")
     })))
 
   it.each(["coordinator", "p1"])("transact fails if %s is full", (full) =>
