@@ -8,11 +8,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { caller, fallibleService } from "../../src/service/call.ts"
-import { retrierProcesses, type RetrierState } from "../../src/service/retry-budget.ts"
-import { named } from "../../src/system/blueprint.ts"
+import type { RetrierState } from "../../src/service/retry-budget.ts"
 import { ghost, type GhostStep } from "../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
+import { retrierSetup } from "./retry-budget/setup.ts"
 
 /**
  * The calls that the retrier has received since its last restart, and its retries. A retry counts when its timer is
@@ -38,21 +37,8 @@ const load = ghost({
  * @category Proofs
  */
 export const retryBudgetProof: Proof = proof({ name: "service/retry-budget", module: import.meta.url }, (any) => {
-  const [callers, calls] = [any.names("c", "callers"), any.budget("calls")]
-  const [attempts, reserve] = [any.integer("attempts", 1), any.integer("reserve", 1)]
-  const callsPerRetry = any.fixed("callsPerRetry", 10)
-  any.fixed("retriers", 1)
-  any.fixed("payloads", "none")
-  any.fixed("failsReplaced", true)
-  const { always, lemma } = any.system({
-    processes: [
-      ...retrierProcesses(["retrier" as const], "service", callers, { attempts, budget: { reserve, callsPerRetry } }),
-      named("service", fallibleService({ outages: "unbounded" })),
-      ...callers.map((self) => named(self, caller({ self, to: "retrier", calls }))),
-    ],
-    ghosts: { load },
-    unreachable: { "retrier receives Refused": "there is no breaker", "c receives Refused": "there is no breaker" },
-  })
+  const { budget: { callsPerRetry, reserve }, processes, unreachable } = retrierSetup(any)
+  const { always, lemma } = any.system({ processes, ghosts: { load }, unreachable })
   /** The credit that a number of calls provides. The bucket starts full, so the first call earns none. */
   const earnedBy = (calls: number) => reserve * callsPerRetry + Math.max(0, calls - 1)
 

@@ -146,12 +146,13 @@ describe("a setting that is known to be unsafe", () => {
 })
 
 describe("a seeded bug in the source", () => {
+  const SETUPS = ["spec/service/circuit-breaker/setup.ts", "spec/service/retry-budget/setup.ts"]
   const seeded = (name: string, path: string, right: string, wrong: string, others: ReadonlyArray<string> = []) => {
     expect(sourceOf(path)).toContain(right)
     const shipped = proofs.find((proof) => proof.name === name)!
     return withText(
       shipped,
-      [`src/${suiteOf(shipped)}.ts`, path, "spec/service/circuit-breaker/setup.ts", ...others],
+      [`src/${suiteOf(shipped)}.ts`, path, ...SETUPS, ...others],
       path,
       sourceOf(path).replace(right, wrong),
     )
@@ -197,6 +198,7 @@ describe("a seeded bug in the source", () => {
     ["lock/pessimistic-lock/exclusion", "the server is given the term", "", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
     ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
     ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
+    ["service/retry-budget/attempts", "attempts are unlimited", "", " || tried.attempt === attempts", ""],
     ["replication/redundant-workers", "the workers are given no key", "", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
