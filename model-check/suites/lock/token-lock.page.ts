@@ -21,7 +21,7 @@ export const tokenLockPage: ProtocolPage = {
   promises:
     "Each grant has a higher token than all earlier ones. Holders overlap only if one is paused, and then their tokens differ.",
   assumes:
-    "The server keeps its log. Your resource persists the highest token that it has seen, and rejects lower ones.",
+    "The server keeps its log, and the lease's margin covers clock drift. Your resource persists the highest token that it has seen, and rejects lower ones.",
   doesNotPromise: "A lease cannot be extended, and a client can starve.",
   costs: "2 messages to acquire the lock, and 2 to release it.",
   good: {

@@ -6,25 +6,31 @@
  * @module
  */
 import { Schema } from "effect"
-import type { CallMessage } from "../../../src/service/call.ts"
+import { type CallMessage, callTimer } from "../../../src/service/call.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { retrierSetup } from "./setup.ts"
 
-/** For each caller, the attempts that responses have caused since its latest call arrived, including the first. */
-const made = ghost({
-  of: ["retrier"],
-  schema: Schema.Record(Schema.String, Schema.Int),
-  initial: {},
-  next: (made, { event, reaction: { commands } }: GhostStep<unknown>) => {
-    if (event._tag !== "Message") return made
-    const { _tag, caller } = event.message as CallMessage
-    const { length } = commands.filter((command) =>
-      command._tag === "SetTimer" || (command._tag === "Send" && command.message._tag === "Call")
-    )
-    return { ...made, [caller]: (_tag === "Call" ? 0 : made[caller] ?? 0) + length }
-  },
-})
+/** For each caller, the attempts since its latest call arrived. */
+const attemptsOf = (callers: ReadonlyArray<string>) =>
+  ghost({
+    of: ["retrier"],
+    schema: Schema.Record(Schema.String, Schema.Int),
+    initial: {},
+    next: (made, { event, reaction: { commands } }: GhostStep<unknown>) => {
+      const { length } = commands.filter((command) =>
+        command._tag === "SetTimer" || (command._tag === "Send" && command.message._tag === "Call")
+      )
+      if (event._tag === "Timer" && length > 1) {
+        // The timer's first attempt has been counted already.
+        const caller = callers.find((caller) => event.timer === callTimer(caller))
+        return caller === undefined ? made : { ...made, [caller]: (made[caller] ?? 0) + length - 1 }
+      }
+      if (event._tag !== "Message") return made
+      const { _tag, caller } = event.message as CallMessage
+      return { ...made, [caller]: (_tag === "Call" ? 0 : made[caller] ?? 0) + length }
+    },
+  })
 
 /**
  * The proof that a retrier gives up after `attempts` failures of one call, for any number of callers.
@@ -35,7 +41,7 @@ export const retryAttemptsProof: Proof = proof(
   { name: "service/retry-budget/attempts", module: import.meta.url },
   (any) => {
     const { attempts, callers, processes, unreachable } = retrierSetup(any)
-    const { always, lemma } = any.system({ processes, ghosts: { made }, unreachable })
+    const { always, lemma } = any.system({ processes, ghosts: { made: attemptsOf(callers) }, unreachable })
     return {
       withinAttempts: always(
         "However often a call fails, the retrier schedules no more attempts than its policy allows.",

@@ -3,6 +3,7 @@ import * as fc from "fast-check"
 import { globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
+import { exploreInstance } from "../../../model-check/proof/checking/small-instances.ts"
 import type { Obligation } from "../../../model-check/proof/solving/obligation.ts"
 import { proofs, proofsOfSuite } from "../../../model-check/suites/proofs.ts"
 import { check } from "../../../model-check/touchstone.ts"
@@ -199,6 +200,7 @@ describe("a seeded bug in the source", () => {
     ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
     ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
     ["service/retry-budget/attempts", "attempts are unlimited", "", " || tried.attempt === attempts", ""],
+    ["service/retry-budget/attempts", "a retry sets its timer again", "", "send(service, tried.call))", "send(service, tried.call), setTimer(callTimer(caller), 1))"],
     ["replication/redundant-workers", "the workers are given no key", "", `"service", keyOf, attempts`, `"service", keyOf: "nothing", attempts`],
   ])("is refuted by the solver: %s, if %s", async (name, _, part, right, wrong) => {
     const path = `src/${suiteOf({ name })}${part}.ts`
@@ -213,6 +215,10 @@ describe("a seeded bug in the source", () => {
   ])("fails the proof of deadlines, if %s", async (_, right, wrong, handler) => {
     const proof = await seeded("service/deadline", "src/service/deadline.ts", right, wrong)
     expect(await isPreserved(proof, "callsAreAwaited", handler)).toBe(false)
+    const values = { maxDelay: 0, excess: 0, timeout: 2 }
+    expect(await exploreInstance(proof, values, { maxStates: 10_000 }, "notInVain")).toMatchObject({
+      violated: "notInVain",
+    })
   })
 
   const [PAYLOAD, VALUES] = ["commit/two-phase-commit/payload", "consensus/single-decree-paxos/values"]
