@@ -12,6 +12,7 @@ import {
   withLock,
 } from "../../../src/runtime/index.ts"
 import { crashable, inMemory, onTcp, type StoreOf } from "./effect-programs.ts"
+import { collectedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
 
 const network = unordered({ loss: "unbounded" })
@@ -345,6 +346,30 @@ describe("withLock after a restart of its client", () => {
         expect(yield* concurrently([long, long])).toEqual(["done", "done"])
       })),
   )
+
+  describe.each(orphaning)("and of all other processes: %s", (_, lock) => {
+    it.each(["start late", "hold the lock"])("warns once, and waits while they %s", async (delay) => {
+      const { layer, lines } = collectedLog()
+      await inMemory(Effect.fn(function*(storeOf) {
+        const [[holder, rival], crash] = yield* crashable(clientsOf(lock, storeOf))
+        yield* Effect.andThen(Effect.forkChild(withLock(holder)(Effect.never)), Effect.delay(crash, 1_000))
+        const node = (name: string) => serve(lock as RunnableSystem, { name, store: storeOf(name) })
+        const others = Effect.forEach(
+          lock.definition.processes.filter(({ name }) => name !== holder.name),
+          ({ name }) => node(name),
+        )
+        const client = yield* node(holder.name)
+        yield* Effect.forkChild(
+          delay === "start late" ? Effect.delay(others, 12_000) : Effect.flatMap(
+            others,
+            (nodes) => withLock(nodes.find(({ name }) => name === rival.name)!)(Effect.sleep(12_000)),
+          ),
+        )
+        expect(yield* Effect.delay(withLock(client)(short), 1_000)).toBe("done")
+      }, Effect.provide(layer)))
+      expect(lines).toEqual([expect.stringContaining("held the lock main before its restart")])
+    })
+  })
 
   it.each([true, false])("fails for a replicated lock (former holder: %s)", async (isHolder) => {
     expect(await restarted(replicated, isHolder))
