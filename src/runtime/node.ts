@@ -135,7 +135,7 @@ export const startNode = Effect.fnUntraced(function*(
     watchers: new Watchers(),
     fullPeers: new FullPeers(runnable, definition.network.loss === 0),
     orphanedLocks: runnable.lockAfterCrash === "orphaned"
-      ? new OrphanedLocks(journal, channels, yield* notesOf("held"))
+      ? new OrphanedLocks(journal, (yield* notesOf("held")).map(([lock]) => lock))
       : undefined,
     queue: yield* EventQueue.make(channels.ticker),
   }

@@ -309,8 +309,11 @@ describe("withLock after a restart of its client", () => {
       const [first, crash] = yield* crashable(node(name))
       yield* Effect.forkChild(withLock(first)(isHolder ? Effect.never : Effect.void))
       yield* Effect.delay(crash, 1_000)
+      const { layer, lines } = collectedLog()
       const run = Effect.flatMap(node(name), (client) =>
         withLock(client)(short).pipe(
+          Effect.provide(layer),
+          Effect.timeoutOrElse({ duration: 12_000, orElse: () => Effect.succeed(`waits: ${lines.splice(0)}`) }),
           Effect.catchTag("InvalidDefinition", ({ message }) => Effect.succeed(message)),
           Effect.tap(Effect.sleep(200)),
           Effect.replicateEffect(2),
@@ -326,11 +329,11 @@ describe("withLock after a restart of its client", () => {
     },
   )
 
-  it.each(orphaning)("fails as a former holder, and otherwise continues: %s", async (_, lock) => {
+  it.each(orphaning)("warns as a former holder, and otherwise continues: %s", async (_, lock) => {
     const reentrant = lock === pooled ? ["done"] : []
     expect(await restarted(lock, true)).toEqual([
       ...reentrant,
-      expect.stringContaining("held the lock main before its restart"),
+      expect.stringMatching(/^waits: \w+ held the lock main before its restart/),
     ])
     expect(await restarted(lock, false)).toEqual(["done"])
   })
