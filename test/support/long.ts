@@ -67,6 +67,8 @@ const recorder: Reporter = {
   },
 }
 
+// The command `vitest` sets this, but `createVitest` does not. Nodes then record their traces.
+process.env["NODE_ENV"] ??= "test"
 // The quick tier's random tests run in the slow tier too, and the command checks the suites.
 const vitest = await createVitest({
   watch: false,
