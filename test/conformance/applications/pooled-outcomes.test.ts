@@ -230,6 +230,8 @@ describe("with crashes", () => {
   const READ = { statements: ["select n from one where id = 1"] }
   const WRITE = { statements: ["update one set n = ? where id = 1"] }
   const LOCK = { statements: ["select n from one where id = 1 for update nowait"] }
+  const AUDITED = { statements: ["update other set n = ?"] }
+  const DRAIN = { statements: ["delete from audit returning n"] }
   const TRANSACTION: Block = { ...WRITE, level: "read committed" }
 
   const programOf = (blocks: ReadonlyArray<Block>, traits?: Partial<PooledProgram>): PooledProgram => (
@@ -245,6 +247,7 @@ describe("with crashes", () => {
     ["a statement that waits for such a lock", programOf([TRANSACTION, WRITE])],
     ["postgres.js", programOf([TRANSACTION, LOCK], { driver: "postgres.js" })],
     ["three requests", programOf([WRITE, READ, READ])],
+    ["rows that are returned in the order of their insertion", programOf([AUDITED, DRAIN, AUDITED], { max: 3 })],
     ["two crashes", programOf([WRITE, WRITE], { crash: 2 })],
     ["a retry", programOf([{ statements: ["update one set n = n + 1"] }, READ], { customers: "retry" })],
     ["customers that crash too", programOf([WRITE, READ], { customers: "crash" })],

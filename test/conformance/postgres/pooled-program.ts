@@ -16,9 +16,12 @@ export const SCHEMA = `
     'begin insert into audit select new.n + count(*) from one where n > 0; return new; end';
   create trigger audit after update on other for each row execute function audit()`
 
-/** The physical order of the rows of `one` decides which of them gets which ticket. */
+/**
+ * The physical order of rows decides which row of `one` gets which ticket, and what deleting `audit` returns. After a
+ * `delete`, that order would depend on the dead rows of earlier executions.
+ */
 export const RESET = `
-  truncate one; delete from other; delete from audit; delete from late; delete from parent; delete from names;
+  truncate one, audit; delete from other; delete from late; delete from parent; delete from names;
   delete from part; insert into one values (1, 0), (2, 0); insert into other values (0); insert into parent values (1);
   select setval('tickets', 1)`
 
