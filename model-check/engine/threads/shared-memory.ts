@@ -104,12 +104,19 @@ export interface SharedMemory {
 export const clock = (): number => Math.floor(Date.now() / 1000) | 0
 
 /**
+ * Inaccessible bytes after a table. Without them, Linux merges the tables of several searches into one mapping. If that
+ * exceeds the machine's memory, `fork` fails, so no child process starts until the tables are garbage-collected.
+ */
+const GUARD_BYTES = 2 ** 16
+
+/**
  * Reserves address space for `2 ** log2` cells, and retries with half as many if that fails. The space uses no physical
  * memory until it is written.
  */
 const reserve = (log2: number): SharedArrayBuffer => {
+  const bytes = 8 * (2 ** log2 + OVERFLOW_CELLS)
   try {
-    return new SharedArrayBuffer(8 * (2 ** log2 + OVERFLOW_CELLS))
+    return new SharedArrayBuffer(bytes, { maxByteLength: bytes + GUARD_BYTES })
   } catch (error) {
     if (!(error instanceof RangeError) || log2 <= 16) throw error
     return reserve(log2 - 1)

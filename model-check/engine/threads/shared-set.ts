@@ -37,7 +37,8 @@ export class SharedSet implements VisitedSet {
   constructor(shared: SharedMemory, barrier: LevelBarrier, expected = 0) {
     this.#expected = expected
     this.#shared = shared
-    this.#table = new Int32Array(shared.table)
+    // Without a length, the view would read that of the growable buffer at each access.
+    this.#table = new Int32Array(shared.table, 0, shared.table.byteLength / 4)
     this.#barrier = barrier
   }
 
