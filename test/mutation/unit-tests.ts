@@ -31,6 +31,8 @@ const started = async (): Promise<Vitest> => {
     // One failure is enough.
     void vitest.cancelCurrentRun("test-failure")
   }
+  // The command `vitest` sets this, but `createVitest` does not.
+  process.env["NODE_ENV"] ??= "test"
   const vitest: Vitest = await createVitest("test", {
     root: ROOT,
     watch: false,

@@ -1,5 +1,5 @@
 /**
- * Lock clients that may be unable to continue after a crash. `withLock` would otherwise wait for them forever.
+ * Lock clients that may be unable to continue after a crash. `withLock` then fails, or warns.
  *
  * @module
  */

@@ -345,8 +345,10 @@ describe("withLock after a restart of its client", () => {
         const [[holder], crash] = yield* crashable(clientsOf(lock, storeOf))
         yield* Effect.andThen(Effect.forkChild(withLock(holder)(Effect.never)), Effect.delay(crash, 1_000))
         const [client] = yield* clientsOf(lock, storeOf)
-        const long = withLock(client)(Effect.delay(short, 6_000))
+        const { layer, lines } = collectedLog()
+        const long = Effect.provide(withLock(client)(Effect.delay(short, 6_000)), layer)
         expect(yield* concurrently([long, long])).toEqual(["done", "done"])
+        expect(lines).toEqual([])
       })),
   )
 
