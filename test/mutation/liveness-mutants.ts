@@ -39,6 +39,24 @@ export const livenessMutants = [
     to: "",
   },
   {
+    name: "liveness: an early check ends the search while other properties are open",
+    file: "explore/cycle-checks.ts",
+    from: " && (!isEarly || findings.hasAllTraces)",
+    to: "",
+  },
+  {
+    name: "liveness: an early check keeps a lasso that may not be the shortest",
+    file: "explore/findings.ts",
+    from: "if (lengthOf(violation.found) <= longest) ",
+    to: "",
+  },
+  {
+    name: "liveness: an early check that fails leaves its successors in the batch",
+    file: "explore/cycle-checks.ts",
+    from: "      this.#expanders.abandon()\n",
+    to: "",
+  },
+  {
     name: "liveness: a checkpoint before a cycle check lacks the current page",
     file: "checkpoint/resumable-search.ts",
     from: "frontier.isHeldBack = isBeforeCheck",

@@ -8,12 +8,15 @@
  * A breadth-first search is checked between two levels. The graph that a check sees therefore depends neither on time
  * slices nor on the order within a level, which changes when a search resumes from a checkpoint.
  *
+ * *Early* checks precede the first periodic one. They keep only lassos that are known to be shortest, and end the search
+ * only if every property has its trace. So they never cost another property its verdict.
+ *
  * @module
  */
-import { InvalidDefinition } from "../../../src/model/errors.ts"
+import { InvalidDefinition, isModelError } from "../../../src/model/errors.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { Stopped } from "../report.ts"
-import { FIRST_CHECK, FIRST_PREFIX, PREFIX_GROWTH } from "../thresholds.ts"
+import { EARLY_LAG, FIRST_CHECK, FIRST_PREFIX, PREFIX_GROWTH } from "../thresholds.ts"
 import type { Components } from "./components.ts"
 import { Expanders } from "./expanders.ts"
 import type { CycleSchedule } from "./parts.ts"
@@ -41,6 +44,8 @@ export class CycleChecks {
   readonly #keepsGoing: boolean
   /** How many expanded states the last periodic check covered. */
   #checked = 0
+  /** Like {@link next}, for the next early check. */
+  #early: number
   #deadline = Infinity
   #isHurried = false
 
@@ -51,6 +56,7 @@ export class CycleChecks {
     this.#schedule = schedule
     this.#keepsGoing = keepsGoing
     this.next = schedule.first ?? FIRST_CHECK
+    this.#early = schedule.early ?? Infinity
   }
 
   /**
@@ -58,7 +64,7 @@ export class CycleChecks {
    * is expanded. The depth is `Infinity` until the state with ID `next` has been found.
    */
   get depth(): number {
-    return this.#liveness.depthOf(this.next) + 1
+    return this.#liveness.depthOf(Math.min(this.next, this.#early)) + 1
   }
 
   /**
@@ -82,13 +88,15 @@ export class CycleChecks {
    */
   *periodic(expanded: number): CycleCheck {
     const { counts, findings, visited } = this.#components
+    const isEarly = expanded <= this.next
+    this.#early = 2 * expanded < this.next ? 2 * expanded : Infinity
     this.#schedule.before?.()
     // Skip the check if it would exceed the memory limit. The remaining memory is better spent on more states.
     const { hasRoom } = this.#liveness
     this.#expanders.park()
-    const isViolated = hasRoom && (yield* findings.findLassos(this.#expanders.partial(counts.distinct)))
+    if (hasRoom) yield* isEarly ? this.#firstLevels(expanded) : this.#all()
     this.#expanders.unpark()
-    if (hasRoom) this.#checked = expanded
+    if (hasRoom && !isEarly) this.#checked = expanded
     if (visited.count !== counts.distinct) {
       throw new InvalidDefinition({
         reason:
@@ -96,7 +104,24 @@ export class CycleChecks {
       })
     }
     while (this.next < expanded) this.next *= 2
-    if (isViolated && !this.#keepsGoing) counts.stopped ??= "violation"
+    const isDecided = hasRoom && findings.hasLasso && (!isEarly || findings.hasAllTraces)
+    if (isDecided && !this.#keepsGoing) counts.stopped ??= "violation"
+  }
+
+  /** An early check. It covers only a fraction of the states, so that it adds little to a search that holds. */
+  *#firstLevels(expanded: number): CycleCheck {
+    const liveness = this.#liveness
+    const levels = liveness.depthOf(Math.min(expanded, Math.floor(liveness.states / EARLY_LAG))) - 1
+    try {
+      // Every lasso that is no longer than the number of levels lies within them, so no later check finds a shorter one.
+      yield* this.#components.findings.findShortLassos(this.#expanders.partial(liveness.firstAt(levels + 1)), levels)
+    } catch (error) {
+      // Only cycle checks evaluate the fairness rules. An error in these must not hide the violation of an invariant in
+      // the next levels, so it is left for a later check to raise again.
+      if (!isModelError(error)) throw error
+      this.#expanders.abandon()
+      this.#early = Infinity
+    }
   }
 
   /**

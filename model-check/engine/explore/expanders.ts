@@ -86,6 +86,13 @@ export class Expanders {
     this.#takeFrom(this.#parked as Frontier)
   }
 
+  /** Discards the states and successors that a {@link partial} check has left behind when it threw an error. */
+  abandon(): void {
+    while (this.#queue?.take() === true);
+    this.#components.successors.count = 0
+    this.#components.successors.isPaused = false
+  }
+
   #spare(): Frontier {
     const { frontier: { current, stride }, transitions: { layout } } = this.#components
     return new PagedFrontier(layout, "bfs", current.words.length / stride)

@@ -40,6 +40,8 @@ export class ExplicitSearch implements LivenessSearch {
   #check: CycleCheck | undefined
   /** Whether the search is over once `#check` has finished. */
   #isLastCheck = false
+  /** Whether `#check` is an early check, which is too brief to be shown as a phase. */
+  #isEarlyCheck = false
   /** The queue length when the cycle check started, saved because the check borrows the frontier. */
   #queue: number | undefined
   #reached = 0
@@ -129,7 +131,7 @@ export class ExplicitSearch implements LivenessSearch {
         const hasMore = exploration.next()
         const due = hasMore ? exploration.dueCheck : undefined
         if (counts.stopped !== undefined) this.stop(counts.stopped)
-        else if (due !== undefined) this.#start(cycles?.periodic(due))
+        else if (due !== undefined) this.#start(cycles?.periodic(due), due <= this.nextCheck)
         else if (hasMore) {
           this.#reached = counts.distinct
           if (counts.distinct >= states) return
@@ -155,8 +157,9 @@ export class ExplicitSearch implements LivenessSearch {
     this.#over = this.#check === undefined
   }
 
-  #start(check: CycleCheck | undefined): void {
+  #start(check: CycleCheck | undefined, isEarly = false): void {
     this.#check = check
+    this.#isEarlyCheck = isEarly
     if (this.#exploration.cycles !== undefined) this.#queue ??= this.#exploration.progress().queue
   }
 
@@ -203,7 +206,7 @@ export class ExplicitSearch implements LivenessSearch {
   progress(): Progress {
     const progress = { ...this.#exploration.progress(), seconds: this.#seconds }
     if (this.#exploration.cycles === undefined) return progress
-    const phase = this.isCheckingCycles ? "liveness cycles" : "liveness graph"
+    const phase = this.isCheckingCycles && !this.#isEarlyCheck ? "liveness cycles" : "liveness graph"
     return { ...progress, queue: this.#queue ?? progress.queue, ...(!this.#over && { phase }) }
   }
 

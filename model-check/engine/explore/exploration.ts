@@ -20,6 +20,7 @@ import type { ActionCoverage, Progress, Unaudited } from "../report.ts"
 import type { SymmetricNames } from "../state/symmetric-names.ts"
 import { faulty } from "../step/step-kind.ts"
 import type { Transitions } from "../step/transitions.ts"
+import { EARLY_CHECK } from "../thresholds.ts"
 import { assemble, type Components } from "./components.ts"
 import type { Counts } from "./counts.ts"
 import type { Coverage } from "./coverage.ts"
@@ -90,7 +91,8 @@ export class Exploration {
     this.#maxDepth = options.maxDepth ?? Infinity
     this.#isDepthFirst = options.search === "dfs"
     const liveness = this.liveness = components.liveness
-    this.cycles = liveness && new CycleChecks(components, liveness, parts.cycles ?? {}, options.keepGoing === true)
+    const schedule = parts.cycles ?? { early: EARLY_CHECK }
+    this.cycles = liveness && new CycleChecks(components, liveness, schedule, options.keepGoing === true)
     this.#kernel = components.accelerator && new KernelDriver(components, components.accelerator)
     this.#discovery = new Discovery(components, options, this.#kernel, model.initial.length)
     this.#crossCheck = new CrossCheck(components)

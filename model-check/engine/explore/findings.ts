@@ -10,7 +10,7 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import type { Checks, Found } from "../check/checks.ts"
 import type { GraphProperties } from "../check/graph-properties.ts"
-import { type CutOff, isLasso } from "../liveness/fair-cycle-search.ts"
+import { type CutOff, isLasso, lengthOf } from "../liveness/fair-cycle-search.ts"
 import type { LivenessChecker, LivenessFinding, Scope } from "../liveness/liveness.ts"
 import { caughtRemark, remarkFields } from "../remarks.ts"
 import type { ActionCoverage, PropertyResult, Remark, Report, Vacuous, Verdict } from "../report.ts"
@@ -265,6 +265,23 @@ export class Findings {
     const isWanted = (property: string) => !known.has(property)
     yield* this.#liveness.check(scope, isWanted, (violation) => this.#record(violation))
     return this.#lassos.size > size
+  }
+
+  /** Like {@link findLassos}, but only up to a length, and not for refinements, which a wrong step may yet decide. */
+  *findShortLassos(scope: Scope, longest: number): Generator<undefined, void> {
+    const isWanted = (name: string) => this.#model.properties[name].about === "cycles" && !this.#lassos.has(name)
+    yield* this.#liveness.check(scope, isWanted, (violation) => {
+      if (lengthOf(violation.found) <= longest) this.#record(violation)
+    })
+  }
+
+  get hasLasso(): boolean {
+    return this.#lassos.size > 0
+  }
+
+  /** Whether every property has its counterexample or example. */
+  get hasAllTraces(): boolean {
+    return Object.keys(this.#model.properties).every((name) => this.#checks.found.has(name) || this.#lassos.has(name))
   }
 
   #record({ found, parameters, property }: LivenessFinding): void {

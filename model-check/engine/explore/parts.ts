@@ -66,6 +66,8 @@ export interface Reduction {
 export interface CycleSchedule {
   /** A state ID, at least 1. The first cycle check runs after the breadth-first level that contains this state. */
   readonly first?: number | undefined
+  /** Like `first`, for the early checks, which checkpoints do not record. Default: there are none. */
+  readonly early?: number
   /** True if the depth bound limits only one round of iterative deepening, and not the whole search. */
   readonly isDeepened?: boolean
   /** Called before a periodic check, and before the check of the complete graph. */
