@@ -30,7 +30,7 @@ const COUNT_LIMITS: ReadonlySet<Stopped> = new Set(["max-states", "max-depth"])
 const RESOURCE_LIMITS: ReadonlySet<Stopped> = new Set(["max-seconds", "memory", "interrupted"])
 
 /** A search for fair cycles, which yields whenever its time slice may end. */
-export type CycleCheck = Iterator<undefined, void>
+export type CycleCheck = IterableIterator<undefined, void>
 
 /** The cycle checks of one exploration. */
 export class CycleChecks {
