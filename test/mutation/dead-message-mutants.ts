@@ -72,4 +72,10 @@ export const deadMessageMutants = [
     from: "echoes = isOwn(compiled, model, \"crash\")",
     to: "echoes = true",
   },
+  {
+    name: "dead messages: a full backlog does not matter to a deadlock",
+    file: "../../src/system/compile/messaging.ts",
+    from: "hasBacklog && hasQueues &&",
+    to: "false &&",
+  },
 ]

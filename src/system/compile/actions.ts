@@ -21,6 +21,7 @@ import { isMarkedGenerated, markGenerated } from "../../model/reduction/generate
 import { distinctNames } from "../../model/validation/definition.ts"
 import type { Blueprint } from "../blueprint.ts"
 import { absenceTest } from "../environment/absence-tests.ts"
+import { BACKLOG, type BacklogArgument, withinBacklog } from "../environment/backlog.ts"
 import { mayBreak } from "../environment/breakable.ts"
 import type { Timer } from "../environment/clock.ts"
 import { disconnected } from "../environment/connection.ts"
@@ -253,9 +254,9 @@ export class SystemActions {
   }
 
   #timerActions(language: SystemLanguage): Actions<any> {
-    const { processes } = this.#blueprint.definition
+    const { network, processes } = this.#blueprint.definition
     if (processes.every(({ process }) => Object.keys(process.timers).length === 0)) return {}
-    return this.#reactions(language, "timeout", { timer: language.each<Timer>("timers") }, (s, { timer }, crash) => {
+    const fire = (s: AnyState, timer: Timer, crash?: CrashInStep): Update | false => {
       const { at, process } = timer
       // Without a clock, `at` is null and the timer may fire at any time.
       if (!this.#guards.isUp(s, process) || (at !== null && this.#guards.now(s, process) < at)) return false
@@ -266,6 +267,12 @@ export class SystemActions {
       const used = merged(fired, { timers: { remove: [timer] } })
       if (reaction._tag !== "Next") return crash === undefined && used
       return this.#steps.step(s, process, event, reaction, [], used, crash)
+    }
+    return this.#reactions(language, "timeout", { timer: language.each<Timer>("timers") }, (s, args, crash) => {
+      const update = fire(s, args.timer, crash)
+      // A step that a crash interrupts sends nothing, so it cannot make a backlog grow.
+      const backlog = crash === undefined ? (args as BacklogArgument)[BACKLOG] : undefined
+      return update && backlog !== undefined ? withinBacklog(network, s, update, backlog) : update
     })
   }
 

@@ -6,12 +6,13 @@
  */
 import { Record } from "effect"
 import type { Action, Actions, AnyState } from "../../model/actions/action.ts"
-import type { AnyModel, Model } from "../../model/model.ts"
+import type { AnyModel, Assumption, Model } from "../../model/model.ts"
 import { rewrapping } from "../../model/rewrapping.ts"
-import { systemPartsOf } from "../../model/system-parts.ts"
+import { systemPartsOf, withSystemParts } from "../../model/system-parts.ts"
 import { invalid, withKnownKeys } from "../../model/validation/definition.ts"
 import { show } from "../../model/values/show.ts"
 import type { State } from "../../model/variables/variable.ts"
+import { BACKLOG, type BacklogArgument } from "./backlog.ts"
 import type { Timer } from "./clock.ts"
 
 type StateOfModel<M> = M extends Model<infer V, any> ? State<V> : never
@@ -19,20 +20,31 @@ type StateOfModel<M> = M extends Model<infer V, any> ? State<V> : never
 /** The actions by which a timer fires. */
 const TIMEOUTS: ReadonlySet<string> = new Set(["timeout", "timeoutAndCrash", "timeoutAndStop"])
 
+interface TimeoutArguments extends BacklogArgument {
+  readonly timer: Timer
+}
+
+/** Returns the arguments with which a timer fires in a state, or false if it may not fire. */
+type Guard = (s: AnyState, args: TimeoutArguments) => TimeoutArguments | false
+
 /** Applies a guard to a model and to every model derived from it. The guard may depend on that model. */
 const guarding = (
   given: AnyModel,
-  description: string,
-  guardOf: (model: AnyModel) => (s: AnyState, timer: Timer) => boolean,
+  descriptions: ReadonlyArray<string>,
+  guardOf: (model: AnyModel) => Guard,
 ): AnyModel => {
+  const stated = descriptions.map((description): Assumption => ({ kind: "guard", description }))
   // `variant` recognises an unchanged model by the identity of its actions.
   const guardedActions = new WeakMap<object, Actions<any>>()
   const guarded = (model: AnyModel): AnyModel => {
     const { actions, assumptions = [] } = model
-    const may = guardOf(model)
+    const admit = guardOf(model)
     const guard = (timeout: Action<any>): Action<any> => ({
       ...timeout,
-      run: (s, args: { readonly timer: Timer }) => may(s, args.timer) && timeout.run(s, args),
+      run: (s, args: TimeoutArguments) => {
+        const admitted = admit(s, args)
+        return admitted && timeout.run(s, admitted)
+      },
     })
     if (!guardedActions.has(actions)) {
       guardedActions.set(actions, Record.map(actions, (one, name) => TIMEOUTS.has(name) ? guard(one) : one))
@@ -40,12 +52,25 @@ const guarding = (
     return {
       ...model,
       actions: guardedActions.get(actions)!,
-      assumptions: [...assumptions, { kind: "guard", description }],
+      assumptions: [...assumptions, ...stated],
       ...rewrapping(model, guarded),
     }
   }
   return guarded(given)
 }
+
+/** Records `longTimeouts` in a model and in every model derived from it. */
+const markedAsLong = (model: AnyModel, backlog: number | undefined): AnyModel => {
+  const smallest = Math.min(systemPartsOf(model).longTimeouts?.backlog ?? Infinity, backlog ?? Infinity)
+  return {
+    ...withSystemParts(model, { longTimeouts: smallest === Infinity ? {} : { backlog: smallest } }),
+    ...rewrapping(model, (rebuilt) => markedAsLong(rebuilt, backlog)),
+  }
+}
+
+const backlogText = (backlog: number): string =>
+  `such a timeout leaves at most ${backlog} ${backlog === 1 ? "copy" : "copies"} of a waiting message in flight; ` +
+  "further copies are lost"
 
 const requireTimers = (caller: string, model: AnyModel): void => {
   if (model?.processes !== undefined && "timeout" in model.actions) return
@@ -99,17 +124,22 @@ export const timersWhen = <M extends AnyModel>(
       "timersWhen takes a model, a description of the assumption for reports, and a function (state, timer) => boolean",
     )
   }
-  return guarding(model, description, () => mayFire) as M
+  return guarding(model, [description], () => (s, args) => mayFire(s, args.timer) && args) as M
 }
 
 /**
  * Assumes that there are no premature timeouts in a system without a clock: a timer fires only when no message can be
- * delivered. Unlike {@link eventuallySynchronous}, this holds from the start, so retransmissions do not pile up and the
- * state space stays finite.
+ * delivered. Unlike {@link eventuallySynchronous}, this holds from the start, so it affects invariants too.
  *
- * @param options - `timers` names the timers that are long; all by default.
- * @throws {@link InvalidDefinition} if the model is not that of a system with these timers, or has a clock or unbounded
- *   duplication on an unordered network.
+ * Retransmissions then pile up only while they cannot be delivered: their receiver is down, paused or cut off, or defers
+ * them. A heartbeat to a process that may crash still makes the state space infinite, unless you give a `backlog`.
+ *
+ * @param options - `timers` names the timers that are long; all by default. `backlog` bounds the copies of each waiting
+ *   message: when a long timer fires, all but the first `backlog` copies are lost, even on a reliable network. There is
+ *   no bound by default, because it hides a bug that needs more copies. Messages that differ in a field, such as a
+ *   sequence number, are not copies.
+ * @throws {@link InvalidDefinition} if the model is not that of a system with these timers, if it has a clock or
+ *   unbounded duplication on an unordered network, or if `backlog` is not a positive integer.
  *
  * @example Two proposers of Paxos with unbounded ballots decide, if neither times out in the middle of a round.
  * ```ts
@@ -127,14 +157,32 @@ export const timersWhen = <M extends AnyModel>(
  * Effect.runSync(check(view(longTimeouts(decides), ballots))).verdict // => "holds"
  * ```
  *
+ * @example Heartbeats pile up while their receiver is paused, unless a backlog bounds them.
+ * ```ts
+ * import { check, longTimeouts, machine, named, system, unordered } from "touchstone"
+ * import { Effect, Schema } from "effect"
+ *
+ * const Beat = Schema.TaggedStruct("Beat", {})
+ * const { next, process, send, setTimer } = machine({ messages: Beat, timers: ["beat"] })
+ * const beat = () => next({}, send("standby", Beat.make({})), setTimer("beat"))
+ * const primary = process({ initial: {}, start: beat, timers: { beat } })
+ * const listening = machine({ volatile: { heard: Schema.Boolean }, messages: Beat })
+ * const standby = listening.process({ initial: { heard: false }, receive: { Beat: () => listening.next({ heard: true }) } })
+ * const processes = [named("primary", primary), named("standby", standby)] as const
+ * const { eventually, model } = system({ name: "heartbeat", processes, network: unordered(), faults: { pause: 1 } })
+ * const hears = model({ hears: eventually((s) => s.state.standby.heard) })
+ * Effect.runSync(check(longTimeouts(hears), { maxStates: 100 })).verdict // => "incomplete"
+ * Effect.runSync(check(longTimeouts(hears, { backlog: 2 }))).verdict // => "holds"
+ * ```
+ *
  * @category Time
  */
 export const longTimeouts = <M extends AnyModel>(
   model: M,
-  options: { readonly timers?: ReadonlyArray<string> } = {},
+  options: { readonly timers?: ReadonlyArray<string>; readonly backlog?: number } = {},
 ): M => {
   requireTimers("longTimeouts", model)
-  const { timers } = withKnownKeys("the options of longTimeouts", options, ["timers"])
+  const { backlog, timers } = withKnownKeys("the options of longTimeouts", options, ["timers", "backlog"])
   const { timing } = systemPartsOf(model)
   if (timing?.canDeliver === undefined) {
     throw invalid(
@@ -150,15 +198,23 @@ export const longTimeouts = <M extends AnyModel>(
   if (unknown !== undefined) {
     throw invalid(`${model.name} has no timer ${show(unknown)}; expected one of: ${timing.timers.join(", ")}`)
   }
+  if (backlog !== undefined && !(Number.isSafeInteger(backlog) && backlog > 0)) {
+    throw invalid(`the backlog of longTimeouts is ${show(backlog)}; give a positive integer, or leave the option out`)
+  }
   const which = timers === undefined ? "timeouts are" : `the timeouts ${timers.join(", ")} are`
   const description = `${which} longer than a round trip: they fire only when no message can be delivered`
   return guarding(
-    model,
-    description,
+    markedAsLong(model, backlog),
+    [description, ...backlog === undefined ? [] : [backlogText(backlog)]],
     (derived) => {
       // A rebuilt model has other variables or rules, and so a test of its own.
       const canDeliver = systemPartsOf(derived).timing?.canDeliver
-      return (s, { timer }) => timers?.includes(timer) === false || canDeliver?.(s) === false
+      return (s, args) => {
+        if (timers?.includes(args.timer.timer) === false) return args
+        if (canDeliver?.(s) !== false) return false
+        // An outer `longTimeouts` may have passed a backlog already.
+        return backlog === undefined ? args : { ...args, [BACKLOG]: Math.min(backlog, args[BACKLOG] ?? Infinity) }
+      }
     },
   ) as M
 }

@@ -8,9 +8,11 @@ import {
   type AnyModel,
   type AnyNetwork,
   type Clock,
+  defer,
   fifo,
   ignore,
   isQuiet,
+  longTimeouts,
   machine,
   named,
   system,
@@ -18,7 +20,7 @@ import {
   unordered,
   variant,
 } from "../../../../../src/index.ts"
-import { slow } from "../../../../support/slow.ts"
+import { slow, slowGroup } from "../../../../support/slow.ts"
 
 const Ballot = Schema.TaggedStruct("Ballot", { n: Schema.Int })
 const { next, process, send, setTimer } = machine({ durable: { n: Schema.Int }, messages: Ballot, timers: ["t"] })
@@ -61,6 +63,33 @@ it("removes the messages that their receiver ignores forever", () => {
 it("searches again if a removed message was only early", () => {
   const { always, model } = ballots(fifo(), [1, 2, 3, 4], (own, n) => n === own + 1)
   expect(actionsOf(model({ low: always((s: any) => s.state.a.n < 4) }))).toHaveLength(4)
+})
+
+slowGroup("under a backlog", () => {
+  /** p sends a ballot at its start, and the ballot 0 whenever its timer fires. a defers the ballot 2, and adopts 1. */
+  const resending = (network: AnyNetwork, first: number, faults = {}): any => {
+    const sending = (n: number) => next({ n: 0 }, send("a", Ballot.make({ n })), setTimer("t"))
+    const p = process({ initial: { n: 0 }, start: () => sending(first), timers: { t: () => sending(0) } })
+    const a = process({
+      initial: { n: 0 },
+      timers: { t: () => ignore },
+      receive: { Ballot: (_, { n }) => n === 2 ? defer : n === 1 ? next({ n }) : ignore },
+    })
+    return system({ name: "resending", processes: [named("p", p), named("a", a)], network, faults })
+  }
+
+  it.each([unordered(), fifo()])("removes dead messages from a network that is $order", (network) => {
+    const model = longTimeouts(resending(network, 1, { pause: { total: 1, of: ["a"] } }).model(), { backlog: 3 })
+    const report = reduced(model)
+    expect(report).toMatchObject({ verdict: "holds", remarks: ["dead messages were removed (1 distinct)"] })
+    expect(report.distinct).toBeLessThan(reduced(model, { reduce: false }).distinct)
+  })
+
+  it("finds the deadlock in which dead messages have filled a queue behind a deferred one", () => {
+    const { deadlockFree, model } = resending(fifo(), 2)
+    expect(actionsOf(longTimeouts(model({ runs: deadlockFree(() => false) }), { backlog: 2 })))
+      .toEqual(["timeout", "timeout"])
+  })
 })
 
 slow("applies to the safety phase of a liveness check, also under unbounded duplication", () => {
