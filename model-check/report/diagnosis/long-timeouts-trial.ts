@@ -1,6 +1,7 @@
 /**
- * Tests whether `longTimeouts` would keep the copies of a message from accumulating. It does not if an input resends the
- * message, or if the receiver is down, unreachable or defers it: then nothing can be delivered, and the timer still fires.
+ * Tests whether `longTimeouts` would keep the copies of a message from accumulating. It needs a backlog if the
+ * receiver is down, unreachable or defers the message: then nothing can be delivered, and the timer still fires. Not even
+ * a backlog helps if an input resends the message.
  *
  * @module
  */
@@ -10,9 +11,13 @@ import type { PlainState } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
 import { longTimeouts } from "../../../src/system/environment/timing.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
+import type { Hint } from "./hint.ts"
 
 /** The number of states that a trial visits, and the number of copies that it takes for an endless retry. */
 const [MAX_STATES, MANY_COPIES] = [1_000, 8]
+
+/** The backlog to suggest. It is the smallest with which a receiver still sees a duplicate. */
+const SUGGESTED_BACKLOG = 2
 
 /** The messages in flight in a state of a system. Copies of a message have equal encodings. */
 const inFlight = ({ channels = {}, network = [] }: PlainState): ReadonlyArray<string> =>
@@ -36,22 +41,25 @@ const accumulates = (model: AnyModel): boolean => {
   return false
 }
 
-const trial = (model: AnyModel): boolean => {
-  if (systemPartsOf(model).timing?.canDeliver === undefined || !("timeout" in model.actions)) return false
+const trial = (model: AnyModel): Hint | undefined => {
+  if (systemPartsOf(model).timing?.canDeliver === undefined || !("timeout" in model.actions)) return undefined
   try {
     // The search is incomplete, so finding nothing under the guard counts only if it finds the copies without it.
-    return accumulates(model) && !accumulates(longTimeouts(model))
+    if (!accumulates(model)) return undefined
+    if (!accumulates(longTimeouts(model))) return { kind: "timeouts" }
+    const isBounded = !accumulates(longTimeouts(model, { backlog: SUGGESTED_BACKLOG }))
+    return isBounded ? { kind: "backlog", copies: SUGGESTED_BACKLOG } : undefined
   } catch {
     // The trial goes deeper than the check did, so a handler may throw. The report stands without this hint.
-    return false
+    return undefined
   }
 }
 
 /** A running search asks with each progress report. */
-const results = new WeakMap<AnyModel, boolean>()
+const results = new WeakMap<AnyModel, Hint | undefined>()
 
-/** Whether copies of a message accumulate in a short trial of a system, but not under `longTimeouts`. */
-export const longTimeoutsHelp = (model: AnyModel): boolean => {
+/** Suggests the weakest form of `longTimeouts` that keeps copies from accumulating in a short trial of a system. */
+export const longTimeoutsHint = (model: AnyModel): Hint | undefined => {
   if (!results.has(model)) results.set(model, trial(model))
-  return results.get(model)!
+  return results.get(model)
 }
