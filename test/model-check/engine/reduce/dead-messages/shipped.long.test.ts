@@ -12,7 +12,7 @@ import { isLiveness } from "../../../../../src/model/properties/liveness.ts"
 /** The explicit searches that the option changes. It never applies to liveness. */
 const cases = suites.flatMap((suite) =>
   suite.configurations.flatMap(({ constants, expected, long, model: build, name }) => {
-    if (expected.verdict === "holds" && (expected.fuzz ?? expected.search ?? expected.reduceAll) !== undefined) {
+    if (expected.reduceAll || (expected.verdict === "holds" && (expected.fuzz ?? expected.search) !== undefined)) {
       return []
     }
     const whole = build(constants)
