@@ -20,6 +20,17 @@ export class Paused extends Error {}
  */
 const PAUSED = new Paused()
 
+/** Does some work, which it repeats if the time slice ends. A repetition finds the earlier results in the caches. */
+export function* resumable<A>(work: () => A): Generator<void, A> {
+  for (;; yield) {
+    try {
+      return work()
+    } catch (error) {
+      if (!(error instanceof Paused)) throw error
+    }
+  }
+}
+
 /** Two readings of the clock are *quick* if they are less than this many milliseconds apart. */
 const QUICK = 0.02
 /**

@@ -13,13 +13,18 @@ const FACTOR = 1.25
 /** The number of states at which a purity check is due, if the last was at this number. */
 export const nextCrossCheck = (states: number): number => Math.ceil(states * FACTOR) + 1
 
+/** The parts of a search that its purity checks need. */
+interface Checked extends Pick<Components, "frontier" | "successors" | "transitions"> {
+  readonly checks: Pick<Components["checks"], "memoizedCalls">
+}
+
 /** Decides when to call a model function again to check its cached result. The functions take turns. */
 export class CrossCheck {
-  readonly #components: Components
+  readonly #components: Checked
   #at = 1
   #turn = 0
 
-  constructor(components: Components) {
+  constructor(components: Checked) {
     this.#components = components
   }
 

@@ -48,11 +48,7 @@ export class DeadMessageReduction implements Reduction {
     this.#removal = removal
     this.#settings = settings
     this.#recent = new Recent(search.transitions.layout.memory)
-    search.transitions.reduced = (outcome, words) => {
-      removal.load(words, 0)
-      removal.step(outcome)
-      return removal.remove() ? removal.outcome() : outcome
-    }
+    search.transitions.reduced = (outcome, words) => removal.reduced(outcome, words)
   }
 
   /** Forgets the states and removals of the last round. */

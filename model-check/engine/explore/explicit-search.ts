@@ -177,6 +177,10 @@ export class ExplicitSearch implements LivenessSearch {
     return this.#exploration.cycles?.next ?? Infinity
   }
 
+  firstAt(depth: number): number {
+    return this.#exploration.liveness!.firstAt(depth)
+  }
+
   /** Whether a search for fair cycles is in progress. */
   get isCheckingCycles(): boolean {
     return this.#check !== undefined

@@ -11,7 +11,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
-import { CHANGE, DEPTH, NUMBER } from "../abi.ts"
+import { CHANGE, DEPTH, HEADER, NUMBER } from "../abi.ts"
 import type { Checks } from "../check/checks.ts"
 import type { LivenessChecker } from "../liveness/liveness.ts"
 import type { CallCache } from "../memo/call-cache.ts"
@@ -31,7 +31,7 @@ import { Discovery } from "./discovery.ts"
 import type { Findings } from "./findings.ts"
 import type { InitialStates } from "./initial-states.ts"
 import { KernelDriver } from "./kernel-driver.ts"
-import type { Parts } from "./parts.ts"
+import type { Guide, Parts } from "./parts.ts"
 import type { Paths } from "./paths.ts"
 import type { SearchOptions } from "./search-options.ts"
 
@@ -62,6 +62,7 @@ export class Exploration {
   readonly #discovery: Discovery
   readonly #kernel: KernelDriver | undefined
   readonly #crossCheck: CrossCheck
+  readonly #guide: Guide | undefined
   /** The index of the next state on the frontier's current page, or -1 if the page is done. */
   #record = -1
   /**
@@ -96,6 +97,7 @@ export class Exploration {
     this.#kernel = components.accelerator && new KernelDriver(components, components.accelerator)
     this.#discovery = new Discovery(components, options, this.#kernel, model.initial.length)
     this.#crossCheck = new CrossCheck(components)
+    this.#guide = parts.guide
   }
 
   /** Starts again at one of the initial states. It forgets the states found, and keeps the decision trees. */
@@ -227,7 +229,7 @@ export class Exploration {
         const number = current.words[at + NUMBER]
         const weight = depths?.weight(number, depth) ?? 1
         if (weight >= 0) {
-          if (this.#enabled < 0 && !checks.isWithin(record)) counts.outside += weight
+          if (this.#enabled < 0 && !this.#isWithin(record)) counts.outside += weight
           else this.#expand(record, weight as 0 | 1)
           depths?.expanded(number, depth)
         }
@@ -236,6 +238,12 @@ export class Exploration {
       this.calls.slice.done(transitions.instances.length)
     }
     this.#record = -1
+  }
+
+  #isWithin(record: number): boolean {
+    const { checks, frontier: { current, stride }, transitions } = this.#components
+    return this.#guide?.(transitions.layout, current.words, record * stride + HEADER) !== false &&
+      checks.isWithin(record)
   }
 
   /**

@@ -74,6 +74,9 @@ export interface CycleSchedule {
   readonly before?: () => void
 }
 
+/** Decides whether a search expands the state at `words[base]`. */
+export type Guide = (layout: Layout, words: Int32Array, base: number) => boolean
+
 /** Overrides for the components of a search. */
 export interface Parts {
   /**
@@ -90,6 +93,8 @@ export interface Parts {
   /** The number of states expanded before the kernel starts. */
   readonly kernel?: number | undefined
   readonly cycles?: CycleSchedule
+  /** Acts like a further constraint. The kernel does not consult it, so `kernel` must be infinite. */
+  readonly guide?: Guide
   /** Builds the trace of a finding. It is needed if the search's own paths are not behaviours of the model. */
   readonly trace?: (found: Found) => Trace
   readonly reduction?: (search: Reducible) => Reduction

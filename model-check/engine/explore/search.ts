@@ -56,6 +56,8 @@ export interface LivenessSearch extends Search {
   readonly reached: number
   /** The number of states at which the next cycle check is due. */
   readonly nextCheck: number
+  /** The ID of the first state at a depth of a breadth-first search. The initial states have depth 1. */
+  firstAt?(depth: number): number
   /** Saves the results of the separate search for safety properties in all later checkpoints. */
   store?(safety: Report): void
   /** The stored safety results, possibly from an earlier process. */

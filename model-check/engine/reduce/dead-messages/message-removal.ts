@@ -175,6 +175,13 @@ export class MessageRemoval {
     return outcome
   }
 
+  /** Extends the outcome of a step from the state `words` in one call, for a replay. */
+  reduced(outcome: number, words: Int32Array): number {
+    this.load(words, 0)
+    this.step(outcome)
+    return this.remove() ? this.outcome() : outcome
+  }
+
   /**
    * Writes a struct that describes the removal's look-up tables into the kernel's heap, and returns its address. The
    * struct is valid until the next `Layout.settle`, or until one of the arrays is reallocated.

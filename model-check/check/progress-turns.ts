@@ -1,0 +1,91 @@
+/**
+ * Divides the work between the progress phase, which searches a reduced graph for liveness, and the full phase.
+ *
+ * The full phase has a head start, so a small model needs only one search, and has shortest lassos. It then gets most of
+ * the work, so a reduction that does not pay costs little. Its share shrinks as far as the reduced graph has fewer states
+ * at the same depth, but never to nothing. The turns depend on counts, and not on the clock.
+ *
+ * @module
+ */
+import { effortOf, type ProgressSearch } from "../engine/explore/progress-search.ts"
+import type { LivenessSearch } from "../engine/explore/search.ts"
+import { UNREDUCED_START_BUDGET, UNREDUCED_TURN_BUDGET } from "../engine/thresholds.ts"
+import type { PhaseTurns } from "./phase-turns.ts"
+
+/** The total work of the progress phase grows by this factor in each of its turns. */
+const TURN_GROWTH = 1.25
+/** The work of the full phase is measured each time its states have grown by this factor. */
+const MEASURED_GROWTH = 1.05
+/** A check for fair cycles can multiply the work of the full phase by this factor. */
+const CYCLE_CHECK = 2
+/** A reduction pays for its slower steps once it leaves this many times fewer states. */
+const BREAK_EVEN = 3
+/** The share of the full phase shrinks by at most this factor. */
+const MAX_ADVANTAGE = 64
+/** The two searches together may take this fraction of the memory. The rest stays for the full phase alone. */
+const SHARED_MEMORY = 3 / 4
+
+/** The turns of the progress phase and the full phase of one check. Its generators yield after each time slice. */
+export class ProgressTurns {
+  /** Whether the progress phase has the current turn. */
+  isReducing = false
+  readonly #turns: PhaseTurns
+  readonly #full: LivenessSearch
+  readonly #memory: number
+
+  constructor(turns: PhaseTurns, full: LivenessSearch, memory = Infinity) {
+    this.#turns = turns
+    this.#full = full
+    this.#memory = memory
+  }
+
+  /** Gives the full phase its head start, and returns whether the progress phase could still help. */
+  *headStart(): Generator<void, boolean> {
+    yield* this.#fullUntil(UNREDUCED_START_BUDGET)
+    return this.#isOpen
+  }
+
+  /**
+   * Runs both searches in turns, until one of them ends or the check is stopped.
+   *
+   * @param mayEndCheck - whether the progress phase could make the full phase unnecessary.
+   */
+  *alternate(reduced: ProgressSearch, mayEndCheck: () => boolean): Generator<void, void> {
+    const [full, turns] = [this.#full, this.#turns]
+    // The head start counts as the first turn.
+    for (let allowance = 0; this.#isOpen;) {
+      const spent = reduced.effort
+      this.isReducing = true
+      for (const effort = TURN_GROWTH * spent + 1; reduced.effort < effort && turns.stopped === undefined; yield) {
+        reduced.memoryLimit = SHARED_MEMORY * this.#memory - full.progress().memoryBytes
+        if (reduced.run(turns.slice, effort)) return
+      }
+      const gain = mayEndCheck() ? reduced.gainOver(full) : 1
+      const advantage = Math.min(MAX_ADVANTAGE, Math.max(1, gain / BREAK_EVEN) ** 3)
+      allowance += UNREDUCED_TURN_BUDGET / advantage * (reduced.effort - spent)
+      while (!turns.isFullOver && turns.stopped === undefined && this.#fullEffort < allowance) {
+        this.isReducing = false
+        yield* this.#fullUntil(MEASURED_GROWTH * full.reached + 1)
+      }
+    }
+  }
+
+  /** Whether neither a stop nor the full phase has ended the check. The limit on states applies to each phase. */
+  get #isOpen(): boolean {
+    const { isFullOver, stopped } = this.#turns
+    return stopped === undefined && (!isFullOver || this.#full.stopped === "max-states")
+  }
+
+  *#fullUntil(states: number): Generator<void, void> {
+    const [full, turns] = [this.#full, this.#turns]
+    for (; !turns.isFullOver && turns.stopped === undefined && full.reached < states; yield) {
+      turns.isFullOver = full.run(turns.slice, states)
+    }
+  }
+
+  /** The work of the full phase. A cycle check cannot be divided among turns, so it counts as soon as it is near. */
+  get #fullEffort(): number {
+    const full = this.#full
+    return effortOf(full.progress()) * (MEASURED_GROWTH * full.reached < full.nextCheck ? 1 : CYCLE_CHECK)
+  }
+}

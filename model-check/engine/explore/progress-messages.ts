@@ -1,0 +1,126 @@
+/**
+ * The reductions of messages in a search for liveness properties.
+ *
+ * **Dead messages.** By `dead-message-search.ts`, a behaviour without its dead messages is a path of the reduced graph,
+ * with the same labels. If the behaviour is fair, that path must count as fair too:
+ *
+ * - The obligations of dead messages vanish, which only adds behaviours. So does the budget that they would have used.
+ * - An obligation is *fragile* if a dead message can disable it, like that of a timer which waits for a quiet network.
+ *   The path fulfils all other obligations as the behaviour does.
+ * - A step *litters* if it leaves a dead message in flight, or is a fault, which may keep one from arriving. If only
+ *   finitely many steps litter, fairness drains the dead messages, and the path fulfils the fragile obligations too.
+ *   So a cycle that litters counts as fulfilling all of them.
+ *
+ * **Postponed losses.** Under the conditions of `omitted-losses.ts`, a loss commutes with all later steps. If no
+ * behaviour can wait in a cycle, one that waits forever stops. Its losses can then come last, in states where fairness
+ * requires only the delivery of the messages to be lost. So the search takes `lose` only there.
+ *
+ * | condition | check |
+ * |---|---|
+ * | Fairness drains dead messages: deliveries, time and recoveries have the system's own fairness. | `progress-messaging.ts` |
+ * | Under unbounded duplication, the search tracks other first deliveries than the model only finitely often. | The same. |
+ * | No goal, guard or constraint reads a dead message, a budget that one can spend, or the tracked messages. | `message-readers.ts` |
+ * | If losses are simplified, none of them reads any message, or tests for absence. | `assertUnobserved` |
+ * | If losses are postponed, no behaviour waits in a cycle. | `progress-search.ts` |
+ *
+ * @module
+ */
+import type { AnyModel } from "../../../src/model/model.ts"
+import type { ProgressMessaging } from "../../../src/model/reduction/messaging.ts"
+import { LocalGraphs } from "../reduce/dead-messages/local-graphs.ts"
+import { MessageIndex } from "../reduce/dead-messages/message-index.ts"
+import { MessageReaders } from "../reduce/dead-messages/message-readers.ts"
+import { MessageRemoval } from "../reduce/dead-messages/message-removal.ts"
+import type { Successors } from "../step/successors.ts"
+import type { Transitions } from "../step/transitions.ts"
+import { SCOUT_SAMPLE } from "../thresholds.ts"
+import { assertNone } from "./dead-message-search.ts"
+import { Fallback } from "./fallback.ts"
+
+/** Keeps a successor of a batch, by moving it to the end of those that were kept before it. */
+const keep = (successors: Successors, at: number): number => {
+  const { hi, instances, lo, outcomes } = successors
+  const to = successors.count++
+  instances[to] = instances[at]
+  outcomes[to] = outcomes[at]
+  lo[to] = lo[at]
+  hi[to] = hi[at]
+  return to
+}
+
+/** Reduces the successors of one state at a time. */
+export class ProgressMessages {
+  readonly messaging: ProgressMessaging<AnyModel>
+  readonly graphs: LocalGraphs
+  readonly removal: MessageRemoval
+  /** For each successor after {@link removeDead}: whether its step litters. */
+  readonly litters: Array<boolean> = []
+
+  readonly #transitions: Transitions
+  readonly #readers: MessageReaders
+
+  constructor(transitions: Transitions, messaging: ProgressMessaging<AnyModel>) {
+    const { calls, layout } = this.#transitions = transitions
+    const index = new MessageIndex(layout, messaging, messaging.tracked)
+    this.messaging = messaging
+    this.#readers = new MessageReaders(calls, messaging, index, () => undefined)
+    this.graphs = new LocalGraphs(calls, messaging, index, this.#readers.fields)
+    const removal = this.removal = new MessageRemoval(transitions, index, this.graphs)
+    transitions.reduced = (outcome, words) => removal.reduced(outcome, words)
+  }
+
+  /** The slots whose values a reduced state need not share with the real states that it stands for. */
+  get inexact(): ReadonlyArray<number> {
+    const { channels, network, tainted } = this.messaging
+    const paths = [...network === undefined ? [] : [network], ...channels.map(({ path }) => path), ...tainted]
+    return paths.map((path) => this.#transitions.layout.slotAt(path))
+  }
+
+  /** @throws Fallback if a function can tell a reduced state from a real one. */
+  assertUnobserved(): void {
+    const { dependences, hasTestedAbsence, simplifiesLosses } = this.messaging
+    assertNone([...dependences, ...this.#readers.dependences])
+    if (!simplifiesLosses || (this.#readers.names.size === 0 && !hasTestedAbsence())) return
+    throw new Fallback({ feature: "reduce", text: "a lost message differs from a late one", needsLosses: true })
+  }
+
+  /** Drops the listed losses, unless fairness requires nothing but deliveries that the budget could prevent. */
+  postponeLosses(successors: Successors): void {
+    const { postponed } = this.messaging
+    if (postponed === 0) return
+    const [{ actions, areFair, faults, instances }, { count }] = [this.#transitions, successors]
+    const actionOf = (at: number): string => actions[instances[successors.instances[at]].action]
+    let [deliveries, others] = [0, 0]
+    for (let at = 0; at < count; at++) {
+      if (!areFair[successors.instances[at]] || faults[successors.outcomes[at]]) continue
+      if (actionOf(at) === "deliver") deliveries++
+      else others++
+    }
+    if (others === 0 && deliveries <= postponed) return
+    successors.count = 0
+    for (let at = 0; at < count; at++) if (actionOf(at) !== "lose") keep(successors, at)
+  }
+
+  /**
+   * Removes the dead messages from the listed successors of the state at `words[base]`.
+   *
+   * @param isSampling - whether to drop most of the successors that show nothing new: see `SCOUT_SAMPLE`.
+   */
+  removeDead(successors: Successors, words: Int32Array, base: number, isSampling: boolean): void {
+    const { removal } = this
+    const { count, hi, lo, outcomes } = successors
+    removal.load(words, base)
+    successors.count = 0
+    for (let at = 0; at < count; at++) {
+      const { novelty } = removal
+      removal.step(outcomes[at])
+      const removes = removal.remove()
+      if (isSampling && removal.novelty === novelty && (hi[at] ^ removal.hi) % SCOUT_SAMPLE !== 0) continue
+      const kept = keep(successors, at)
+      this.litters[kept] = removes || this.#transitions.faults[outcomes[kept]]
+      if (removes) outcomes[kept] = removal.outcome()
+      lo[kept] ^= removal.lo
+      hi[kept] ^= removal.hi
+    }
+  }
+}
