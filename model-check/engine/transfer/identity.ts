@@ -9,6 +9,7 @@
 import type { Action } from "../../../src/model/actions/action.ts"
 import type { AnyModel, Property } from "../../../src/model/model.ts"
 import { PREMISE } from "../../../src/model/properties/property.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
 import type { SearchOptions } from "../explore/search-options.ts"
 import { key } from "../state/fingerprint.ts"
@@ -134,6 +135,7 @@ const identity = (
 ): SearchIdentity => {
   const all = slots(model.variables)
   const encode = slotEncoder(all)
+  const backlog = systemPartsOf(model).longTimeouts?.backlog
   const digests = (prefix: string, parts: { readonly [name: string]: Action<any> | Property }) =>
     Object.entries(parts).map(([name, part]) => [prefix + name, digestOf(part, builtIn)])
   return {
@@ -143,6 +145,7 @@ const identity = (
     [KEEP_GOING]: String(keepGoing),
     // Add this entry only if the option is set, so that checkpoints of 0.9.0 and earlier still match.
     ...(auditAll === true && { [AUDIT_ALL]: "true" }),
+    ...(backlog !== undefined && { "the backlog of longTimeouts": String(backlog) }),
     [SYMMETRY]: symmetry === undefined ? NOT_GIVEN : String(symmetry),
     ...Object.fromEntries([
       ...all.map(({ kind, name, values = [] }, slot) => [

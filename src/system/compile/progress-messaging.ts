@@ -35,8 +35,6 @@ const obstacleIn = ({ actions, blueprint, model }: Derived): string | undefined 
     actions[name]?.fairness !== model.actions[name]?.fairness
   )
   if (changed !== undefined) return `a variant changes the fairness of ${changed}`
-  const reclassified = Object.keys(model.actions).find((name) => actions[name].fault !== model.actions[name].fault)
-  if (reclassified !== undefined) return `a variant changes whether ${reclassified} is a fault`
   return Object.keys(model.fairness ?? {}).length > 0 ? "the model has fair groups" : undefined
 }
 

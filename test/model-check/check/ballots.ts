@@ -21,7 +21,7 @@ export const ballots = (count: number, isObsolete?: (promised: number, ballot: n
   const processes = [named("a", acceptor), named("b", acceptor), named("p", proposer)]
   const language = system({ name: "ballots", processes, network: unordered(), symmetric: [["a", "b"]] })
   const safe = language.always(({ state: { a, b, p } }) => p.promised <= a.promised && p.promised <= b.promised)
-  return { ...language, safe, live: language.eventually(() => true) }
+  return { ...language, safe, live: language.infinitelyOften(() => true) }
 }
 
 /** The correct declaration. */
