@@ -50,8 +50,8 @@ describe("a liveness violation", () => {
   }
 
   it("names fair if no action is fair, and following the advice removes the violation", () => {
-    expect(text({ switchOn }, true)).toContain(
-      "then the behaviour stutters forever: no action is fair\n    switchOn is enabled but optional; if it must",
+    expect(text({ switchOn }, true)).toMatch(
+      /then the behaviour stutters forever: no action is fair\n.*\n +switchOn is enabled but optional; if it must/,
     )
     expect(text({ switchOn: fair(switchOn, "weak") }, true)).toContain("holds      shines")
   })

@@ -86,24 +86,23 @@ const readsOf = ({ log, queries }: Recorder, layout: Layout, last: Side): Readon
   return [...reads.values()]
 }
 
-/**
- * Runs a function on a state or a step, and returns what it has read. The function is pure, so these reads explain its
- * result.
- *
- * @throws a ModelError if the function throws or reads an undeclared key.
- */
-export const reads = (
-  model: AnyModel,
+/** Runs a function on a state or a step, and returns what it has read. It is pure, so these reads explain its result. */
+export type Reader = (
   name: string,
   states: readonly [PlainState] | readonly [before: PlainState, after: PlainState],
   of: (...states: ReadonlyArray<AnyState>) => unknown,
-): ReadonlyArray<Read> => {
+) => ReadonlyArray<Read>
+
+/** Creates a {@link Reader}. It throws a ModelError if a function throws or reads an undeclared key. */
+export const reader = (model: AnyModel): Reader => {
   const { load, calls } = viewer(model)
   const { layout, recorder } = calls
-  states.forEach((state, side) => load(side as Side, state))
-  recorder.begin()
-  calls.run({ kind: "property", name, parameters: {} }, () => of(...recorder.views.slice(0, states.length)))
-  return readsOf(recorder, layout, (states.length - 1) as Side)
+  return (name, states, of) => {
+    states.forEach((state, side) => load(side as Side, state))
+    recorder.begin()
+    calls.run({ kind: "property", name, parameters: {} }, () => of(...recorder.views.slice(0, states.length)))
+    return readsOf(recorder, layout, (states.length - 1) as Side)
+  }
 }
 
 /**

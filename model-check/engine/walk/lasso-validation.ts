@@ -106,7 +106,7 @@ const isViolated = (
 }
 
 /** Returns the first liveness property that a lasso violates. The lasso's cycle is `states.slice(loop)`. */
-const livenessViolation = (
+export const livenessViolation = (
   model: AnyModel,
   { layout }: CompiledModel,
   states: ReadonlyArray<PlainState>,

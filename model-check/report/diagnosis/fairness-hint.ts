@@ -9,6 +9,7 @@ import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { TraceStep } from "../../../src/model/trace.ts"
 import type { PropertyResult } from "../../engine/report.ts"
 import { CompiledModel } from "../../engine/step/compiled-model.ts"
+import { helpfulActions } from "./helpful-actions.ts"
 import type { Hint } from "./hint.ts"
 
 /** The actions that the user could make fair. In a system, these are the inputs of the user's own processes. */
@@ -38,8 +39,9 @@ const enabledIn = (
   })
 }
 
-/** Names the optional actions that the cycle of a lasso never takes, although they are enabled in it. */
-export const fairnessHint = (model: AnyModel, { trace }: PropertyResult): Hint | undefined => {
+/** Names the optional actions that are enabled in the cycle of a lasso, are never taken, and could lead to its goal. */
+export const fairnessHint = (model: AnyModel, result: PropertyResult): Hint | undefined => {
+  const { trace } = result
   if (trace?.loop === undefined) return undefined
   const cycle = trace.steps.slice(trace.loop)
   const taken = new Set(cycle.slice(1).map(({ action }) => action))
@@ -47,12 +49,14 @@ export const fairnessHint = (model: AnyModel, { trace }: PropertyResult): Hint |
   if (untaken.length === 0) return undefined
   try {
     const enabled = enabledIn(model, untaken, cycle)
-    const always = untaken.filter((action) => enabled.every((actions) => actions.has(action)))
+    const sometimes = untaken.filter((action) => enabled.some((actions) => actions.has(action)))
+    if (sometimes.length === 0) return undefined
+    const helpful = helpfulActions(model, result, cycle, { enabled: sometimes, untaken })
+    const always = helpful.filter((action) => enabled.every((actions) => actions.has(action)))
     // `due` is weak fairness, so it does not help an input that the cycle disables.
     if (model.processes !== undefined) return always.length === 0 ? undefined : { kind: "due", inputs: always }
     if (always.length > 0) return { kind: "fair", actions: always, strength: "weak" }
-    const sometimes = untaken.filter((action) => enabled.some((actions) => actions.has(action)))
-    return sometimes.length === 0 ? undefined : { kind: "fair", actions: sometimes, strength: "strong" }
+    return helpful.length === 0 ? undefined : { kind: "fair", actions: helpful, strength: "strong" }
   } catch {
     // A walk need not have tried these actions, so one may throw. The counterexample stands without a hint.
     return undefined

@@ -7,36 +7,41 @@
 import type { AnyModel, Property, Refines } from "../../../src/model/model.ts"
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import type { PropertyResult } from "../../engine/report.ts"
-import { abstractionOf, type Read, reads } from "../../engine/step/evaluator.ts"
+import { abstractionOf, type Read, type Reader, reader } from "../../engine/step/evaluator.ts"
 import { showAction, showValue } from "../text/value.ts"
 import { isHistory, operationsOf } from "../trace/history-text.ts"
 import { lassoText } from "../trace/lasso-text.ts"
 import { at, changes, stateLines } from "../trace/trace.ts"
 import { FieldReads } from "./field-reads.ts"
+import type { Hint } from "./hint.ts"
 
 const listed = (members: ReadonlyArray<unknown>): string => members.map(showValue).join(", ")
 
-/** Formats the reads of one variable: `rmState.rm1 = aborted`, `messages has Commit`. */
-const readText = (state: PlainState, { found, isQueried, missed, slot }: Read, fields?: FieldReads): string => {
+/** Formats the reads of one variable, as phrases such as `rmState.rm1 = aborted` and `messages has Commit`. */
+const phrasesOf = (
+  state: PlainState,
+  { found, isQueried, missed, slot }: Read,
+  fields?: FieldReads,
+): ReadonlyArray<string> => {
   const { kind, name, path, place } = slot
   if (kind === "value") {
     const [value] = found
     if (isHistory(value)) {
-      return Object.keys(value).map((client) => `${name}.${client} = ${operationsOf(value, client).join(", ")}`).join(
-        "; ",
-      )
+      return [
+        Object.keys(value).map((client) => `${name}.${client} = ${operationsOf(value, client).join(", ")}`).join("; "),
+      ]
     }
-    if (place === undefined && fields !== undefined) return fields.lines(name, value).join(", ")
-    if (place === "length") return `${name}.length = ${listed(found)}`
+    if (place === undefined && fields !== undefined) return fields.lines(name, value)
+    if (place === "length") return [`${name}.length = ${listed(found)}`]
     // A list position holds zero or one item.
-    return `${name} = ${listed(place === undefined ? found : found.flat())}`
+    return [`${name} = ${listed(place === undefined ? found : found.flat())}`]
   }
-  if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return `${name} is empty`
-  if (isQueried) return `${name} has ${found.length === 0 ? "no matching element" : listed(found)}`
+  if ((at(state, path) as ReadonlyArray<unknown>).length === 0) return [`${name} is empty`]
+  if (isQueried) return [`${name} has ${found.length === 0 ? "no matching element" : listed(found)}`]
   return [
     ...(found.length === 0 ? [] : [`${name} has ${listed(found)}`]),
     ...(missed.length === 0 ? [] : [`${name} has no ${listed(missed)}`]),
-  ].join(", ")
+  ]
 }
 
 /**
@@ -45,7 +50,7 @@ const readText = (state: PlainState, { found, isQueried, missed, slot }: Read, f
  * @throws a ModelError if the function throws or reads an undeclared variable.
  */
 export const readOf = (model: AnyModel, name: string, state: PlainState, of: (state: object) => unknown): string =>
-  reads(model, name, [state], of).map((read) => readText(state, read)).join(", ")
+  reader(model)(name, [state], of).flatMap((read) => phrasesOf(state, read)).join(", ")
 
 /** The fields that a predicate reads; undefined if the proxies change its result, as they do for `structuredClone`. */
 const fieldsRead = (
@@ -73,23 +78,45 @@ const predicateOf = (
   return "holds" in property ? (...views) => property.holds(...views as [object, object], parameters) : undefined
 }
 
-const readPhrases = (
+/** The result of a predicate, and the values that determine it, as phrases. */
+export interface Reading {
+  readonly outcome: unknown
+  /** The values in the state before the step, if the predicate is about a step. */
+  readonly before: ReadonlyArray<string>
+  readonly values: ReadonlyArray<string>
+}
+
+/**
+ * Creates a function that evaluates a predicate of a property on a state or a step.
+ *
+ * @throws a ModelError if the predicate throws or reads an undeclared variable.
+ */
+export const readingsOf = (
   model: AnyModel,
-  { name, parameters = {} }: PropertyResult,
-  states: Parameters<typeof reads>[2],
-) => {
+  name: string,
+  predicate: Predicate,
+): (states: Parameters<Reader>[1]) => Reading => {
+  const read = reader(model)
+  return (states) => {
+    let outcome: unknown
+    let fields: FieldReads | undefined
+    const all = read(name, states, (...views) => {
+      outcome = predicate(...views)
+      fields = fieldsRead(model, predicate, views, outcome)
+      return outcome
+    })
+    const phrases = (isBefore: boolean): ReadonlyArray<string> =>
+      all.filter((read) => read.isBefore === isBefore)
+        .flatMap((read) => phrasesOf((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields))
+    return { outcome, before: phrases(true), values: phrases(false) }
+  }
+}
+
+const readPhrases = (model: AnyModel, { name, parameters = {} }: PropertyResult, states: Parameters<Reader>[1]) => {
   const predicate = predicateOf(model.properties[name], parameters)
   if (predicate === undefined) return []
-  let fields: FieldReads | undefined
-  const all = reads(model, name, states, (...views) => {
-    const outcome = predicate(...views)
-    fields = fieldsRead(model, predicate, views, outcome)
-    return outcome
-  })
-  const words = (isBefore: boolean) =>
-    all.filter((read) => read.isBefore === isBefore)
-      .map((read) => readText((isBefore ? states[0] : states.at(-1)) as PlainState, read, fields)).join(", ")
-  const [before, after] = [words(true), words(false)]
+  const reading = readingsOf(model, name, predicate)(states)
+  const [before, after] = [reading.before.join(", "), reading.values.join(", ")]
   return [
     ...(before === "" ? [] : [`before the last step ${before}`]),
     ...(after === "" ? [] : [before === "" ? after : `after it ${after}`]),
@@ -108,18 +135,20 @@ const abstractLines = (
 
 /**
  * Explains a violation in one line: the values in the last state that make the property false, or make the state an
- * invalid final state; for a refinement, the last step's changes to the abstract state.
+ * invalid final state; for a refinement, the last step's changes to the abstract state; for a lasso, why its cycle
+ * is fair (`unmet-goal.ts` has the values).
  *
+ * @param hint - the advice on fairness for a lasso, if there is any.
  * @returns `undefined` if the property is not violated, or if its kind needs no explanation.
  */
-export const reasonOf = (model: AnyModel, result: PropertyResult): string | undefined => {
+export const reasonOf = (model: AnyModel, result: PropertyResult, hint?: Hint): string | undefined => {
   const { name, parameters = {}, trace, verdict } = result
   const states = trace?.steps.map(({ state }: TraceStep) => state) ?? []
   const last = states.at(-1)
   if (verdict !== "violated" || last === undefined) return undefined
   const property = model.properties[name]
   try {
-    if (property?.about === "cycles" || trace?.loop !== undefined) return lassoText(result)
+    if (property?.about === "cycles" || trace?.loop !== undefined) return lassoText(result, hint !== undefined)
     if (property?.about === "behaviours") {
       return abstractLines(model, property, states).join(", ")
     }

@@ -6,6 +6,7 @@
 import { fairnessHint } from "../diagnosis/fairness-hint.ts"
 import { limitHints } from "../diagnosis/limit-hints.ts"
 import { reasonOf } from "../diagnosis/reason.ts"
+import { unmetGoal } from "../diagnosis/unmet-goal.ts"
 import type { Outcome } from "../outcome/judgement.ts"
 import { type Renderer, renderOutcome } from "../outcome/rendered.ts"
 import type { Paint } from "../text/paint.ts"
@@ -24,6 +25,7 @@ export const textRenderer: Renderer<string, ReadonlyArray<string>> = {
     ...(trace.loop !== undefined && { loop: trace.loop }),
   }),
   reason: reasonOf,
+  goal: unmetGoal,
   hint: fairnessHint,
   hints: limitHints,
   texts: legibleData,

@@ -12,7 +12,7 @@ import { count, counted } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
-import { belowTrace, violationsFirst } from "./property-text.ts"
+import { aboveTrace, belowTrace, violationsFirst } from "./property-text.ts"
 import { coverageTable, verdictText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
@@ -45,7 +45,7 @@ const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
   const of = parameters === "" ? "" : ` for ${parameters}`
   return drawnTrace(
     `${verdict} ${name} (${kind}${of})`,
-    belowTrace(property, report, Infinity).join("\n"),
+    [...aboveTrace(property), ...belowTrace(property, report, Infinity)].join("\n"),
     trace.diagram,
   )
 }

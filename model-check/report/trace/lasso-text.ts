@@ -24,13 +24,18 @@ export const cycleText = (trace: Trace): string | undefined => {
 export const loopText = (trace: Trace): string | undefined =>
   trace.loop === undefined ? undefined : `then ${cycleText(trace)}`
 
-/** Describes the cycle of a counterexample, and why it is fair. */
-export const lassoText = ({ fairness, replay, trace }: PropertyResult): string | undefined => {
+/**
+ * Describes the cycle of a counterexample, and why it is fair.
+ *
+ * @param mayFairnessHelp - if false, the text does not blame a lack of fair actions.
+ */
+export const lassoText = ({ fairness, replay, trace }: PropertyResult, mayFairnessHelp = true): string | undefined => {
   const phrase = trace && loopText(trace)
   if (phrase === undefined) return undefined
   if (fairness?.length !== 0) return `${phrase}, which satisfies the fairness assumptions`
   // A walk lists only the fair actions that are enabled in its cycle, so the model may have others.
-  return `${phrase}: ${replay === undefined ? "no action is fair" : "no fair action is enabled there"}`
+  if (replay !== undefined) return `${phrase}: no fair action is enabled there`
+  return mayFairnessHelp ? `${phrase}: no action is fair` : phrase
 }
 
 /** Above this number, fair actions that are never enabled are counted instead of listed. */

@@ -241,7 +241,7 @@ describe("the shortest-path search", () => {
     // Liveness is checked from the initial states.
     expect(await find(broken, { property: "fair" })).toEqual({
       way: [],
-      forever: "then the behaviour stutters forever",
+      forever: "then the behaviour stutters forever, and the goal of fair stays false, since lease = nobody",
     })
   })
 

@@ -1,5 +1,6 @@
 import { Effect, Schema } from "effect"
 import * as fc from "fast-check"
+import { isDeepStrictEqual } from "node:util"
 import { afterEach, describe, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
 import { ExplicitSearch } from "../../../../model-check/engine/explore/explicit-search.ts"
@@ -34,6 +35,13 @@ const upload = (others: AnyModel["properties"] = {}): AnyModel =>
   })
 
 const checked = (model: AnyModel): Report => Effect.runSync(check(model))
+
+const countsOf = ({ coverage, distinct, generated, stopped }: Report): object => ({
+  coverage,
+  distinct,
+  generated,
+  stopped,
+})
 
 const HANGS = ["violated", 3]
 
@@ -103,7 +111,7 @@ describe("an error in the fairness rules", () => {
     const [report, late] = [checked(model), finished(new ExplicitSearch(model, {}, { cycles: {} }))]
     expect(early).toHaveBeenCalledOnce()
     expect(lengths(report)).toEqual({ completes: ["incomplete", undefined], other: ["violated", 10] })
-    expect([report.distinct, report.generated, report.coverage]).toEqual([late.distinct, late.generated, late.coverage])
+    expect(countsOf(report)).toEqual(countsOf(late))
   })
 
   it("still fails a check that reaches its end", () => {
@@ -126,17 +134,10 @@ it("early checks change no verdict, trace or count of a random model, except tha
       // If an invariant ends the search, only an early check can have found a lasso.
       const isDecided = (_: unknown, index: number): boolean => late.properties[index].verdict !== "incomplete"
       expect(early.properties.filter(isDecided)).toEqual(late.properties.filter(isDecided))
-      if (early.stopped !== late.stopped || early.distinct < late.distinct) {
-        expect([early.stopped, early.properties.filter(({ trace }) => trace === undefined)]).toEqual(["violation", []])
-        seen.ended++
-      } else {
-        expect([early.distinct, early.generated, early.coverage]).toEqual([
-          late.distinct,
-          late.generated,
-          late.coverage,
-        ])
-        seen.continued++
-      }
+      const hasEnded = early.stopped === "violation" && early.properties.every(({ trace }) => trace !== undefined)
+      const isSame = isDeepStrictEqual(countsOf(early), countsOf(late))
+      expect(isSame || hasEnded, "the search is the same, unless every property has its trace").toBe(true)
+      seen[isSame ? "continued" : "ended"]++
     }),
     reaching(40, { ended: 3, continued: 3 }, () => seen),
   )

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest"
-import { abstractionOf, evaluator, reads } from "../../../../model-check/engine/step/evaluator.ts"
+import { abstractionOf, evaluator, reader } from "../../../../model-check/engine/step/evaluator.ts"
 import { range, set, UndeclaredRead, variables } from "../../../../src/index.ts"
 
 const { model, refines } = variables({ n: range(0, 9), sent: set(range(0, 9)) })
@@ -14,11 +14,10 @@ it("evaluates a function on a view of a plain state", () => {
 })
 
 it("reports the reads of a function, including absent elements", () => {
-  const [n, sent] = reads(counting, "both", [state], (s) => [s?.["n"], s?.["sent"].has(4), s?.["sent"].has(5)])
+  const [n, sent] = reader(counting)("both", [state], (s) => [s?.["n"], s?.["sent"].has(4), s?.["sent"].has(5)])
   expect(n).toMatchObject({ slot: { name: "n" }, found: [3], isBefore: false })
   expect(sent).toMatchObject({ slot: { name: "sent" }, found: [4], missed: [5], isQueried: false })
-  const [before, after] = reads(
-    counting,
+  const [before, after] = reader(counting)(
     "a step",
     [state, { n: 4, sent: [] }],
     (one, other) => [one?.["n"], other?.["n"]],

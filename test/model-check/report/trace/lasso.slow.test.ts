@@ -27,9 +27,10 @@ const FOREVER = [
   "  deliver(client → server: Ask) is taken in step 1",
   "  deliver(server → client: Busy) is taken in step 2",
   "  timeout(client.retry) is taken in step 3",
+  "the goal of served stays false, since done.client = false",
 ]
 
-it("text describes the cycle and why it is fair, with one line per fair action", async () => {
+it("text describes the cycle, why it is fair, and why the goal is false", async () => {
   expect(traceLines(retrying, result.trace).at(-1)).toBe("then steps 1 to 3 repeat forever")
   await expect(expect(retrying).toHold()).rejects.toThrow(FOREVER.map((line) => `    ${line}`).join("\n"))
   await expect(retrying).toViolate("served", { steps: 3 })
