@@ -52,8 +52,14 @@ export const livenessMutants = [
   },
   {
     name: "liveness: an early check that fails leaves its successors in the batch",
-    file: "explore/cycle-checks.ts",
-    from: "      this.#expanders.abandon()\n",
+    file: "explore/expanders.ts",
+    from: "    successors.count = 0\n",
+    to: "",
+  },
+  {
+    name: "liveness: an early check that fails leaves its unit of work open",
+    file: "explore/expanders.ts",
+    from: "transitions.calls.slice.done(0)",
     to: "",
   },
   {

@@ -88,9 +88,12 @@ export class Expanders {
 
   /** Discards the states and successors that a {@link partial} check has left behind when it threw an error. */
   abandon(): void {
+    const { successors, transitions } = this.#components
     while (this.#queue?.take() === true);
-    this.#components.successors.count = 0
-    this.#components.successors.isPaused = false
+    successors.count = 0
+    successors.isPaused = false
+    // Within one unit of work, a function without a decision tree would repeat its last result for the next state.
+    transitions.calls.slice.done(0)
   }
 
   #spare(): Frontier {

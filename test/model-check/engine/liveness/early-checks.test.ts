@@ -37,7 +37,7 @@ const upload = (others: AnyModel["properties"] = {}): AnyModel =>
 const checked = (model: AnyModel): Report => Effect.runSync(check(model))
 
 const countsOf = ({ coverage, distinct, generated, stopped }: Report): object => ({
-  coverage,
+  enabled: coverage.map(({ enabled }) => enabled),
   distinct,
   generated,
   stopped,
@@ -97,25 +97,36 @@ it("an early check does not settle for a long cycle in the first levels, if a sh
 })
 
 describe("an error in the fairness rules", () => {
-  const step = (): never => {
+  const { action, always, eventually, model, step } = variables({ n: range(0, 1_500) })
+  const noRule = (): never => {
     throw new Error("no rule")
   }
-  const broken = (other: AnyModel["properties"][string]): AnyModel => ({
-    ...upload({ other }),
-    fairnessRules: () => ({ refine: (declared) => [declared], step, described: [], descriptions: [] }),
+  const counter = (limit: number): AnyModel => ({
+    ...model({
+      name: "counter",
+      initial: { n: 0 },
+      actions: { count: action((s) => s.n < 1_500 && { n: s.n + 1 }) },
+      properties: {
+        ends: eventually((s) => s.n === 1_500),
+        // A step that the failed check has left behind would seem to start in a later state, and violate this.
+        grows: step((before, after) => after.n > before.n),
+        isSmall: always((s) => s.n < limit),
+      },
+    }),
+    fairnessRules: () => ({ refine: (declared) => [declared], step: noRule, described: [], descriptions: [] }),
   })
 
   it("does not hide the violation of an invariant in a deeper level", () => {
-    const model = broken(always((s) => files.filter((file) => s.isSent[file]).length < 9))
     const early = vi.spyOn(Findings.prototype, "findShortLassos")
-    const [report, late] = [checked(model), finished(new ExplicitSearch(model, {}, { cycles: {} }))]
+    const report = checked(counter(1_200))
     expect(early).toHaveBeenCalledOnce()
-    expect(lengths(report)).toEqual({ completes: ["incomplete", undefined], other: ["violated", 10] })
-    expect(countsOf(report)).toEqual(countsOf(late))
+    expect(lengths(report))
+      .toEqual({ ends: ["incomplete", undefined], grows: ["incomplete", undefined], isSmall: ["violated", 1_201] })
+    expect(countsOf(report)).toEqual(countsOf(finished(new ExplicitSearch(counter(1_200), {}, { cycles: {} }))))
   })
 
   it("still fails a check that reaches its end", () => {
-    expect(() => checked(broken(always(() => true)))).toThrow("no rule")
+    expect(() => checked(counter(Infinity))).toThrow("no rule")
   })
 })
 
