@@ -200,7 +200,7 @@ export class Findings {
       const bound = isOutside || boundOf === undefined
         ? "the constraint"
         : evaluator(this.#model)(steps.at(-1)?.state ?? {}, property, (s) => hiddenBy?.(s) ?? boundOf(s))
-      return `${property} is undecided: ${bound} cuts off a behaviour that could still satisfy it`
+      return `${property} is undecided: ${bound} cuts off a behaviour that could still satisfy it; relax that bound`
     })
     return remarksOn(this.#model, milestones, open.map((text) => ({ kind: "undecided", text })))
   }

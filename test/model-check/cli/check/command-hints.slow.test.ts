@@ -9,6 +9,11 @@ it("suggests --reduce-all and fuzzing when the search of a system hits a limit",
   expect(stderr).toContain(`run: touchstone check ${SYSTEM} --set participants=4 --search walk\n`)
 })
 
+it("suggests --reduce-all if only a liveness property is undecided", async () => {
+  const { stderr } = await touchstone("check", "replication/failover/deaf-primary", "--max-states", "10")
+  expect(stderr).toContain("\n  add --reduce-all to use every sound reduction")
+})
+
 it("names a configuration of the user's own suite by its file", async () => {
   const { stderr } = await touchstone("check", "test/model-check/fixtures/suites.ts", "--max-states", "1")
   expect(stderr).not.toContain("--reduce")

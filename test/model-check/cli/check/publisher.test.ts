@@ -30,3 +30,21 @@ it.each([
   onProgress?.(report, () => report)
   expect(error.mock.calls.flat()).toEqual(lines)
 })
+
+it("announces each phase once, but not the turns of the unreduced search", () => {
+  const error = vi.spyOn(console, "error").mockImplementation(() => {})
+  const report = Effect.runSync(check(counter, { maxDepth: 1 }))
+  const about = {
+    suite: "a",
+    configuration: "b",
+    constants: {},
+    model: counter,
+    expected: { verdict: "holds" },
+  } as const
+  const { onProgress } = new Publisher(about, textRenderer, {}, false).callbacks(() => [], true)
+  const phases = ["liveness graph", "safety", "reduced liveness", "liveness graph", "reduced liveness"] as const
+  for (const phase of phases) onProgress?.(report, () => ({ ...report, phase }))
+  onProgress?.(report, () => ({ ...report, phase: "liveness graph", isLastPhase: true }))
+  expect(error.mock.calls.flat().map((line) => /now checking (the )?(\w+)/.exec(line)?.[2]))
+    .toEqual(["safety", "liveness", "remaining"])
+})

@@ -110,6 +110,23 @@ describe("a report as text", () => {
     )
   })
 
+  it("says why properties are undecided, and what to try", () => {
+    const { always, reachable } = variables(lamp.variables)
+    const text = (more: object, options = {}) => {
+      const model = { ...lamp, ...more }
+      return outcomeText(outcome({ model, report: Effect.runSync(check(model, options)) }), plain)
+    }
+    const [fine, dark] = [always(() => true), always((s) => !s.on)]
+    expect(text({ properties: { fine, other: fine } }, { maxStates: 1 })).toContain(
+      "\n  fine, other are undecided because the search needs more states; raise --max-states, or try a smaller size",
+    )
+    expect(text({ properties: { fine, dark } })).toContain(
+      "\n  fine is undecided because the search stopped at a violation",
+    )
+    expect(text({ properties: { never: reachable(() => false) }, constraint: (s: any) => !s.on }))
+      .toContain("\n  never is undecided because a witness may lie beyond the constraint; relax the constraint\n")
+  })
+
   it("warns of vacuous properties, and groups the unreached milestones of the user's own code", () => {
     const about = ["p1 receives Abort", "p2 receives Abort", "Abort is sent", "Commit is sent", "a dawn", "no dawn"]
     const report: Report = {

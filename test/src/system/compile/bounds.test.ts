@@ -42,7 +42,7 @@ const outcomeOf = (model: AnyModel) => {
 }
 const undecided = (bound: string) => [
   "incomplete",
-  `answered is undecided: ${bound} cuts off a behaviour that could still satisfy it`,
+  `answered is undecided: ${bound} cuts off a behaviour that could still satisfy it; relax that bound`,
 ]
 
 describe("a behaviour cut off by a bound", () => {

@@ -49,19 +49,17 @@ it("never contradicts the unreduced search", () => {
       const { progress } = plan(part, options)
       if (progress === undefined) continue
       const reduced = finished(searchOf(progress, options), slice)
-      for (const { name, trace, verdict } of reduced.properties) {
-        const expected = results.get(name)!.verdict
-        const isKnown = expected !== "incomplete" || full.stopped === undefined
-        if (isKnown && verdict !== "incomplete") expect(`${name} ${verdict}`).toBe(`${name} ${expected}`)
-        if (trace !== undefined) {
-          const alone = withProperties(model, (_, other) => other === name)
-          expect(validateLasso(alone, trace).violation?.property).toBe(name)
-        }
-        if (expected !== "incomplete") count(verdict)
+      const expectedOf = (name: string) => results.get(name)!.verdict
+      // If a limit has stopped the unreduced search, only its lassos are known.
+      const known = reduced.properties.filter(({ name }) => expectedOf(name) !== "incomplete" || !full.stopped)
+      const decided = known.filter(({ verdict }) => verdict !== "incomplete")
+      expect(decided.filter(({ name, verdict }) => verdict !== expectedOf(name))).toEqual([])
+      for (const { name, trace } of reduced.properties.filter(({ verdict }) => verdict === "violated")) {
+        const alone = withProperties(model, (_, other) => other === name)
+        expect(validateLasso(alone, trace!).violation?.property).toBe(name)
       }
-      if (
-        !reduced.properties.some(({ name, verdict }) => verdict === "holds" && results.get(name)!.verdict === verdict)
-      ) continue
+      for (const { name, verdict } of known) if (expectedOf(name) !== "incomplete") count(verdict)
+      if (decided.every(({ verdict }) => verdict !== "holds")) continue
       features.forEach(count)
       if (reduced.symmetric !== undefined) count(`${reduced.symmetric.length} groups`)
       for (const [label, text] of Object.entries(REMARKS)) {

@@ -87,7 +87,8 @@ const processOf = (pick: Pick, peers: Names, resends: boolean, isLeader: boolean
       tags: pick([], [pick(...TAGS)], [pick(...TAGS)]),
       timers: pick([], [], [pick("t", "p")]),
     })
-    const rows = pick(PHASES.map(rowOf), PHASES.map(rowOf), new Array(3).fill({ ...rowOf(0), kind: "repeat" }))
+    const repeating = { ...rowOf(0), kind: "repeat" }
+    const rows = pick(PHASES.map(rowOf), PHASES.map(rowOf), PHASES.map(() => repeating))
     return (state: Local, from?: string) => {
       const { kind, tags, timers } = rows[state.phase]
       const later = TAGS.slice(event === "A" ? 1 : 2).slice(0, tags.length)

@@ -8,7 +8,6 @@ import { plan } from "../../../../../model-check/check/plan.ts"
 import { progressMessaging } from "../../../../../model-check/engine/explore/progress-search.ts"
 import {
   type AnyModel,
-  connections,
   eventuallySynchronous,
   fair,
   fifo,
@@ -96,10 +95,9 @@ const SYSTEMS: { [title: string]: () => AnyModel } = {
     })
     return timersWhen(reaches(sending, "p", 2), "quiet", isQuiet)
   },
-  "a connection delivers only its dead messages": () => {
-    const resend = (s: any) => next(s, dead, dead, live)
-    const network = connections({ disconnects: "unbounded" })
-    return reaches(pair({ start: resend, closed: resend }, { receive: { Live: move(0, 1) } }, { network }), "q")
+  "a channel delivers only its dead messages": () => {
+    const environment = { network: fifo(), faults: { crashRecovery: { total: "unbounded", of: ["p"] } } }
+    return reaches(pair(starting(dead, dead, live), { receive: { Live: move(0, 1) } }, environment), "q")
   },
   "duplicates that trigger each other and a dead message need not arrive": () => {
     const p = { ...starting(live), receive: { Back: (s: any) => next(s, live, dead) } }
@@ -163,7 +161,7 @@ const PLAIN: { [title: string]: () => AnyModel } = {
   "one name starves, while another is served in the same orbit": () =>
     passing({
       take: fair(token.action({ c }, (s, { c }) => s.holder === "nobody" && { holder: c }), "weak"),
-      release: fair(token.action((s) => ({ holder: "nobody" })), "weak"),
+      release: fair(token.action(() => ({ holder: "nobody" })), "weak"),
     }, { properties: { goal: token.infinitelyOften({ c }, (s, { c }) => s.holder === c) } }),
   "a goal alternates between the names": () =>
     passing({ pass: fair(token.action({ c }, (s, { c }) => s.holder === c && { holder: other(c) }), "weak") }, {
