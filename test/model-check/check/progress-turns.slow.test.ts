@@ -17,7 +17,7 @@ const { action, always, deadlockFree, eventually, infinitelyOften, leadsTo, mode
   step: record(all, [0, 1, 2]),
   count: Schema.Int,
 })
-const advance = (n: ReadonlyArray<string>) =>
+const advance = (n: ReadonlyArray<typeof all[number]>) =>
   fair(action({ n }, (s, { n }) => s.step[n] < 2 && { step: { [n]: (s.step[n] + 1) as 1 | 2 } }), "weak")
 const isDone = (s: any) => all.every((n) => s.step[n] === 2)
 

@@ -45,6 +45,6 @@ it("announces each phase once, but not the turns of the unreduced search", () =>
   const phases = ["liveness graph", "safety", "reduced liveness", "liveness graph", "reduced liveness"] as const
   for (const phase of phases) onProgress?.(report, () => ({ ...report, phase }))
   onProgress?.(report, () => ({ ...report, phase: "liveness graph", isLastPhase: true }))
-  expect(error.mock.calls.flat().map((line) => /now checking (the )?(\w+)/.exec(line)?.[2]))
+  expect(error.mock.calls.flat().map((line) => /now checking (the )?(\w+)/.exec(String(line))?.[2]))
     .toEqual(["safety", "liveness", "remaining"])
 })

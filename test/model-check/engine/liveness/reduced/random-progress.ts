@@ -94,11 +94,13 @@ const processOf = (pick: Pick, peers: Names, resends: boolean, isLeader: boolean
       const later = TAGS.slice(event === "A" ? 1 : 2).slice(0, tags.length)
       if (kind === "defer" && isMessage) return defer
       if (kind === "repeat" && isMessage) return next(state, sent([from!], later))
-      if (kind === "repeat" && event !== "go") return next(state, sent(peers, resends ? tags : []), setTimer(event, 1))
+      if (kind === "repeat" && event !== "go") {
+        return next(state, sent(peers, resends ? tags : []), setTimer(event as "t", 1))
+      }
       if (kind === "restart") return next({ phase: 0 }, sent(peers, resends ? tags : []), setTimer("t", 1))
       if (kind !== "advance" && kind !== "finish") return ignore
       const phase = kind === "finish" || state.phase === 1 ? 2 : 1
-      return next({ phase }, sent(peers, tags), timers.map((timer: "t") => setTimer(timer, 1)))
+      return next({ phase }, sent(peers, tags), timers.map((timer) => setTimer(timer, 1)))
     }
   }
   const [A, B, t, p, go] = (["A", "B", "t", "p", "go"] as const).map(handler)

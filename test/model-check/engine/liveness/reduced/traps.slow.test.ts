@@ -24,6 +24,7 @@ import {
   variables,
   variant,
 } from "../../../../../src/index.ts"
+import { lower } from "../../../../support/thresholds.ts"
 import { finished } from "../live-models.ts"
 
 /** The verdicts of the unreduced search, and of the progress phase alone. */
@@ -109,8 +110,8 @@ const SYSTEMS: { [title: string]: () => AnyModel } = {
     return reaches(pair(p, q, { network: unordered({ duplication: "unbounded" }) }), "q", 2)
   },
   "a message comes alive after it was removed": () => {
-    const p = { inputs: { go: input(({ n }) => n === 0 ? next({ n: 1 }, live) : ignore) } }
-    const q = { inputs: { open: input(move(0, 1)), close: input(move(1, 2)) }, receive: { Live: move(2, 3) } }
+    const p = { inputs: { go: input(({ n }) => n < 2 ? next({ n: n + 1 }, [live, back][n]) : ignore) } }
+    const q = { receive: { Back: move(0, 1), Live: move(1, 3) } }
     const { eventuallyAlways, model } = pair(p, q)
     return model({ goal: eventuallyAlways((s: any) => s.state.q.n !== 3) })
   },
@@ -199,6 +200,12 @@ it.each(Object.entries({
   const end = fair(token.action((s) => !s.done && { done: true }), "weak")
   const model = passing({ end }, { properties: { goal }, constraint: (s: any) => !s.done })
   expect(verdicts(model)).toEqual(["incomplete", "incomplete"])
+})
+
+it("proves nothing on a part of the graph", () => {
+  lower({ SUSPECTS_BUDGET: 1 })
+  expect(verdicts(SYSTEMS["a message comes alive after it was removed"]())).toEqual(["violated", "violated"])
+  lower({})
 })
 
 it("keeps the dead messages if a goal reads which have been delivered", () => {
