@@ -155,7 +155,7 @@ const passing = (actions: object, more: object = {}): AnyModel =>
     actions: { ...actions, never: token.action({ c }, () => false) },
     properties: { goal: token.eventually((s) => s.done) },
     ...more,
-  } as any)
+  })
 const finishes = (name: string) => token.action((s) => s.holder === name && { done: true })
 
 const PLAIN: { [title: string]: () => AnyModel } = {
