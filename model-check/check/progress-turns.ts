@@ -11,6 +11,7 @@ import { effortOf, type ProgressSearch } from "../engine/explore/progress-search
 import type { LivenessSearch } from "../engine/explore/search.ts"
 import { UNREDUCED_START_BUDGET, UNREDUCED_TURN_BUDGET } from "../engine/thresholds.ts"
 import type { PhaseTurns } from "./phase-turns.ts"
+import { usedMemory } from "./process-memory.ts"
 
 /** The total work of the progress phase grows by this factor in each of its turns. */
 const TURN_GROWTH = 1.25
@@ -22,8 +23,10 @@ const CYCLE_CHECK = 2
 const BREAK_EVEN = 3
 /** The share of the full phase shrinks by at most this factor. */
 const MAX_ADVANTAGE = 64
-/** The two searches together may take this fraction of the memory. The rest stays for the full phase alone. */
+/** The progress phase gives way at this fraction of the check's memory, since the process cannot return all of it. */
 const SHARED_MEMORY = 3 / 4
+
+const factorial = (n: number): number => n < 2 ? 1 : n * factorial(n - 1)
 
 /** The turns of the progress phase and the full phase of one check. Its generators yield after each time slice. */
 export class ProgressTurns {
@@ -31,12 +34,14 @@ export class ProgressTurns {
   isReducing = false
   readonly #turns: PhaseTurns
   readonly #full: LivenessSearch
-  readonly #memory: number
+  /** The size of the process at which the progress phase gives way, in bytes. */
+  #maxMemory: number
 
+  /** @param memory - the bytes by which the process may grow from now on. */
   constructor(turns: PhaseTurns, full: LivenessSearch, memory = Infinity) {
     this.#turns = turns
     this.#full = full
-    this.#memory = memory
+    this.#maxMemory = usedMemory() + SHARED_MEMORY * memory
   }
 
   /** Gives the full phase its head start, and returns whether the progress phase could still help. */
@@ -51,16 +56,29 @@ export class ProgressTurns {
    * @param mayEndCheck - whether the progress phase could make the full phase unnecessary.
    */
   *alternate(reduced: ProgressSearch, mayEndCheck: () => boolean): Generator<void, void> {
+    for (const _ of this.#schedule(reduced, mayEndCheck)) {
+      const room = this.#maxMemory - usedMemory()
+      if (room < 0) return reduced.stop("memory")
+      reduced.memoryLimit = reduced.progress().memoryBytes + room
+      yield
+    }
+  }
+
+  /** Ends the progress phase after the current time slice, because the memory is short. */
+  giveWay(): void {
+    this.#maxMemory = 0
+  }
+
+  *#schedule(reduced: ProgressSearch, mayEndCheck: () => boolean): Generator<void, void> {
     const [full, turns] = [this.#full, this.#turns]
     // The head start counts as the first turn.
     for (let allowance = 0; this.#isOpen;) {
       const spent = reduced.effort
       this.isReducing = true
       for (const effort = TURN_GROWTH * spent + 1; reduced.effort < effort && turns.stopped === undefined; yield) {
-        reduced.memoryLimit = SHARED_MEMORY * this.#memory - full.progress().memoryBytes
         if (reduced.run(turns.slice, effort)) return
       }
-      const gain = mayEndCheck() ? reduced.gainOver(full) : 1
+      const gain = mayEndCheck() ? this.#gainOf(reduced) : 1
       const advantage = Math.min(MAX_ADVANTAGE, Math.max(1, gain / BREAK_EVEN) ** 3)
       allowance += UNREDUCED_TURN_BUDGET / advantage * (reduced.effort - spent)
       while (!turns.isFullOver && turns.stopped === undefined && this.#fullEffort < allowance) {
@@ -81,6 +99,14 @@ export class ProgressTurns {
     for (; !turns.isFullOver && turns.stopped === undefined && full.reached < states; yield) {
       turns.isFullOver = full.run(turns.slice, states)
     }
+  }
+
+  /** Estimates how many times fewer states the reduced graph has, from the levels that both searches have finished. */
+  #gainOf({ groups, levels }: ProgressSearch): number {
+    // A round that only samples its states has shown that messages die, which typically halves the states at least.
+    if (levels === undefined) return groups.reduce((gain, { length }) => gain * factorial(length), 2)
+    const depth = Math.min(levels.length, this.#full.progress().depth)
+    return depth > 1 ? this.#full.firstAt!(depth) / levels[depth - 1] : 1
   }
 
   /** The work of the full phase. A cycle check cannot be divided among turns, so it counts as soon as it is near. */

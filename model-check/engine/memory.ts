@@ -156,3 +156,24 @@ export class Memory {
     return new LimitReached()
   }
 }
+
+/** The memory of an exploration that another one outlives, and that must not wait for garbage collection. */
+export class ReleasableMemory extends Memory {
+  readonly #arrays = new Set<Int32Array<ArrayBuffer>>()
+
+  override words(length: number): Int32Array<ArrayBuffer> {
+    const array = super.words(length)
+    this.#arrays.add(array)
+    return array
+  }
+
+  override free(array: Int32Array<ArrayBuffer>): void {
+    this.#arrays.delete(array)
+    super.free(array)
+  }
+
+  /** Frees all arrays. The exploration must not be used afterwards. */
+  release(): void {
+    for (const array of this.#arrays) this.free(array)
+  }
+}

@@ -6,6 +6,7 @@
  */
 
 const COMPONENTS = "liveness/fair-components.ts"
+const TARJAN = "liveness/strong-components.ts"
 const ACCOUNTS = "liveness/accounts.ts"
 const LASSO = "liveness/lasso.ts"
 const LIVENESS = "liveness/liveness.ts"
@@ -71,14 +72,14 @@ export const livenessMutants = [
   {
     name: "liveness: a refinement holds if its safety part does",
     file: "../check/plan-report.ts",
-    from: "? result : other",
-    to: "? other : other",
+    from: "[result.name]) ? result : other",
+    to: "[result.name]) ? other : other",
   },
   {
     name: "liveness: a behaviour may stop in any state",
     file: COMPONENTS,
-    from: "if (isVisited(state) && this.mayStop(state))",
-    to: "if (isVisited(state))",
+    from: "if (!this.mayStop(state)) return false",
+    to: "",
   },
   {
     name: "liveness: a behaviour stops only where nothing else is possible",
@@ -124,21 +125,21 @@ export const livenessMutants = [
   },
   {
     name: "liveness: transient faults recur infinitely often",
-    file: COMPONENTS,
-    from: "this.#part[to] !== part || !this.#mayRecur(state, step)",
-    to: "this.#part[to] !== part",
+    file: TARJAN,
+    from: " && this.#graph.mayRecur(node, step)",
+    to: "",
   },
   {
     name: "liveness: low links are not propagated to the parent",
-    file: COMPONENTS,
-    from: "this.#low[before] = Math.min(this.#low[before], low)",
-    to: "this.#low[before] = this.#low[before]",
+    file: TARJAN,
+    from: "Math.min(low[path[depth - 1]], low[node])",
+    to: "low[path[depth - 1]]",
   },
   {
     name: "liveness: a component needs no accepting state",
-    file: COMPONENTS,
-    from: "else if (this.#open.subarray(open, end).some(isVisited)) found",
-    to: "else found",
+    file: TARJAN,
+    from: "open.subarray(size, end).some(isVisited)",
+    to: "true",
   },
   {
     name: "liveness: faults are subject to fairness",
@@ -292,9 +293,9 @@ export const livenessMutants = [
   },
   {
     name: "liveness: a self-loop fulfils no obligation",
-    file: COMPONENTS,
-    from: "else if (isVisited(state) && this.#hasSelfLoop(state))",
-    to: "else if (state < 0)",
+    file: TARJAN,
+    from: "&& this.#hasSelfLoop(node)",
+    to: "&& false",
   },
   {
     name: "liveness: a step recurs although its prerequisites are unfulfilled",

@@ -31,6 +31,11 @@ export class Coverage implements Observer {
     this.#merged.push(coverage)
   }
 
+  /** Starts counting again. The argument is that of {@link report}. */
+  reset(enabled: ReadonlyArray<number>): void {
+    this.merge(this.report(enabled).map((one) => ({ ...one, enabled: -one.enabled, fresh: -one.fresh })))
+  }
+
   /** @param enabled - how often each action instance was enabled. */
   report(enabled: ReadonlyArray<number>): ReadonlyArray<ActionCoverage> {
     const { actions, instances } = this.#transitions

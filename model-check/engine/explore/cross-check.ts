@@ -5,6 +5,7 @@
  * @module
  */
 import { HEADER, NUMBER } from "../abi.ts"
+import type { Checks } from "../check/checks.ts"
 import type { Components } from "./components.ts"
 
 /** The interval between two purity checks grows by this factor after each check. */
@@ -13,10 +14,7 @@ const FACTOR = 1.25
 /** The number of states at which a purity check is due, if the last was at this number. */
 export const nextCrossCheck = (states: number): number => Math.ceil(states * FACTOR) + 1
 
-/** The parts of a search that its purity checks need. */
-interface Checked extends Pick<Components, "frontier" | "successors" | "transitions"> {
-  readonly checks: Pick<Components["checks"], "memoizedCalls">
-}
+type Checked = Pick<Components, "frontier" | "successors" | "transitions"> & { checks: Pick<Checks, "memoizedCalls"> }
 
 /** Decides when to call a model function again to check its cached result. The functions take turns. */
 export class CrossCheck {

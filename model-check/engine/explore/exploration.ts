@@ -114,7 +114,7 @@ export class Exploration {
   /** Resets the counts, the coverage and the decided properties, before a restart with empty stores. */
   reset(): void {
     const { checks, counts, covered, recent, successors } = this.#components
-    covered.merge(this.coverage().map(({ enabled, fresh, name }) => ({ name, enabled: -enabled, fresh: -fresh })))
+    covered.reset(successors.coverage())
     counts.generated = counts.stuttering = counts.outside = 0
     successors.isPaused = false
     recent?.clear()

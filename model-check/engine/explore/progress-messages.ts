@@ -4,21 +4,25 @@
  * **Dead messages.** By `dead-message-search.ts`, a behaviour without its dead messages is a path of the reduced graph,
  * with the same labels. If the behaviour is fair, that path must count as fair too:
  *
- * - The obligations of dead messages vanish, which only adds behaviours. So does the budget that they would have used.
- * - An obligation is *fragile* if a dead message can disable it, like that of a timer which waits for a quiet network.
- *   The path fulfils all other obligations as the behaviour does.
+ * - On a cycle, a message is either always dead or always live. The obligations of dead messages vanish, and the budget
+ *   that they would have used remains. Both only add behaviours.
+ * - An obligation is *fragile* if dead messages can disable or fulfil it forever, like that of a timer which waits for
+ *   a quiet network. The path fulfils all others too, since only finitely many dead messages precede a live one.
  * - A step *litters* if it leaves a dead message in flight, or is a fault, which may keep one from arriving. If only
  *   finitely many steps litter, fairness drains the dead messages, and the path fulfils the fragile obligations too.
  *   So a cycle that litters counts as fulfilling all of them.
+ * - Resending a dead message may change only the reduced state. That step is a self-loop, and fulfils what it enables.
  *
- * **Postponed losses.** Under the conditions of `omitted-losses.ts`, a loss commutes with all later steps. If no
- * behaviour can wait in a cycle, one that waits forever stops. Its losses can then come last, in states where fairness
- * requires only the delivery of the messages to be lost. So the search takes `lose` only there.
+ * **Losses.** Under the conditions of `omitted-losses.ts`, a loss commutes with all later steps. If no behaviour can
+ * wait in a cycle, one that waits forever stops. Its losses can then come last, so the search *postpones* `lose` to the
+ * states where fairness requires only the delivery of the messages to be lost. Under unbounded duplication, `lose`
+ * instead leaves its message in flight as a duplicate, which need not arrive.
  *
  * | condition | check |
  * |---|---|
  * | Fairness drains dead messages: deliveries, time and recoveries have the system's own fairness. | `progress-messaging.ts` |
  * | Under unbounded duplication, the search tracks other first deliveries than the model only finitely often. | The same. |
+ * | If losses are simplified, no queue, clock, detector or timer waits for a late message. | The same. |
  * | No goal, guard or constraint reads a dead message, a budget that one can spend, or the tracked messages. | `message-readers.ts` |
  * | If losses are simplified, none of them reads any message, or tests for absence. | `assertUnobserved` |
  * | If losses are postponed, no behaviour waits in a cycle. | `progress-search.ts` |
@@ -63,7 +67,12 @@ export class ProgressMessages {
     const { calls, layout } = this.#transitions = transitions
     const index = new MessageIndex(layout, messaging, messaging.tracked)
     this.messaging = messaging
-    this.#readers = new MessageReaders(calls, messaging, index, () => undefined)
+    this.#readers = new MessageReaders(
+      calls,
+      messaging,
+      index,
+      ({ kind, name }) => kind === "property" ? name : undefined,
+    )
     this.graphs = new LocalGraphs(calls, messaging, index, this.#readers.fields)
     const removal = this.removal = new MessageRemoval(transitions, index, this.graphs)
     transitions.reduced = (outcome, words) => removal.reduced(outcome, words)
@@ -90,13 +99,12 @@ export class ProgressMessages {
     if (postponed === 0) return
     const [{ actions, areFair, faults, instances }, { count }] = [this.#transitions, successors]
     const actionOf = (at: number): string => actions[instances[successors.instances[at]].action]
-    let [deliveries, others] = [0, 0]
-    for (let at = 0; at < count; at++) {
+    let required = 0
+    for (let at = 0; at < count && required < Infinity; at++) {
       if (!areFair[successors.instances[at]] || faults[successors.outcomes[at]]) continue
-      if (actionOf(at) === "deliver") deliveries++
-      else others++
+      required += actionOf(at) === "deliver" ? 1 : Infinity
     }
-    if (others === 0 && deliveries <= postponed) return
+    if (required < Infinity && required <= postponed) return
     successors.count = 0
     for (let at = 0; at < count; at++) if (actionOf(at) !== "lose") keep(successors, at)
   }

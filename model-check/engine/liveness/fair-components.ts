@@ -16,15 +16,12 @@
  *
  * If a weak obligation is unmet, the whole component is discarded, because no subset can meet that obligation.
  *
- * Components are computed by an iterative version of Tarjan's algorithm (*Depth-first search and linear graph
- * algorithms*, SIAM J. Computing 1(2), 1972).
- *
  * @module
  */
 import type { Memory } from "../memory.ts"
-import { COMPONENT_WORK } from "../thresholds.ts"
 import type { FairnessEffect, Obligations } from "./obligations.ts"
 import type { StepGraph } from "./step-graph.ts"
+import { StrongComponents } from "./strong-components.ts"
 
 /**
  * Marks a state in `#part` as a fair component by itself, because a behaviour may stop there. There may be many such
@@ -42,21 +39,9 @@ const BEYOND = -2
 export class FairComponents {
   readonly #graph: StepGraph
   readonly #obligations: Obligations
-  /**
-   * Maps each state to the ID of its *part*, or to 0 if it has none. A part is a set of states that one run of Tarjan's
-   * algorithm splits into components. Each of those components becomes a new part.
-   */
-  readonly #part: Int32Array<ArrayBuffer>
-  /** The discovery index of each state in Tarjan's algorithm, counted from 1. It is 0 for an unvisited state. */
-  readonly #index: Int32Array<ArrayBuffer>
-  /** The low-link of each state in Tarjan's algorithm. */
-  readonly #low: Int32Array<ArrayBuffer>
-  /** The stack of the depth-first search. */
-  readonly #path: Int32Array<ArrayBuffer>
-  /** For each state on the depth-first stack, the next outgoing step to try. */
-  readonly #next: Int32Array<ArrayBuffer>
-  /** Tarjan's stack: the visited states whose component is not known yet. */
-  readonly #open: Int32Array<ArrayBuffer>
+  readonly #components: StrongComponents
+  /** The ID of each state's part in `#components`. */
+  readonly #part: Int32Array
   /**
    * One bit per step, set if the step was removed. Some steps can recur only while another obligation keeps being
    * fulfilled (see `FairnessEffect.needs`). Such a step is removed if its component never fulfils that obligation.
@@ -67,27 +52,25 @@ export class FairComponents {
   #countsPending = true
   /** The fair components found so far, by their ID in `#part`. */
   readonly #fair = new Map<number, Int32Array>()
-  #parts = 0
-  #work = 0
 
   constructor(graph: StepGraph, obligations: Obligations, memory: Memory) {
     this.#graph = graph
     this.#obligations = obligations
     this.#memory = memory
-    const array = () => memory.words(graph.states)
-    this.#part = array()
-    this.#index = array()
-    this.#low = array()
-    this.#path = array()
-    this.#next = array()
-    this.#open = array()
+    const steps = {
+      begin: (state: number) => graph.begin(state),
+      end: (state: number) => graph.end(state),
+      target: (_: number, step: number) => graph.to[step],
+      mayRecur: (state: number, step: number) => this.#mayRecur(state, step),
+    }
+    this.#components = new StrongComponents(steps, graph.states, memory)
+    this.#part = this.#components.part
     this.#removed = memory.words((graph.steps >> 5) + 1)
   }
 
   free(): void {
-    for (const array of [this.#part, this.#index, this.#low, this.#path, this.#next, this.#open, this.#removed]) {
-      this.#memory.free(array)
-    }
+    this.#components.free()
+    this.#memory.free(this.#removed)
   }
 
   /**
@@ -130,75 +113,19 @@ export class FairComponents {
     this.#fair.clear()
     const waiting = [states]
     let isAny = false
+    const stopsIn = (state: number): boolean => {
+      if (!this.mayStop(state)) return false
+      this.#part[state] = SINGLETON
+      return isAny = true
+    }
     for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
-      const part = ++this.#parts
-      for (const state of next) {
-        this.#part[state] = part
-        this.#index[state] = 0
-      }
-      for (const component of yield* this.#components(next, part, isVisited)) {
+      for (const component of yield* this.#components.split(next, isVisited, stopsIn)) {
         const left = this.#pruneUnfair(component)
         if (left === undefined) this.#fair.set(this.#part[component[0]], component)
         else if (left.length > 0) waiting.push(left)
       }
     }
-    for (const state of states) isAny ||= this.#part[state] === SINGLETON
     return isAny || this.#fair.size > 0
-  }
-
-  /**
-   * Runs Tarjan's algorithm on the states of one part. Returns the components that have both a cycle and an `isVisited`
-   * state. If a component is a single `isVisited` state and a behaviour may stop there, it is marked as `SINGLETON`
-   * instead.
-   */
-  *#components(
-    states: Int32Array,
-    part: number,
-    isVisited: (state: number) => boolean,
-  ): Generator<undefined, Array<Int32Array>> {
-    const found: Array<Int32Array> = []
-    let [clock, open, depth] = [0, 0, 0]
-    const enter = (state: number): void => {
-      this.#index[state] = this.#low[state] = ++clock
-      this.#open[open++] = state
-      this.#path[depth++] = state
-      this.#next[state] = this.#graph.begin(state)
-    }
-    for (const root of states) {
-      if (this.#index[root] !== 0) continue
-      enter(root)
-      while (depth > 0) {
-        const state = this.#path[depth - 1]
-        const step = this.#next[state]
-        if (step < this.#graph.end(state)) {
-          this.#next[state] = step + 1
-          if (++this.#work % COMPONENT_WORK === 0) yield
-          const to = this.#graph.to[step]
-          if (this.#part[to] !== part || !this.#mayRecur(state, step)) continue
-          if (this.#index[to] === 0) enter(to)
-          // `to` is still on Tarjan's stack. Otherwise its component would be known, and it would have another ID in
-          // `#part`.
-          else this.#low[state] = Math.min(this.#low[state], this.#index[to])
-          continue
-        }
-        depth--
-        const low = this.#low[state]
-        if (depth > 0) {
-          const before = this.#path[depth - 1]
-          this.#low[before] = Math.min(this.#low[before], low)
-        }
-        if (low < this.#index[state]) continue
-        const end = open
-        const number = ++this.#parts
-        do this.#part[this.#open[--open]] = number
-        while (this.#open[open] !== state)
-        if (end - open === 1) {
-          if (isVisited(state) && this.mayStop(state)) this.#part[state] = SINGLETON
-          else if (isVisited(state) && this.#hasSelfLoop(state)) found.push(Int32Array.of(state))
-        } else if (this.#open.subarray(open, end).some(isVisited)) found.push(this.#open.slice(open, end))
-      }
-    }
-    return found
   }
 
   /** Whether a fair behaviour may stop in a state, because no obligation is enabled there. */
@@ -221,13 +148,6 @@ export class FairComponents {
 
   #mayRecur(state: number, step: number): boolean {
     return ((this.#removed[step >> 5] >>> (step & 31)) & 1) === 0 && this.#graph.mayRecur(state, step)
-  }
-
-  #hasSelfLoop(state: number): boolean {
-    for (let step = this.#graph.begin(state); step < this.#graph.end(state); step++) {
-      if (this.#graph.to[step] === state && this.#mayRecur(state, step)) return true
-    }
-    return false
   }
 
   /**

@@ -62,13 +62,10 @@ export class Goals {
 
   /** Explains why a property is vacuous, if it is. */
   vacuity(name: string): string | undefined {
-    const isEver = (position: number): boolean => {
-      for (let state = 0; state < this.graph.states; state++) if (this.graph.is(state, position)) return true
-      return false
-    }
     const own = this.#all.filter((goal) => goal.name === name)
     if (own.length === 0) return "its parameters never had a value"
-    return own.some(({ after }) => after === undefined || isEver(after)) ? undefined : "its premise was never true"
+    if (own.some(({ after }) => after === undefined || this.graph.isEver(after))) return undefined
+    return "its premise was never true"
   }
 
   /**

@@ -86,6 +86,12 @@ export class Labels {
     return this.#bit(state, position, 0)
   }
 
+  /** Whether a label is true in any state. */
+  isEver(position: number): boolean {
+    for (let state = 0; state < this.states; state++) if (this.is(state, position)) return true
+    return false
+  }
+
   /**
    * Records a *back edge*: a step that does not lead further from the initial states. For each label that is false at
    * both ends of the step, it sets the label's back-edge bit in the target state.

@@ -249,7 +249,7 @@ export class LivenessChecker implements Observer, Labeller {
   vacuity(name: string): string | undefined {
     const of = this.#properties.filter((bound) => bound.name === name)
     if (of.length === 0) return "its parameters never had a value"
-    if (of.some(({ after }) => after < 0 || this.#isEver(after))) return undefined
+    if (of.some(({ after }) => after < 0 || this.#labels.isEver(after))) return undefined
     return "its premise was never true"
   }
 
@@ -428,11 +428,6 @@ export class LivenessChecker implements Observer, Labeller {
       seen(guarantee.isEnabled),
       (from, to) => guarantee.isTaken(states[from], states[to]),
     )
-  }
-
-  #isEver(position: number): boolean {
-    for (let state = 0; state < this.#labels.states; state++) if (this.#labels.is(state, position)) return true
-    return false
   }
 
   /** Adds a label computed by a call, and returns its position. */

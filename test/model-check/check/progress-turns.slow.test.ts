@@ -139,6 +139,14 @@ describe("a check with a progress phase", () => {
     })
   })
 
+  it("says which limit has ended the progress phase, and which the check", () => {
+    expect(checked(workers({ ends }), { maxStates: 50 }).said).toContain("search for liveness reached the state limit")
+    const controller = new AbortController()
+    const onProgress = ({ phase }: { phase?: string }) => void (phase === "reduced liveness" && controller.abort())
+    expect(checked(workers({ ends }), { slice: 0, maxStates: 10, signal: controller.signal, onProgress }).stopped)
+      .toBe("interrupted")
+  })
+
   it("stops within a time slice when it is interrupted", () => {
     const controller = new AbortController()
     let slicesAfter = 0

@@ -69,7 +69,7 @@ it("never contradicts the unreduced search", () => {
   })
   const wanted = [
     ...["bag", "set", "fifo", "long", "one long", "synchronous", "clock", "pair", "tokens", "1 groups", "2 groups"],
-    ...["violated", ...Object.keys(REMARKS)],
+    ...["view", "violated", ...Object.keys(REMARKS)],
   ]
   fc.assert(agrees, reaching(all ? 4_000 : 240, sameCount(wanted, 4), () => counts))
   expect(counts["incomplete"] ?? 0).toBeLessThan((counts["holds"] + counts["violated"]) / 10)

@@ -22,11 +22,13 @@ import {
   named,
   names,
   record,
+  set,
   symmetric,
   system,
   timersWhen,
   unordered,
   variables,
+  view,
 } from "../../../../../src/index.ts"
 import { orderIndependent } from "../../../../../src/model/reduction/order-independent.ts"
 import { definitionOf, liveSystem } from "../../../../support/random-live-system.ts"
@@ -223,10 +225,64 @@ const tokens = (pick: Pick): Sample => {
   return { model: pick(model, faultsEnd(model)), features: ["tokens"] }
 }
 
-/** A random model of one of the three families. */
+/** Each process holds a ticket, and the oldest may be renewed. A view renumbers them, and goals have two parameters. */
+const tickets = (pick: Pick): Sample => {
+  const [P, Q] = [symmetric(names("p", pick(2, 3))), symmetric(names("q", 2))]
+  const Ticket = Schema.Struct({ owner: Schema.Literals(P), ballot: Schema.Int })
+  const language: any = variables({ on: record(P, Schema.Boolean), q: Q, tickets: set(Ticket) })
+  const rank = (s: any, ticket: any) => [...s.tickets].filter(({ ballot }) => ballot < ticket.ballot).length
+  const conditions = [
+    (s: any, { t }: any) => rank(s, t) === 0,
+    (s: any, { t }: any) => rank(s, t) === 1,
+    (s: any, { b }: any) => s.q === b,
+    (s: any, { t }: any) => s.on[t.owner],
+    (s: any, { t }: any) => !s.on[t.owner],
+    () => true,
+  ]
+  const rules = Array.from({ length: pick(3, 4) }, (_, at) => {
+    const guards = [pick(...conditions), pick(...conditions)]
+    const [on, moves, renews] = [pick(true, false, undefined), pick(true, false), pick(true, false)]
+    const action = language.action(
+      { t: language.each("tickets"), b: Q },
+      (s: any, { b, t }: any) =>
+        guards.every((guard) => guard(s, { b, t })) && {
+          ...on !== undefined && { on: { [t.owner]: on } },
+          ...moves && { q: b },
+          ...renews && rank(s, t) === 0 && { tickets: { remove: [t], add: [{ ...t, ballot: t.ballot + P.length }] } },
+        },
+    )
+    const strength = pick("weak", "strong", "strong", "strong", undefined)
+    return [`rule${at}`, strength ? fair(action, strength, pick(["t"], ["t"], ["t", "b"], ["b"], [])) : action]
+  })
+  const orders = (rest: Names): Array<Names> =>
+    rest.length < 2
+      ? [rest]
+      : rest.flatMap((first) => orders(rest.filter((p) => p !== first)).map((o) => [first, ...o]))
+  const goals = [
+    (s: any, { a, b }: any) => a === b || s.on[a] || !s.on[b],
+    (s: any, { a, b }: any) => s.on[a] === s.on[b],
+    (s: any, { a, b }: any) => !s.on[a] || !s.on[b],
+    (s: any, { a }: any) => s.on[a],
+  ]
+  const kinds = ["eventually", "infinitelyOften", "eventuallyAlways", "leadsTo", "leadsToAlways"]
+  const model = language.model({
+    name: "tickets",
+    initial: orders(P).flatMap((order) =>
+      Q.map((q) => ({ q, on: () => false, tickets: order.map((owner, ballot) => ({ owner, ballot })) }))
+    ),
+    actions: Object.fromEntries(rules),
+    properties: Object.fromEntries(kinds.map((kind) => [
+      kind,
+      language[kind]({ a: P, b: P }, ...kind.startsWith("leads") ? [pick(...goals)] : [], pick(...goals)),
+    ])),
+  })
+  return { model: view(model, { difference: ["ballot"] }), features: ["view"] }
+}
+
+/** A random model of one of the four families. */
 export const randomProgress = (seed: number): Sample & { readonly pick: Pick } => {
   const pick = picker(seed)
-  const { features, model } = pick(star, star, star, star, pair, tokens)(pick, seed)
+  const { features, model } = pick(star, star, star, star, pair, tokens, pick(tokens, tickets, tickets))(pick, seed)
   // The audits would take most of the time.
   return { features, model: orderIndependent(model), pick }
 }

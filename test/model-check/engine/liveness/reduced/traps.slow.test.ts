@@ -17,12 +17,14 @@ import {
   machine,
   named,
   names,
+  set,
   symmetric,
   system,
   timersWhen,
   unordered,
   variables,
   variant,
+  view,
 } from "../../../../../src/index.ts"
 import { lower } from "../../../../support/thresholds.ts"
 import { finished } from "../live-models.ts"
@@ -216,6 +218,88 @@ it("keeps the dead messages if a goal reads which have been delivered", () => {
   )
   const reading = model({ goal: eventuallyAlways((s: any) => s["yet to arrive"].size === 0) })
   expect(verdicts(reading)).toEqual(["violated", "incomplete"])
+})
+
+/**
+ * Three names rotate through three seats, and back. Both orbits are stored with the same seating, so each step records a
+ * rotation, and the cycle as a whole permutes nothing. No name can finish in both states.
+ */
+const rotating = (seat: "left" | "middle"): AnyModel => {
+  const three = symmetric(names("c", 3))
+  const { action, eventually, model } = variables({
+    left: three,
+    middle: three,
+    right: three,
+    isTurned: Schema.Boolean,
+    done: Schema.Boolean,
+  })
+  const seatings = three.flatMap((left) =>
+    three.flatMap((middle) => three.map((right) => ({ left, middle, right })))
+      .filter((seating) => new Set(Object.values(seating)).size === 3)
+  )
+  return model({
+    name: "rotating",
+    initial: seatings.flatMap((seating) => [false, true].map((isTurned) => ({ ...seating, isTurned, done: false }))),
+    actions: {
+      turn: action((s) =>
+        s.isTurned
+          ? { left: s.right, middle: s.left, right: s.middle, isTurned: false }
+          : { left: s.middle, middle: s.right, right: s.left, isTurned: true }
+      ),
+      finish: fair(action({ c: three }, (s, { c }) => s[s.isTurned ? seat : "left"] === c && { done: true }), "weak"),
+    },
+    properties: { goal: eventually((s) => s.done) },
+  })
+}
+
+it.each(["left", "middle"] as const)("follows a rotation of three names to the %s seat", (seat) => {
+  expect(verdicts(rotating(seat))).toEqual(["violated", "violated"])
+})
+
+it("lets a view fulfil an obligation that only a permuted state enables", () => {
+  const { action, each, eventually, model } = variables({
+    tickets: set(Schema.Struct({ owner: Schema.Literals(c), ballot: Schema.Int })),
+    isLate: Schema.Boolean,
+    done: Schema.Boolean,
+  })
+  const start = (owner: "c1" | "c2", isLate: boolean) => ({
+    tickets: [1, 2].map((ballot) => ({ owner, ballot })),
+    isLate,
+    done: false,
+  })
+  // The newer ticket wins if it is used early. Otherwise the older one is used, and replaced.
+  const use = action({ ticket: each("tickets") }, (s, { ticket }) => {
+    const isOlder = s.tickets.has({ ...ticket, ballot: ticket.ballot + 1 })
+    if (!s.isLate) return !isOlder && { done: true }
+    return isOlder && { tickets: { remove: [ticket], add: [{ ...ticket, ballot: ticket.ballot + 2 }] }, isLate: false }
+  })
+  const tickets = model({
+    name: "tickets",
+    // The two orbits are stored with different owners.
+    initial: [start("c1", false), start("c2", true), start("c1", true), start("c2", false)],
+    actions: { use: fair(use, "strong"), wait: action(() => ({ isLate: true })), never: action({ c }, () => false) },
+    properties: { goal: eventually((s) => s.done) },
+  })
+  expect(verdicts(view(tickets, { difference: ["ballot"] }))).toEqual(["violated", "violated"])
+})
+
+it("proves nothing if time stands still while a message is too young", () => {
+  const spin = setTimer("done", 0)
+  const standing = pair(
+    {
+      ...starting(send("p", { _tag: "Live" }), spin),
+      receive: { Live: move(0, 1) },
+      timers: { done: (s: any) => next(s, spin) },
+    },
+    {},
+    {
+      network: unordered({ delay: { min: 1, max: 1 } }),
+      clock: {},
+      // With endless faults, the delivery of a young message is a pending obligation.
+      faults: { crashRecovery: { total: "unbounded", of: ["q"] } },
+    },
+  )
+  expect(verdicts(reaches(standing, "p"))).toEqual(["incomplete", "incomplete"])
 })
 
 describe("the definition of a system", () => {
