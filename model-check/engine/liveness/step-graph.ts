@@ -67,7 +67,7 @@ export class StepGraph {
     const step = this.#steps++
     if (step >= this.to.length) {
       this.to = this.#memory.grown(this.to, step + 1)
-      this.#effects = this.#memory.grown(this.#effects, step + 1)
+      this.#effects = this.#memory.grown(this.#effects, this.to.length)
     }
     this.to[step] = to
     this.#effects[step] = effect

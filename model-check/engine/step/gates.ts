@@ -139,7 +139,7 @@ export class Gates {
   #grow(): void {
     const { memory } = this.#layout
     this.#open = memory.grown(this.#open, this.#open.length + 1)
-    this.#copies = memory.grown(this.#copies, this.#copies.length + 1)
+    this.#copies = memory.grown(this.#copies, this.#open.length)
   }
 
   #index(): void {
