@@ -65,9 +65,9 @@ export class StepGraph {
   /** Adds a step out of a member state. The steps of one state must be added consecutively. */
   step(from: number, effect: number, to: number): void {
     const step = this.#steps++
-    if (step >= this.to.length) {
+    if (step >= this.to.length || step >= this.#effects.length) {
       this.to = this.#memory.grown(this.to, step + 1)
-      this.#effects = this.#memory.grown(this.#effects, this.to.length)
+      this.#effects = this.#memory.grown(this.#effects, step + 1)
     }
     this.to[step] = to
     this.#effects[step] = effect
