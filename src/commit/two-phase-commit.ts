@@ -22,6 +22,9 @@
  * | a waiting participant and a process that knows the decision are up at the same time | every request arrives too late | `never-up-together-1` |
  * | a waiting participant retries | the response is lost | `sabotage-asked-once` |
  *
+ * With a crash and a lost message, termination is checked exhaustively for three participants that retry without bound
+ * (`ends-retrying-3`), and for four that ask once, on a network that keeps an early request pending (`ends-4`).
+ *
  * **Costs**, for `n` participants and no failures: `3n` messages in 3 rounds (prepare, vote, decision). The client
  * receives the decision after 2 rounds and `n + 1` forced writes (each yes vote, and the commit record); the
  * participants force `n` more to log the decision. An abort takes the same number of messages, and forces each

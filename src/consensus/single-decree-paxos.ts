@@ -26,6 +26,10 @@
  * | one proposer is not preempted | duelling proposers: each starts a higher ballot before the other has its votes, forever | `outbid-forever` |
  * | a preempted proposer starts another ballot | it never learns the decision | `sabotage-retry-forgotten` |
  *
+ * With unbounded ballots, liveness is checked for one acceptor. `decides-3` has three acceptors, two proposers, a crash
+ * and a lost message: if no timer fires while a message is in flight, the second proposer decides within two ballots.
+ * The first has only one ballot there, and need not decide.
+ *
  * **Assumes** that promises, votes, decisions and the last ballot number are persisted before anything is sent, that
  * messages are not forged, and that the quorums of phases 1 and 2 intersect. Messages may arrive in any order, and
  * obsolete ones may stay in the network or be dropped.

@@ -16,6 +16,9 @@
  * because of the original, and a client that sees only the rejection applies its update again. So does a client that
  * restarts without knowing that it has run before. A client has no timeout, so it finishes only if it gets a response.
  *
+ * **Liveness.** If each client updates once, has as many attempts as there are clients, and gets every response, then
+ * all succeed unless they crash. `all-succeed-6` checks that exhaustively for six clients, of which one may crash.
+ *
  * **Does not guarantee** that a given client ever succeeds. One whose reads are always stale by the time it writes
  * *starves*, and more contention wastes more work. If the response to a write is lost, the client does not know whether
  * the write took effect. Resending it is harmless, but a rejection then proves nothing.

@@ -10,6 +10,9 @@
  * extension either fails or extends the owner's own lease, and that a crashed owner's lock becomes free when the lease
  * expires. This holds under any message delay, loss and duplication, and crashes of clients and the server.
  *
+ * **Liveness.** Every request eventually ends, granted or not, and so does its lease. `requests-end-7` checks that
+ * exhaustively for seven clients with one request each and no extensions, with a crash and a lost message.
+ *
  * **Assumes** known bounds on clock drift and jumps, that a live client checks its clock in time, and that the server's
  * state survives crashes.
  *

@@ -2,6 +2,9 @@
  * The lease with a fencing token, for an application's own resource. The client of `fencedLease` reads and writes a
  * model of a resource. This one leaves the work to the application, and has the same server.
  *
+ * Every request eventually ends, granted or not, and so does its lease. `requests-end-7` checks that exhaustively for
+ * seven clients with one request each, with a crash and a lost message.
+ *
  * @module
  */
 import { Schema } from "effect"

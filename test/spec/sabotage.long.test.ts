@@ -30,8 +30,9 @@ const livenessBugs = sabotaged.filter(({ expected: { property }, model }) =>
 )
 
 describe("each liveness counterexample replays as a fair lasso that violates its property", () => {
-  it.each(livenessBugs)("$name", ({ expected: { property }, model }) => {
-    const found = Effect.runSync(check(model, { keepGoing: true })).properties.find(({ name }) => name === property)
+  it.each(livenessBugs)("$name", ({ expected: { property, reduceAll }, model }) => {
+    const { properties } = Effect.runSync(check(model, reduceAll ? { reduceAll } : { keepGoing: true }))
+    const found = properties.find(({ name }) => name === property)
     const { difference, violation } = replay({
       ...model,
       properties: { [property]: model.properties[property] },

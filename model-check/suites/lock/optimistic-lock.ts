@@ -6,7 +6,16 @@
  */
 import { Schema } from "effect"
 import { conflicts, optimisticUpdates, updatesEnd } from "../../../spec/lock/optimistic-lock.ts"
-import { andThen, type AnyModel, type Faults, fifo, type Network, unordered } from "../../../src/index.ts"
+import {
+  andThen,
+  type AnyModel,
+  type Faults,
+  fifo,
+  names,
+  type Network,
+  system,
+  unordered,
+} from "../../../src/index.ts"
 import { type OptimisticComparison, optimisticLock } from "../../../src/lock/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
@@ -14,8 +23,8 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { somewhere } from "../progress.ts"
-import { fuzzed, holds, reduced, violated } from "../rows.ts"
-import { afterEachStep, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
+import { fuzzed, holds, reduced, reducedFor, violated } from "../rows.ts"
+import { afterEachStep, type Change, mapCommands, next, sabotaged, send, without } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { optimisticLockPage } from "./optimistic-lock.page.ts"
 
@@ -31,12 +40,19 @@ interface Scenario extends Timing {
   readonly compares?: OptimisticComparison
   readonly faults?: Faults
   readonly network?: Network
+  /** Declares the clients symmetric, which requires that all add the same number. */
+  readonly isSymmetric?: boolean
 }
+
+const clientsOf = ({ updates }: Constants): ReadonlyArray<`c${number}`> => names("c", updates.length)
 
 const lock = (
   constants: Constants,
-  { compares = "version", faults = {}, network = unordered() }: Scenario,
-) => optimisticLock({ ...constants, compares, network, faults })
+  { compares = "version", faults = {}, isSymmetric = false, network = unordered() }: Scenario,
+): ReturnType<typeof optimisticLock> => {
+  const plain = optimisticLock({ ...constants, compares, network, faults })
+  return isSymmetric ? system({ ...plain.definition, symmetric: [clientsOf(constants)] }) : plain
+}
 
 type PropertySet = PropertySource<ReturnType<typeof lock>, Constants, Scenario>
 
@@ -44,7 +60,21 @@ const safety: PropertySet = (system, { updates }) => optimisticUpdates(system, u
 const termination: PropertySet = (system, { updates }) => ({ updatesEnd: updatesEnd(system, updates) })
 const conflicting: PropertySet = (system, { updates }) => conflicts(system, updates)
 
-const { broken, modelWith, violating } = configurationRows(lock, [safety, termination], {})
+/** Each rejection is due to the write of another client, so this holds with as many attempts as there are clients. */
+const progress: PropertySet = ({ eventually }, constants) => ({
+  allSucceed: eventually(
+    { c: clientsOf(constants) },
+    (s, { c }) => s.phase[c] === "updated" || s.phase[c] === "unknown",
+  ),
+})
+
+const { broken, modelWith, reducedBroken, violating } = configurationRows(lock, [safety, termination, progress], {})
+
+/** Any client may crash and recover. A client has no timeout, so no message may be lost, and the store must stay up. */
+const clientCrashes = (constants: Constants): Scenario => ({
+  faults: { crashRecovery: { total: 1, of: clientsOf(constants) } },
+  isSymmetric: true,
+})
 
 /** One lost message, and up to two processes that crash and recover once each. */
 const failing = modelWith({ network: unordered({ loss: 1 }), faults: { crashRecovery: { total: 2, each: 1 } } }, safety)
@@ -81,8 +111,19 @@ const competing = (rivalsRepeat: boolean) => (constants: Constants): AnyModel =>
   return system.model({ updated: system.eventually((s) => s.phase["c1"] === "updated") })
 }
 
+/** The store does not respond to a write that leaves the version unchanged. */
+const silentRefusal: Change = {
+  receive: {
+    CompareAndSet: (original, { version }) => {
+      const reaction = original()
+      return without(reaction, () => reaction._tag === "Next" && reaction.state.version === version)
+    },
+  },
+}
+
 const two = { updates: [1, 2], maxAttempts: 1 } as const
 const twice = { ...two, maxAttempts: 2 } as const
+const contended = { updates: [1, 1, 1, 1, 1, 1], maxAttempts: 6 } as const
 
 /** The suite `optimistic-lock`. */
 export const optimisticLockSuite: Suite = suite({
@@ -116,6 +157,9 @@ export const optimisticLockSuite: Suite = suite({
     }),
     holds("undisturbed-in-the-end-2", "Contention eventually ends", {
       constants: { ...twice, updates: [1, 1] }, model: competing(false),
+    }),
+    reducedFor("all-succeed-6", "Six clients with six attempts each; one crashes, and no message is lost", {
+      constants: contended, model: modelWith(clientCrashes, progress), checks: "allSucceed",
     }),
     // The store compares values and no message is duplicated, so a restored value is harmless.
     holds("value-compared-3", "Values are compared, and no write is duplicated", {
@@ -197,15 +241,10 @@ export const optimisticLockSuite: Suite = suite({
       },
     }),
     broken("sabotage-silent-refusal", "The store does not respond to a rejected write", {
-      constants: two, violates: "updatesEnd", steps: 7, target: "store",
-      bug: {
-        receive: {
-          CompareAndSet: (original, { version }) => {
-            const reaction = original()
-            return without(reaction, () => reaction._tag === "Next" && reaction.state.version === version)
-          },
-        },
-      },
+      constants: two, violates: "updatesEnd", steps: 7, target: "store", bug: silentRefusal,
+    }),
+    reducedBroken("sabotage-silent-refusal-6", "One of six clients waits forever, since the store sends no rejections", {
+      constants: contended, scenario: clientCrashes, violates: "allSucceed", target: "store", bug: silentRefusal,
     }),
     broken("sabotage-any-refusal", "A client treats every rejection as that of its latest attempt", {
       constants: { ...two, maxAttempts: 3 }, scenario: { network: duplicating }, violates: "noLostUpdate", steps: 12,

@@ -61,6 +61,7 @@ export const pessimisticLockPage: ProtocolPage = {
     exclusive: "at most one client believes that it holds the lock",
     keepsLock: "a holder that extends periodically keeps the lock",
     becomesFree: "the lock becomes free",
+    requestsEnd: "every request and every lease eventually ends",
     onlyTheOwnerReleases: "only the owner releases the lock",
     starvationFree: "every waiting client eventually gets the lock",
     answersAreDue: "every waiting client has a request or a response in flight",

@@ -34,6 +34,7 @@ export const tokenLockPage: ProtocolPage = {
     tokensDiffer: "overlapping holders have different tokens",
     tokensIncrease: "tokens increase",
     noDeadlock: "no client waits forever",
+    requestsEnd: "every request and every lease eventually ends",
   },
   configurations: {
     "sabotage-stale-grant": {

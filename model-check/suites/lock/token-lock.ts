@@ -13,9 +13,10 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type Timing } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { becomes } from "../progress.ts"
-import { fuzzed, holds } from "../rows.ts"
+import { fuzzed, holds, reducedFor } from "../rows.ts"
 import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
+import { requestsEnd } from "./request-progress.ts"
 import { tokenLockPage } from "./token-lock.page.ts"
 
 const constants = {
@@ -61,11 +62,16 @@ const fenced = (lock: Lock): Properties => {
 const mayOverlap = ({ reachable }: Lock) =>
   reachable(({ phase }) => Object.values(phase).filter((one) => one === "holding").length > 1)
 
-const { broken, modelWith, violating } = configurationRows(systemOf, [mutualExclusion, fenced], {})
+const { broken, modelWith, reducedBroken, violating } = configurationRows(systemOf, [
+  mutualExclusion,
+  fenced,
+  requestsEnd,
+], {})
 
 const once = { clients: 2, term: 1, requests: 1 }
 const twice = { ...once, requests: 2 }
 const pause: Scenario = { faults: { pause: 1 } }
+const lossAndCrash: Scenario = { loss: 1, faults: { crashRecovery: 1 } }
 
 /** The suite `lock/token-lock`. */
 export const tokenLockSuite: Suite = suite({
@@ -90,6 +96,9 @@ export const tokenLockSuite: Suite = suite({
       constants: twice, model: modelWith({ duplication: 1 }, mutualExclusion, fenced),
     }),
     holds("paused-2", "Any process is paused", { constants: twice, model: modelWith(pause, fenced, { mayOverlap }) }),
+    reducedFor("requests-end-7", "Each client requests the lock once; a message is lost, and any process crashes", {
+      constants: { ...once, clients: 7 }, model: modelWith(lossAndCrash, requestsEnd), checks: "requestsEnd",
+    }),
     fuzzed("all-faults-5", "Five clients under every kind of fault", {
       constants: { clients: 5, term: 2, requests: 2 }, fuzz: { walks: 100, depth: 120 },
       model: modelWith({ loss: 1, duplication: 1, faults: { crashRecovery: 1, pause: 1 } }, fenced),
@@ -109,6 +118,10 @@ export const tokenLockSuite: Suite = suite({
     broken("sabotage-token-reused", "The server gives every holder the same token", {
       constants: once, violates: "tokensIncrease", steps: 7,
       target: "server", bug: { receive: { Acquire: (original, state) => original({ ...state, token: 0 }) } },
+    }),
+    reducedBroken("sabotage-no-expiry-after-crash-7", "A lease that the server has granted before a crash never ends", {
+      constants: { ...once, clients: 7 }, scenario: lossAndCrash, violates: "requestsEnd",
+      target: "server", bug: { restart: (_, state) => next(state) },
     }),
     broken("sabotage-endless-term", "A client's term never ends, so it waits forever after a lost message", {
       constants: once, scenario: { loss: 1 }, violates: "noDeadlock", steps: 9,

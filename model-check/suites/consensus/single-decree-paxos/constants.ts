@@ -13,8 +13,8 @@ export const constants = {
   acceptors: atLeast(1, "acceptors"),
   proposers: atLeast(1, "proposers"),
   retries: atLeast(0, "further ballots that a proposer may start"),
-  retrying: Schema.Literals(["all", "p1"]).annotate({
-    description: "the proposers that may start further ballots: all, or only the first",
+  retrying: Schema.Literals(["all", "p1", "p2"]).annotate({
+    description: "the proposers that may start further ballots: all, only the first, or only the second",
   }),
   crashes: atLeast(0, "crashes, each followed by a recovery"),
   crashing: Schema.Literals(["all", "p1"]).annotate({
