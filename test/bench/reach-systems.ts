@@ -10,7 +10,8 @@ import { twoPhaseCommit } from "../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../src/consensus/index.ts"
 import { type AnyModel, connections, fifo, ignore, machine, named, names, system, unordered } from "../../src/index.ts"
 
-const FAULTY = { network: unordered({ loss: 1 }), faults: { crashRecovery: 1 } }
+/** The network and the faults of a system with a lost message and a crash. */
+export const FAULTY = { network: unordered({ loss: 1 }), faults: { crashRecovery: 1 } }
 
 /** Paxos with two proposers of one ballot each. */
 export const paxos = (acceptors: number): AnyModel => {

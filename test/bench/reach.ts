@@ -1,16 +1,18 @@
 /**
  * `npm run bench -- reach [sizes | overhead | peers] [NAME…]`: measures `reduceAll`.
  *
- * - `sizes`: the largest systems that it decides.
- * - `overhead`: its time beside that of `reduce` with `symmetry`, also on systems that gain nothing from it.
- * - `peers`: the same Paxos in SPIN and TLC, if they are installed (see `tlc.ts`). The *exact* models have our states.
- *   The *pruned* ones keep messages in a set, restart in the step that crashes, and drop dead responses by hand.
+ * - `sizes`: the largest systems that it decides, and twelve systems with three nodes and a liveness property.
+ * - `overhead`: its time beside that of `reduce` with `symmetry`, also on systems that gain nothing from it. Those two
+ *   options do not reduce the search for liveness.
+ * - `peers`: the same Paxos and two-phase commit in SPIN and TLC, if they are installed (see `tlc.ts`). The *exact* models
+ *   have our states. The *pruned* ones keep messages in a set, restart in the step that crashes, and drop dead messages
+ *   by hand. Paxos is checked for agreement, with symmetry; two-phase commit for termination, without it.
  *
  * Each check runs in a new process, on one thread. Our figures are CPU times, without loading the modules.
  *
  * @module
  */
-import { Effect } from "effect"
+import { Effect, Record } from "effect"
 import { execFileSync } from "node:child_process"
 import { mkdtempSync, readFileSync, rmSync } from "node:fs"
 import { tmpdir } from "node:os"
@@ -19,8 +21,9 @@ import { check, type CheckOptions } from "../../model-check/check/check.ts"
 import { columns } from "../../model-check/report/text/table.ts"
 import type { Suite } from "../../model-check/suite-definition/suite.ts"
 import { type AnyModel, names } from "../../src/index.ts"
+import * as live from "./reach-progress.ts"
 import { commit, election, gossip, lease, paxos, tryLock } from "./reach-systems.ts"
-import { spin } from "./spin.ts"
+import { spin, spinLiveness } from "./spin.ts"
 import type { Run } from "./timed.ts"
 import { tlc } from "./tlc.ts"
 
@@ -35,11 +38,35 @@ const shipped = (...targets: ReadonlyArray<string>): Systems =>
     return model(constants)
   }]))
 
+/** Prefixes the names, so that one word selects all these systems. */
+const grouped = (group: string, systems: Systems): Systems => Record.mapKeys(systems, (name) => `${group}: ${name}`)
+
+/** The time limit for the systems with three nodes, which is about as long as a user would wait. */
+const THREE_NODES_SECONDS = 30
+
 const SIZES: Systems = {
   "Paxos, 3": () => paxos(3),
   "Paxos, 5": () => paxos(5),
   "two-phase commit, 4": () => commit(4),
   "two-phase commit, 5": () => commit(5),
+  "two-phase commit with retries terminates, 3": () => live.commitWithRetries(3),
+  "two-phase commit with retries terminates, 4": () => live.commitWithRetries(4),
+  "Paxos decides, 3": () => live.decidingPaxos(3, 1, 2),
+  ...shipped("consensus/single-decree-paxos/refines-5"),
+  ...grouped("three nodes", {
+    saga: () => live.saga(3),
+    "ring election": () => live.ringElection(3),
+    "queued lock": () => live.queuedLock(3),
+    replication: () => live.replication(3, 2),
+    "periodic gossip": () => live.periodicGossip(3),
+    heartbeat: () => live.heartbeat(3),
+    "work queue": () => live.workQueue(3, 2),
+    "reliable broadcast": () => live.reliableBroadcast(3),
+    "pessimistic lock": () => live.freedLock(3),
+    "token lock": () => live.fencedLock(3),
+    "two-phase commit": () => live.commitAskingOnce(3),
+    "Paxos with one proposer": () => live.decidingPaxos(3, 2),
+  }),
 }
 
 const OVERHEAD: Systems = {
@@ -59,6 +86,26 @@ const OVERHEAD: Systems = {
     "lock/pessimistic-lock/clocks-run-apart-2",
     "replication/abd-register/two-readers-3",
   ),
+  ...grouped("liveness", {
+    "saga, 4": () => live.saga(4),
+    "ring election, 6": () => live.ringElection(6),
+    "queued lock, 2": () => live.queuedLock(2),
+    "replication, 3": () => live.replication(3, 1),
+    "replication without retries, 4": () => live.replication(4, 2, false),
+    "heartbeat, 6": () => live.heartbeat(6),
+    "work queue, 2": () => live.workQueue(2, 2),
+    "reliable broadcast, 4": () => live.reliableBroadcast(4),
+    "two-phase commit with retries, 2": () => live.commitWithRetries(2),
+    ...shipped(
+      "replication/abd-register/replica-crashes",
+      // The reductions apply to these, but remove no state.
+      "lock/leader-election/sabotage-never-over",
+      "lock/queue-lock/client-restarts-2",
+      // No reduction applies to these.
+      "consensus/multi-paxos/outbid-forever",
+      "tla/huang/4-processes",
+    ),
+  }),
 }
 
 interface Measurement extends Run {
@@ -80,7 +127,9 @@ const inNewProcess = (name: string, options: CheckOptions): Measurement =>
   ) as Measurement
 
 const cellsOf = (run: Run | undefined): ReadonlyArray<string> =>
-  run === undefined ? ["not installed", ""] : [run.distinct.toLocaleString("en"), run.seconds.toFixed(1)]
+  run === undefined
+    ? ["not installed", ""]
+    : [run.distinct.toLocaleString("en"), `${run.isUnfinished ? "over " : ""}${run.seconds.toFixed(1)}`]
 
 const [part, ...given] = process.argv.slice(2)
 const chosen = (all: object) =>
@@ -90,7 +139,8 @@ const sizes = (): string =>
   columns(
     ["system", "verdict", "states", "CPU s"],
     chosen(SIZES).map((name) => {
-      const run = inNewProcess(name, { reduceAll: true })
+      const limit = name.startsWith("three nodes") && { maxSeconds: THREE_NODES_SECONDS }
+      const run = inNewProcess(name, { reduceAll: true, ...limit })
       return [name, run.verdict, ...cellsOf(run)]
     }),
   )
@@ -120,15 +170,34 @@ const peers = (): string => {
       configuration: `CONSTANTS Acceptor = {${names("a", acceptors).join()}} ${switches} Forgets = FALSE ` +
         "INIT Init NEXT Next INVARIANT Agreement SYMMETRY Permuted",
     })?.()
+  const terminatesInSpin = (participants: number, isExact: boolean) => {
+    const defines = `#define N ${participants}\n${isExact ? "#define EXACT\n" : ""}`
+    const model = readFileSync(join(import.meta.dirname, "peers/two-phase-liveness.pml"), "utf8")
+    return spinLiveness(folder, defines + model, isExact)?.()
+  }
+  const terminatesInTlc = (participants: number, isExact: boolean) =>
+    tlc(folder, {
+      module: join(import.meta.dirname, "peers/TwoPhaseLiveness"),
+      configuration: `CONSTANTS N = ${participants} Exact = ${isExact ? "TRUE" : "FALSE"} Silent = FALSE ` +
+        `SPECIFICATION ${isExact ? "SpecWithCycles" : "Spec"} PROPERTY Terminates`,
+      hasLiveness: true,
+    })?.()
   const runs: { readonly [name: string]: () => Run | undefined } = {
-    "TLC, exact, 2": () => byTlc(2, "Bag = TRUE Split = TRUE Tidy = FALSE"),
-    "TLC, pruned, 3": () => byTlc(3, "Bag = FALSE Split = FALSE Tidy = TRUE"),
-    "SPIN, exact, 3": () => bySpin(3, "BAG", "SPLIT"),
-    "SPIN, pruned, 5": () => bySpin(5, "TIDY"),
+    "Paxos: TLC, exact, 2": () => byTlc(2, "Bag = TRUE Split = TRUE Tidy = FALSE"),
+    "Paxos: TLC, pruned, 3": () => byTlc(3, "Bag = FALSE Split = FALSE Tidy = TRUE"),
+    "Paxos: SPIN, exact, 3": () => bySpin(3, "BAG", "SPLIT"),
+    "Paxos: SPIN, pruned, 5": () => bySpin(5, "TIDY"),
+    "two-phase commit: TLC, exact, 2": () => terminatesInTlc(2, true),
+    "two-phase commit: TLC, exact, 3": () => terminatesInTlc(3, true),
+    "two-phase commit: TLC, pruned, 3": () => terminatesInTlc(3, false),
+    "two-phase commit: SPIN, exact, 2": () => terminatesInSpin(2, true),
+    "two-phase commit: SPIN, exact, 3": () => terminatesInSpin(3, true),
+    "two-phase commit: SPIN, pruned, 3": () => terminatesInSpin(3, false),
+    "two-phase commit: SPIN, pruned, 4": () => terminatesInSpin(4, false),
   }
   try {
     return columns(
-      ["Paxos, with symmetry", "states", "CPU s"],
+      ["model", "states", "CPU s"],
       chosen(runs).map((name) => [name, ...cellsOf(runs[name]())]),
     )
   } finally {

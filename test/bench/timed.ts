@@ -10,7 +10,12 @@ export interface Run {
   readonly distinct: number
   /** CPU seconds of the process, including startup and all threads. */
   readonly seconds: number
+  /** Whether a limit on time ended the search. */
+  readonly isUnfinished?: boolean
 }
+
+/** A search for liveness may never end, so it stops after this many minutes. */
+export const LIVENESS_MINUTES = 2
 
 /** Runs a command in a folder, and returns its output and its CPU seconds. */
 export const timed = (

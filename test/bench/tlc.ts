@@ -7,7 +7,7 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs"
 import { basename, delimiter, dirname, join, resolve } from "node:path"
-import { type Run, timed } from "./timed.ts"
+import { LIVENESS_MINUTES, type Run, timed } from "./timed.ts"
 
 /** A model for TLC. */
 export interface TlaModel {
@@ -17,6 +17,8 @@ export interface TlaModel {
   readonly definitions?: string
   /** The text of the `.cfg` file. */
   readonly configuration: string
+  /** Whether it checks liveness. TLC then searches for cycles only once, which is fastest, and has a time limit. */
+  readonly hasLiveness?: boolean
 }
 
 /**
@@ -24,7 +26,8 @@ export interface TlaModel {
  *
  * @throws if the module is not in `TLA_SOURCES`.
  */
-export const tlc = (folder: string, { configuration, definitions = "", module }: TlaModel): (() => Run) | undefined => {
+export const tlc = (folder: string, model: TlaModel): (() => Run) | undefined => {
+  const { configuration, definitions = "", hasLiveness = false, module } = model
   const { TLA_SOURCES = "..", TLC_CLASSPATH } = process.env
   if (!TLC_CLASSPATH) return undefined
   const source = resolve(TLA_SOURCES, `${module}.tla`)
@@ -44,11 +47,14 @@ export const tlc = (folder: string, { configuration, definitions = "", module }:
     "-XX:+UseParallelGC",
     `-Duser.home=${folder}`,
     `-DTLA-Library=${library}`,
+    ...hasLiveness ? [`-Dtlc2.TLC.stopAfter=${60 * LIVENESS_MINUTES}`] : [],
     "-cp",
     classPath,
   ]
+  const flags = ["-workers", "1", "-deadlock", "-cleanup", ...hasLiveness ? ["-lncheck", "final"] : []]
   return () => {
-    const { output, seconds } = timed(folder, ...java, "tlc2.TLC", "-workers", "1", "-deadlock", "-cleanup", "Bench")
-    return { distinct: Number(/^\d+ states generated, (\d+) distinct states found/m.exec(output)?.[1]), seconds }
+    const { output, seconds } = timed(folder, ...java, "tlc2.TLC", ...flags, "Bench")
+    const [, distinct, queued] = /^\d+ states generated, (\d+) distinct states found, (\d+)/m.exec(output) ?? []
+    return { distinct: Number(distinct), seconds, isUnfinished: queued !== "0" }
   }
 }
