@@ -22,7 +22,7 @@ const CYCLE_CHECK = 2
 /** A reduction pays for its slower steps once it leaves this many times fewer states. */
 const BREAK_EVEN = 3
 /** The share of the full phase shrinks by at most this factor. */
-const MAX_ADVANTAGE = 64
+const MAX_ADVANTAGE = 128
 /** The progress phase gives way at this fraction of the check's memory, since the process cannot return all of it. */
 const SHARED_MEMORY = 3 / 4
 

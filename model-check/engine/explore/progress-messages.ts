@@ -13,18 +13,18 @@
  *   So a cycle that litters counts as fulfilling all of them.
  * - Resending a dead message may change only the reduced state. That step is a self-loop, and fulfils what it enables.
  *
- * **Losses.** Under the conditions of `omitted-losses.ts`, a loss commutes with all later steps. If no behaviour can
- * wait in a cycle, one that waits forever stops. Its losses can then come last, so the search *postpones* `lose` to the
- * states where fairness requires only the delivery of the messages to be lost. Under unbounded duplication, `lose`
- * instead leaves its message in flight as a duplicate, which need not arrive.
+ * **Losses.** As in `omitted-losses.ts`, a loss commutes with every later step that does not wait for a quiet network.
+ * If no behaviour can wait in a cycle, one that waits forever stops. Its losses can then come just before such a step,
+ * or last. So the search *postpones* `lose` to the states in which the budget covers all deliverable messages. Under
+ * unbounded duplication, `lose` instead leaves its message in flight as a duplicate, which need not arrive.
  *
  * | condition | check |
  * |---|---|
  * | Fairness drains dead messages: deliveries, time and recoveries have the system's own fairness. | `progress-messaging.ts` |
  * | Under unbounded duplication, the search tracks other first deliveries than the model only finitely often. | The same. |
- * | If losses are simplified, no queue, clock, detector or timer waits for a late message. | The same. |
+ * | If losses are simplified, no queue, clock, detector or synchronous timer waits for a late message. | The same. |
  * | No goal, guard or constraint reads a dead message, a budget that one can spend, or the tracked messages. | `message-readers.ts` |
- * | If losses are simplified, none of them reads any message, or tests for absence. | `assertUnobserved` |
+ * | If losses are simplified, none of them reads any message. | `assertUnobserved` |
  * | If losses are postponed, no behaviour waits in a cycle. | `progress-search.ts` |
  *
  * @module
@@ -87,22 +87,22 @@ export class ProgressMessages {
 
   /** @throws Fallback if a function can tell a reduced state from a real one. */
   assertUnobserved(): void {
-    const { dependences, hasTestedAbsence, simplifiesLosses } = this.messaging
+    const { dependences, simplifiesLosses } = this.messaging
     assertNone([...dependences, ...this.#readers.dependences])
-    if (!simplifiesLosses || (this.#readers.names.size === 0 && !hasTestedAbsence())) return
+    if (!simplifiesLosses || this.#readers.names.size === 0) return
     throw new Fallback({ feature: "reduce", text: "a lost message differs from a late one", needsLosses: true })
   }
 
-  /** Drops the listed losses, unless fairness requires nothing but deliveries that the budget could prevent. */
+  /** Drops the listed losses, unless they could let a behaviour stop here, or enable a guarded step. */
   postponeLosses(successors: Successors): void {
-    const { postponed } = this.messaging
+    const { hasGuards, postponed } = this.messaging
     if (postponed === 0) return
     const [{ actions, areFair, faults, instances }, { count }] = [this.#transitions, successors]
     const actionOf = (at: number): string => actions[instances[successors.instances[at]].action]
     let required = 0
     for (let at = 0; at < count && required < Infinity; at++) {
       if (!areFair[successors.instances[at]] || faults[successors.outcomes[at]]) continue
-      required += actionOf(at) === "deliver" ? 1 : Infinity
+      required += actionOf(at) === "deliver" ? 1 : hasGuards ? 0 : Infinity
     }
     if (required < Infinity && required <= postponed) return
     successors.count = 0

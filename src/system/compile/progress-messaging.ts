@@ -70,7 +70,7 @@ export const progressMessagingOf = (
 ): ProgressMessaging<AnyModel> | string => {
   const obstacle = obstacleIn(derived)
   if (obstacle !== undefined) return obstacle
-  const { audited, blueprint, deliveries, isGuarded } = derived
+  const { audited, blueprint, deliveries, isGuarded, model } = derived
   const { loss } = blueprint.definition.network
   // Under eventual synchrony a late message holds up the timers, unless it is no longer tracked.
   const isLateLikeLost = !messaging.waitsForMessages && (deliveries !== undefined || !blueprint.isPatient)
@@ -85,6 +85,7 @@ export const progressMessagingOf = (
     frozen: [],
     tracked: deliveries && [UNDELIVERED],
     simplifiesLosses,
+    hasGuards: Object.keys(model.actions).some(isGuarded),
     postponed: simplifiesLosses && deliveries === undefined ? budget : 0,
     isFragile: (action) => isFragile(blueprint, action) || (messaging.hasTestedAbsence() && isGuarded(action)),
   }
