@@ -302,6 +302,16 @@ it("proves nothing if time stands still while a message is too young", () => {
   expect(verdicts(reaches(standing, "p"))).toEqual(["incomplete", "incomplete"])
 })
 
+it("ends a refuted round at the state limit", () => {
+  const counting = { ...starting(live), inputs: { count: input(({ n }) => next({ n: n + 1 })) } }
+  const late = { inputs: { go: due(input(move(0, 1))) }, receive: { Live: move(1, 2) } }
+  const options = { reduceAll: true, maxStates: 100 }
+  const search = searchOf(plan(reaches(pair(counting, late), "q", 3), options).progress!, options)
+  let most = 0
+  while (!search.run(0)) most = Math.max(most, search.progress().distinct)
+  expect(most).toBeLessThan(200)
+})
+
 describe("the definition of a system", () => {
   const changed = (model: AnyModel, name: string, change: (action: any) => unknown) =>
     variant(model, model.name, () => ({ actions: { [name]: change(model.actions[name]) } }) as any)
