@@ -15,8 +15,9 @@
  *
  * **Losses.** As in `omitted-losses.ts`, a loss commutes with every later step that does not wait for a quiet network.
  * If no behaviour can wait in a cycle, one that waits forever stops. Its losses can then come just before such a step,
- * or last. So the search *postpones* `lose` to the states in which the budget covers all deliverable messages. Under
- * unbounded duplication, `lose` instead leaves its message in flight as a duplicate, which need not arrive.
+ * or last. So the search *postpones* `lose` to the states in which the initial budget covers all deliverable messages,
+ * and, unless an action is guarded, no other fair step is enabled. Under unbounded duplication, `lose` instead leaves
+ * its message in flight as a duplicate, which need not arrive.
  *
  * | condition | check |
  * |---|---|
@@ -24,7 +25,7 @@
  * | Under unbounded duplication, the search tracks other first deliveries than the model only finitely often. | The same. |
  * | If losses are simplified, no queue, clock, detector or synchronous timer waits for a late message. | The same. |
  * | No goal, guard or constraint reads a dead message, a budget that one can spend, or the tracked messages. | `message-readers.ts` |
- * | If losses are simplified, none of them reads any message. | `assertUnobserved` |
+ * | If losses are simplified, none of them reads any message, and no message enables a guarded step. | `assertUnobserved`, `monotonicity-audit.ts` |
  * | If losses are postponed, no behaviour waits in a cycle. | `progress-search.ts` |
  *
  * @module
@@ -115,8 +116,7 @@ export class ProgressMessages {
    * @param isSampling - whether to drop most of the successors that show nothing new: see `SCOUT_SAMPLE`.
    */
   removeDead(successors: Successors, words: Int32Array, base: number, isSampling: boolean): void {
-    const { removal } = this
-    const { count, hi, lo, outcomes } = successors
+    const [{ removal }, { count, hi, lo, outcomes }] = [this, successors]
     removal.load(words, base)
     successors.count = 0
     for (let at = 0; at < count; at++) {

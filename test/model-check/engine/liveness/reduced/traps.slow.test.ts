@@ -129,6 +129,13 @@ const SYSTEMS: { [title: string]: () => AnyModel } = {
     const q = { ...starting(setTimer("done")), timers: { done: move(0, 2) } }
     return longTimeouts(reaches(racing([live], q, unordered({ loss: 1 })), "q"))
   },
+  "two early losses enable a guarded input": () => {
+    const q = { inputs: { go: due(input(move(0, 1))), quit: input(move(0, 2)) }, receive: { Back: move(0, 1) } }
+    const model = reaches(racing([live, back], q, unordered({ loss: 2 })), "q")
+    const quit = model.actions["q.quit"]
+    const run = (s: any, args: any) => isQuiet(s) && quit.run(s, args)
+    return variant(model, "guarded", () => ({ actions: { "q.quit": { ...quit, run } } }) as any)
+  },
   "an early loss lets a message overtake": () =>
     reaches(racing([live, back], { receive: { Back: move(0, 2) } }, fifo({ loss: 1 })), "q"),
   "a process keeps running after a loss": () => {
