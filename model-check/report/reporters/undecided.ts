@@ -23,6 +23,10 @@ const CAUSES: { readonly [why in Exclude<Stopped, "error" | "max-walks">]: strin
   interrupted: `the search was interrupted; let it run longer, or ${SMALLER}`,
 }
 
+/** If a variable grows with depth, no higher limit may be enough. */
+const GROWS = `the state space is large or infinite; bound what grows, or ${SMALLER}`
+const RESOURCES: ReadonlyArray<Stopped> = ["max-states", "max-seconds", "memory"]
+
 const sentence = (names: ReadonlyArray<string>, cause: string): ReadonlyArray<string> =>
   names.length === 0
     ? []
@@ -33,10 +37,12 @@ const sentence = (names: ReadonlyArray<string>, cause: string): ReadonlyArray<st
  * model cuts a liveness property off, or symbolic search cannot decide a property, a remark says so instead.
  */
 export const undecidedLines = (outcome: TextOutcome): ReadonlyArray<string> => {
-  const { report, report: { outside = 0, properties, stopped, undecided = [], walks } } = outcome
+  const { report, report: { growing = [], outside = 0, properties, stopped, undecided = [], walks } } = outcome
   if (walks !== undefined || stopped === "error" || stopped === "max-walks" || isAsExpected(outcome)) return []
   const open = incomplete(report).filter((name) => !undecided.includes(name))
-  if (stopped !== undefined) return sentence(open, CAUSES[stopped])
+  if (stopped !== undefined) {
+    return sentence(open, growing.length > 0 && RESOURCES.includes(stopped) ? GROWS : CAUSES[stopped])
+  }
   const unreached = open.filter((name) => properties.find((one) => one.name === name)!.kind === "reachable")
   return outside === 0 ? [] : sentence(unreached, "a witness may lie beyond the constraint; relax the constraint")
 }

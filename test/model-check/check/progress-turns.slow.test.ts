@@ -62,6 +62,11 @@ describe("a reduced graph", () => {
     },
   )
 
+  it("is announced as unnecessary for a small model, and not as impossible", () => {
+    lower({})
+    expect(checked(workers({ ends })).said).toContain("is off: liveness is reduced only beyond 4,096 states")
+  })
+
   it("gets most of the work if it has far fewer states", () => {
     lower({})
     const many = symmetric(names("m", 12))

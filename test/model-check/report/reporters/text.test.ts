@@ -127,6 +127,15 @@ describe("a report as text", () => {
       .toContain("\n  never is undecided because a witness may lie beyond the constraint; relax the constraint\n")
   })
 
+  it("does not advise a higher limit if a variable grows", () => {
+    const { action, always, model } = variables({ n: Schema.Int })
+    const actions = { count: action((s) => ({ n: s.n + 1 })) }
+    const counter = model({ name: "counter", initial: { n: 0 }, actions, properties: { fine: always(() => true) } })
+    const report = Effect.runSync(check(counter, { maxStates: 200 }))
+    expect(outcomeText({ ...outcome({ model: lamp }), model: counter, report }, plain))
+      .toContain("fine is undecided because the state space is large or infinite; bound what grows")
+  })
+
   it("warns of vacuous properties, and groups the unreached milestones of the user's own code", () => {
     const about = ["p1 receives Abort", "p2 receives Abort", "Abort is sent", "Commit is sent", "a dawn", "no dawn"]
     const report: Report = {
