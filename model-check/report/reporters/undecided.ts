@@ -25,7 +25,7 @@ const CAUSES: { readonly [why in Exclude<Stopped, "error" | "max-walks">]: strin
 
 /** If a variable grows with depth, no higher limit may be enough. */
 const GROWS = `the state space is large or infinite; bound what grows, or ${SMALLER}`
-const RESOURCES: ReadonlyArray<Stopped> = ["max-states", "max-seconds", "memory"]
+const RESOURCES: ReadonlySet<Stopped> = new Set(["max-states", "max-seconds", "memory"])
 
 const sentence = (names: ReadonlyArray<string>, cause: string): ReadonlyArray<string> =>
   names.length === 0
@@ -41,7 +41,7 @@ export const undecidedLines = (outcome: TextOutcome): ReadonlyArray<string> => {
   if (walks !== undefined || stopped === "error" || stopped === "max-walks" || isAsExpected(outcome)) return []
   const open = incomplete(report).filter((name) => !undecided.includes(name))
   if (stopped !== undefined) {
-    return sentence(open, growing.length > 0 && RESOURCES.includes(stopped) ? GROWS : CAUSES[stopped])
+    return sentence(open, growing.length > 0 && RESOURCES.has(stopped) ? GROWS : CAUSES[stopped])
   }
   const unreached = open.filter((name) => properties.find((one) => one.name === name)!.kind === "reachable")
   return outside === 0 ? [] : sentence(unreached, "a witness may lie beyond the constraint; relax the constraint")
