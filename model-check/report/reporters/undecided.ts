@@ -24,7 +24,7 @@ const CAUSES: { readonly [why in Exclude<Stopped, "error" | "max-walks">]: strin
 }
 
 /** If a variable grows with depth, no higher limit may be enough. */
-const GROWS = `the state space is large or infinite; bound what grows, or ${SMALLER}`
+const GROWS = `the state space is large or infinite; bound what grows, raise the limit, or ${SMALLER}`
 const RESOURCES: ReadonlySet<Stopped> = new Set(["max-states", "max-seconds", "memory"])
 
 const sentence = (names: ReadonlyArray<string>, cause: string): ReadonlyArray<string> =>

@@ -64,7 +64,7 @@ describe("a reduced graph", () => {
 
   it("is announced as unnecessary for a small model, and not as impossible", () => {
     lower({})
-    expect(checked(workers({ ends })).said).toContain("is off: liveness is reduced only beyond 4,096 states")
+    expect(checked(workers({ ends })).said).toContain("is off: the unreduced search for liveness ended first")
   })
 
   it("gets most of the work if it has far fewer states", () => {
