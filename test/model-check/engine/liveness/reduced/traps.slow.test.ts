@@ -26,6 +26,7 @@ import {
   variant,
   view,
 } from "../../../../../src/index.ts"
+import type { ProgressMessaging } from "../../../../../src/model/reduction/messaging.ts"
 import { lower } from "../../../../support/thresholds.ts"
 import { finished } from "../live-models.ts"
 
@@ -134,7 +135,7 @@ const SYSTEMS: { [title: string]: () => AnyModel } = {
     const model = reaches(racing([live, back], q, unordered({ loss: 2 })), "q")
     const quit = model.actions["q.quit"]
     const run = (s: any, args: any) => isQuiet(s) && quit.run(s, args)
-    return variant(model, "guarded", () => ({ actions: { "q.quit": { ...quit, run } } }) as any)
+    return variant(model, "guarded", () => ({ actions: { "q.quit": { ...quit, run } } }))
   },
   "an early loss lets a message overtake": () =>
     reaches(racing([live, back], { receive: { Back: move(0, 2) } }, fifo({ loss: 1 })), "q"),
@@ -320,8 +321,8 @@ it("ends a refuted round at the state limit", () => {
 })
 
 describe("the definition of a system", () => {
-  const changed = (model: AnyModel, name: string, change: (action: any) => unknown) =>
-    variant(model, model.name, () => ({ actions: { [name]: change(model.actions[name]) } }) as any)
+  const changed = (model: AnyModel, name: string, change: (action: any) => any) =>
+    variant(model, model.name, () => ({ actions: { [name]: change(model.actions[name]) } }))
   const crashing = littering({ faults: { crashRecovery: 1 } })
 
   it.each(Object.entries({
@@ -337,7 +338,7 @@ describe("the definition of a system", () => {
     timeout: { faults: { crashRecovery: 1 }, detector: { kind: "failStop", of: ["q"] } },
     tick: { clock: {}, network: unordered({ delay: { min: 0, max: 1 } }) },
   }))("makes %s fragile if it waits for messages", (action, environment) => {
-    const isFragile = (model: AnyModel) => (progressMessaging(model) as any).isFragile(action)
+    const isFragile = (model: AnyModel) => (progressMessaging(model) as ProgressMessaging<AnyModel>).isFragile(action)
     expect([crashing, littering(environment)].map(isFragile)).toEqual([false, true])
   })
 
