@@ -37,6 +37,21 @@ export interface Callbacks {
   readonly backpressure: (instances: number) => Effect.Effect<void>
 }
 
+/** Repeats a call of the application until it succeeds, and logs each failure. */
+export const retried = <R>(
+  process: string,
+  instance: string,
+  call: Effect.Effect<unknown, unknown, R>,
+): Effect.Effect<void, never, R> =>
+  call.pipe(
+    Effect.tapCause((cause) =>
+      Effect.logWarning(`the application of ${process} has failed on ${instance}; retrying`, cause)
+    ),
+    Effect.sandbox,
+    Effect.retry(RETRY_SCHEDULE),
+    Effect.ignore,
+  )
+
 /** Runs the callbacks of one process, until the scope closes. */
 export const callbacksOf = Effect.fnUntraced(
   function*(process: string, { awaitsInputs, slowsNode }: Waiting): Effect.fn.Return<Callbacks, never, Scope.Scope> {
@@ -67,19 +82,10 @@ export const callbacksOf = Effect.fnUntraced(
           }),
         )
       })
-    const retry = (instance: string, call: Call) =>
-      call.pipe(
-        Effect.tapCause((cause) =>
-          Effect.logWarning(`the application of ${process} has failed on ${instance}; retrying`, cause)
-        ),
-        Effect.sandbox,
-        Effect.retry(RETRY_SCHEDULE),
-        Effect.ignore,
-      )
     // `forever` yields to the event loop after each iteration, so an iteration drains the queue.
     yield* Effect.forkScoped(Effect.forever(Effect.gen(function*() {
       for (const [instance, call] of yield* Queue.takeAll(notifications)) {
-        yield* retry(instance, call)
+        yield* retried(process, instance, call)
         if (--backlog <= HIGH_WATER_MARK) hasStalled = false
         yield* progress.release
       }
@@ -103,7 +109,7 @@ export const callbacksOf = Effect.fnUntraced(
       request: (instance, call, first = Effect.void) =>
         FiberSet.run(
           requests,
-          Effect.andThen(first, retry(instance, awaitsInputs ? holdingNotifications(instance, call) : call)),
+          Effect.andThen(first, retried(process, instance, awaitsInputs ? holdingNotifications(instance, call) : call)),
         ),
       notify: (instance, call) =>
         // An absent callback needs no place in the queue.

@@ -1,9 +1,17 @@
 import { Deferred, Effect, Fiber, Schema, type Scope } from "effect"
+import { TestClock } from "effect/testing"
 import { describe, expect, it } from "vitest"
 import { judgeTrace } from "../../../model-check/testing/trace-assertion.ts"
 import { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
 import { sampled, unordered } from "../../../src/index.ts"
-import { participant, serve, transact, type TransactionalResource } from "../../../src/runtime/index.ts"
+import {
+  inMemoryNetwork,
+  inMemoryStore,
+  participant,
+  serve,
+  transact,
+  type TransactionalResource,
+} from "../../../src/runtime/index.ts"
 import { crashable, inMemory, type StoreOf } from "./effect-programs.ts"
 import { collectedLog } from "./logged.ts"
 import { transfer } from "./transfer.ts"
@@ -140,6 +148,68 @@ describe("transact", () => {
       yield* Effect.andThen(transact(node, "t", book), Effect.sleep(2_000))
       expect(calls).toEqual(["prepare t book", "book", "book"])
     })))
+
+  it("applies other outcomes while one keeps failing", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { coordinator, p1 } = setUp(storeOf)
+      const applied: Array<string> = []
+      const [node] = yield* coordinator
+      yield* p1({ commit: (id) => id === "t1" ? Effect.fail("refused") : Effect.sync(() => applied.push(id)) })
+      for (const id of ["t1", "t2", "t3"]) yield* transact(node, id, book)
+      yield* Effect.sleep(100)
+      expect(applied).toEqual(["t2", "t3"])
+    })))
+
+  it.each([[undefined, 1], [3, 3], ["unbounded", 5]] as const)(
+    "with a concurrency of %s, runs %d of five outcomes at a time, including their retries",
+    (concurrency, expected) =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const { coordinator, p1 } = setUp(storeOf)
+        const attempts: Array<string> = []
+        let [running, most] = [0, 0]
+        const failingOnce = Effect.fn(function*(id: string) {
+          most = Math.max(most, ++running)
+          yield* Effect.sleep(500)
+          running--
+          if (attempts.push(id) === attempts.indexOf(id) + 1) yield* Effect.fail("down")
+        })
+        const [node] = yield* coordinator
+        const prepare = (id: string) => Effect.succeed(id !== "c")
+        yield* p1({ prepare, commit: failingOnce, rollback: failingOnce, concurrency })
+        yield* Effect.forEach("abcde", (id) => transact(node, id, book), { concurrency: "unbounded" })
+        yield* Effect.sleep(10_000)
+        expect([most, attempts.toSorted().join("")]).toEqual([expected, "aabbccddee"])
+      })),
+  )
+
+  it.each([0, 1.5, "all"])("rejects a concurrency of %s", (concurrency) =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { message } = yield* Effect.flip(setUp(storeOf).p1({ concurrency: concurrency as number }))
+      expect(message).toContain(`give a positive integer, or "unbounded"`)
+    })))
+
+  it("applies the known outcomes before a participant closes, and meanwhile prepares nothing", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { calls, coordinator, p1 } = setUp(storeOf)
+      const commit = (id: string) => Effect.delay(Effect.sync(() => calls.push(`commit ${id}`)), 800)
+      const [[node], [, close]] = [yield* coordinator, yield* p1({ commit, rollback: () => Effect.void })]
+      yield* Effect.forEach(["a", "b"], (id) => transact(node, id, book))
+      yield* Effect.sleep(100)
+      const late = yield* Effect.forkChild(Effect.delay(transact(node, "late", book), 200))
+      yield* close
+      expect(calls).toEqual(["prepare a book", "prepare b book", "commit a", "commit b"])
+      expect(yield* Fiber.join(late)).toBe("aborted")
+    })))
+
+  it("closes a participant whose outcome hangs, even if nobody advances the test's clock", async () => {
+    const { layer, lines } = collectedLog()
+    await Effect.gen(function*() {
+      const { coordinator, p1 } = setUp(() => inMemoryStore())
+      const [[node], [branch]] = [yield* coordinator, yield* p1({ commit: () => Effect.never })]
+      yield* Effect.andThen(transact(node, "t", book), branch.until(({ decision }) => decision === "committed", "t"))
+    }).pipe(Effect.scoped, Effect.provide([inMemoryNetwork(), TestClock.layer(), layer]), Effect.runPromise)
+    expect(lines).toContain("p1 closes with outcomes that are not applied; it applies them at its next start")
+  })
 
   it("does not use up an id on a payload outside its Schema", () =>
     inMemory(Effect.fn(function*(storeOf) {
