@@ -56,7 +56,14 @@ export class DomainNotEnumerable extends Data.TaggedError("DomainNotEnumerable")
  *
  * @category Errors
  */
-export class InvalidDefinition extends Data.TaggedError("InvalidDefinition")<{ readonly reason: string }> {
+export class InvalidDefinition extends Data.TaggedError("InvalidDefinition")<{
+  readonly reason: string
+  /**
+   * Set by `transact`, `propose` and the operations of `askOf`: whether the operation may have taken effect, or may do so
+   * later. Retry it under a new name only if this is `false`.
+   */
+  readonly mayTakeEffect?: boolean
+}> {
   override get message(): string {
     return this.reason
   }

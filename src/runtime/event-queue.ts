@@ -19,6 +19,9 @@ export class NodeStopped extends Data.TaggedError("NodeStopped")<{
   readonly reason: string
   readonly cause?: unknown
 }> {
+  /** The operation of a failed call may be in the log, and then continues after a restart. */
+  readonly mayTakeEffect: boolean = true
+
   override get message(): string {
     return `${this.node} has stopped: ${this.reason}`
   }

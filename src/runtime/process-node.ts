@@ -8,12 +8,13 @@ import type { InvalidDefinition } from "../model/errors.ts"
 import { invalid } from "../model/validation/definition.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show, showThrown } from "../model/values/show.ts"
+import { traversing } from "./call-errors.ts"
 import type { NodeStopped } from "./event-queue.ts"
 import { invalidName } from "./frame.ts"
 import { limitReached } from "./instance-limit.ts"
 import { type Instances, MessageTooLarge, type RecordedEvent } from "./instances.ts"
 import { recordedTrace } from "./journal.ts"
-import { attempt, failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
+import { failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
 import { Store, StoreFailed } from "./ports.ts"
 import { InputIgnored } from "./waiters.ts"
 
@@ -102,7 +103,7 @@ const validName = (instance: string): Effect.Effect<void, InvalidDefinition> => 
 }
 
 const validateInput = ({ instances, name }: StartedNode, input: string, args: unknown, instance: string) =>
-  attempt<InvalidDefinition>()(() => {
+  traversing(`an argument of ${input}`, () => {
     if (!instances.isForgetful && !instances.has(instance)) {
       throw invalid(`${name} has no instance ${instance}; call begin first, unless it has ended`)
     }

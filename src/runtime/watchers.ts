@@ -14,6 +14,9 @@ export class InstanceEnded extends Data.TaggedError("InstanceEnded")<{
   readonly node: string
   readonly instance: string
 }> {
+  /** The operation of a failed call may have taken effect: the node no longer knows. */
+  readonly mayTakeEffect: boolean = true
+
   override get message(): string {
     return `${this.node} no longer has the instance ${this.instance}; wait for its state after begin, and before it is ended or forgotten`
   }

@@ -17,11 +17,16 @@ describe.each([0, "unbounded"] as const)("at the limit of instances, with loss: 
   })
 
   /** The timers take ten seconds, so none has fired when the third instance fails. */
-  const expectLimit = (full: string, call: (instance: string) => Effect.Effect<unknown, Error>) =>
+  const expectLimit = (
+    full: string,
+    call: (instance: string) => Effect.Effect<unknown, Error>,
+    mayTakeEffect?: boolean,
+  ) =>
     Effect.gen(function*() {
       yield* Effect.forEach(["one", "two", "one"], call)
-      const { message } = yield* Effect.flip(Effect.timeout(call("three"), 500))
-      expect(message).toContain(
+      const error = yield* Effect.flip(Effect.timeout(call("three"), 500))
+      expect(Reflect.get(error, "mayTakeEffect")).toBe(mayTakeEffect)
+      expect(error.message).toContain(
         `${full} has reached its limit of 2 instances, and cannot start three; raise the option instances`,
       )
     })
@@ -32,7 +37,7 @@ describe.each([0, "unbounded"] as const)("at the limit of instances, with loss: 
       const node = optionsOf(storeOf, full)
       yield* serve(paxos, node("a1"))
       const p1 = yield* serve(paxos, node("p1"))
-      yield* expectLimit(full, (instance) => propose(p1, instance, 7))
+      yield* expectLimit(full, (instance) => propose(p1, instance, 7), full === "a1")
       expect(yield* propose(p1, "one", 8)).toBe(7)
     })))
 
@@ -68,7 +73,7 @@ describe.each([0, "unbounded"] as const)("at the limit of instances, with loss: 
       const yes = () => Effect.succeed(true)
       yield* participant(commit, { ...node("p1"), prepare: yes, commit: yes, rollback: yes })
       const coordinator = yield* serve(commit, node("coordinator"))
-      yield* expectLimit(full, (id) => transact(coordinator, id, 7))
+      yield* expectLimit(full, (id) => transact(coordinator, id, 7), full === "p1")
       expect(yield* transact(coordinator, "one", 7)).toBe("committed")
     })))
 
