@@ -58,7 +58,7 @@ export class Gate implements DataGate {
 
   /** Is called at the end of the setup, with the milliseconds for which jobs are known to run. */
   start(time = 0): void {
-    // Without PostgreSQL the clock starts years ahead, so even the first job finds all real data old.
+    // With a token of 0.14.0 or earlier the clock may start years ahead, where even the first job finds real data old.
     this.isNeeded = time > (this.execution.facts.origin === "epoch" ? 0 : UNGUARDED)
     this.#asked = this.execution.now
   }

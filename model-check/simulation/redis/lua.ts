@@ -1,10 +1,9 @@
 /**
  * The Lua that puts a real server on the simulation's clock.
  *
- * Virtual time lies years in the future, so a key whose deadline is stored as an absolute virtual time never expires on
- * the server, while RENAME, KEEPTTL and PERSIST still carry or clear that deadline. A prelude rewrites every command that
- * mentions time, and reports the deadlines; the simulation deletes a key when its clock reaches one. If virtual time
- * starts at the present, the server's times are ahead of the client's by a `shift`.
+ * The server's times are ahead of the client's by a `shift` of years, so a key never expires on the server, while RENAME,
+ * KEEPTTL and PERSIST still carry or clear its deadline. A prelude rewrites every command that mentions time, and reports
+ * the deadlines; the simulation deletes a key when its clock reaches one.
  *
  * @module
  */

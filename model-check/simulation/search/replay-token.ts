@@ -13,7 +13,7 @@
  * Format 5 is `5:<token>`, with a token of any other format. Without it, the faults are those of 0.7.0. A `+` after
  * `maxDelay` says that a delay may be prolonged.
  *
- * Format 6 replaces format 5 in a scenario with PostgreSQL: `6:<origin>.<virtual SQL>.<start>.<signature>:<token>`, in
+ * Format 6 replaces format 5 in a scenario with a database: `6:<origin>.<virtual SQL>.<start>.<signature>:<token>`, in
  * base 36. The start of virtual time is in seconds, or 0 if it differs between executions. The signature is that of the
  * whole execution, so a replay that prints the same token has repeated it exactly.
  *

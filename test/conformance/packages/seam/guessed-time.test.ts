@@ -298,6 +298,27 @@ describe("a retention job", () => {
   })
 })
 
+describe("a sweep at start-up finds fresh data fresh", () => {
+  it.each(["declares Redis", "reads the date first"])("if the setup %s", async (start) => {
+    const outcome = await outcomeOf(async (world) => {
+      if (start === "reads the date first") Date.now()
+      world.server(real.redisUrl)
+      await JOBS.trims(world, 30 * DAY)()
+      world.process("sweeper", JOBS.trims(world, 30 * DAY))
+    })
+    expect(outcome).toMatch(/^holds/)
+  })
+
+  it("if its cutoff is from before the declaration of PostgreSQL", async () => {
+    const outcome = await outcomeOf((world) => {
+      const cutoff = Date.now() - 30 * DAY
+      world.server(real.postgresUrl)
+      world.process("sweeper", () => newPool().query("delete from uploads where at < $1", [cutoff]))
+    })
+    expect(outcome).toMatch(/^holds/)
+  })
+})
+
 describe("under world.runFor", () => {
   it.each<Test>([
     { job: "deletes", check: "passes", user: "clerk" },
@@ -324,11 +345,11 @@ describe("under world.runFor", () => {
     expect(result).toMatchObject({ verdict: "holds", warnings: [{ kind: "unprotectedData" }] })
   })
 
-  it("keys are restored even within a minute, if the clock starts years ahead", async () => {
+  it("keys are restored after a minute, also without PostgreSQL", async () => {
     const outcome = await outcomeOf((world) => {
       world.server(real.redisUrl)
-      world.runFor(10_000)
-      every(10_000, JOBS.trims(world, 30 * DAY))
+      world.runFor(2 * MINUTE)
+      every(2 * MINUTE, JOBS.trims(world, MINUTE))
       return async () => await real.keys.exists("sessions") === 0
     })
     expect(outcome).toMatch(/^holds/)
