@@ -5,6 +5,7 @@
  */
 import { readFileSync } from "node:fs"
 import { EventTimes, type OrderOptions } from "../oracle/formats/event-times.ts"
+import { extraFields, flattened } from "../oracle/formats/extra-fields.ts"
 import { eventValidator } from "../oracle/formats/json-lines.ts"
 import { JsonText } from "../oracle/formats/json-text.ts"
 import { withNumbers } from "../oracle/formats/written-time.ts"
@@ -27,6 +28,8 @@ export interface ReadHistory<Operation = unknown, Result = unknown> {
 }
 
 const isEvent = eventValidator()
+
+const EVENT_FIELDS = ["process", "_tag", "operation", "result"]
 
 /** @throws UnreadableHistory */
 const eventIn = (text: string, line: number, column: number): HistoryEvent<any, any> => {
@@ -74,7 +77,7 @@ export const eventsIn = (
     }
     if (event === undefined) continue
     events.push(event)
-    times?.add(event, event.milliseconds, index + 1)
+    times?.add(event, flattened(extraFields(event, EVENT_FIELDS)), index + 1)
   }
   return { events, torn }
 }
@@ -110,6 +113,6 @@ export const readHistory = <Operation = any, Result = any>(
   const times = new EventTimes(options)
   const { events, torn } = eventsIn(path, times)
   const byLines = operationsOf<Operation, Result>(events)
-  const timed = times.timed(byLines)
+  const timed = times.end(byLines)
   return { operations: timed === undefined ? byLines : withNumbers(timed) as typeof byLines, torn }
 }

@@ -10,6 +10,9 @@ import type { Validator } from "./json-text.ts"
 /** A timestamp as written: a number, a bigint, or a string of digits. */
 export type WrittenTime = number | bigint | string
 
+/** A parsed timestamp. It is a bigint only if it is an unsafe integer. */
+export type ExactTime = number | bigint
+
 /** An operation whose timestamps are not yet normalised. */
 export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {
   readonly invoked: WrittenTime
@@ -26,19 +29,61 @@ export const isTime: Validator = (value) =>
     : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
 
 /** Converts a timestamp to a number, or to a bigint if it is an unsafe integer. */
-export const exact = (time: WrittenTime): number | bigint => {
+export const exact = (time: WrittenTime): ExactTime => {
   if (typeof time === "string") return exact(/\.0*[1-9]/.test(time) ? Number(time) : BigInt(time.replace(/\..*/, "")))
   return typeof time === "bigint" && Number.isSafeInteger(Number(time)) ? Number(time) : time
 }
 
+/** Parses a value that is a timestamp in any unit. */
+export const numberIn = (value: unknown): ExactTime | undefined =>
+  isTime(value) === undefined ? exact(value as WrittenTime) : undefined
+
+/** Seconds, milliseconds, microseconds and nanoseconds. */
+const UNITS_PER_SECOND = [1, 1e3, 1e6, 1e9]
+
+/** Parses a value that is a time since 1970, in a year from 2017 to 2049. */
+export const epochTimeIn = (value: unknown): ExactTime | undefined => {
+  const time = numberIn(value)
+  const isPlausible = time !== undefined && UNITS_PER_SECOND.some((unit) => time >= 1.5e9 * unit && time < 2.5e9 * unit)
+  return isPlausible ? time : undefined
+}
+
+/** ISO 8601, with the spaces that Python, Ruby and SQL print. */
+const DATE = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d(?::\d\d)?)(?:[.,](\d+))? ?(?:Z|UTC|([+-]\d\d):?(\d\d)?)?$/
+
+/** Parses a value that is an ISO date, as milliseconds. Rounding can only make two events concurrent. */
+export const dateIn = (value: unknown): number | undefined => {
+  const found = typeof value === "string" ? DATE.exec(value) : null
+  if (found === null) return undefined
+  const [, day, clock, fraction = "0", hours = "+00", minutes = "00"] = found
+  const time = Date.parse(`${day}T${clock}${hours}:${minutes}`) + 1_000 * Number(`0.${fraction}`)
+  return Number.isNaN(time) ? undefined : time
+}
+
+/** The interval from the earliest to the latest of some times. It is empty at first. */
+export class TimeSpan {
+  from: ExactTime = Infinity
+  until: ExactTime = -Infinity
+
+  add(time: ExactTime): void {
+    if (time < this.from) this.from = time
+    if (time > this.until) this.until = time
+  }
+
+  overlaps({ from, until }: TimeSpan): boolean {
+    return this.from <= until && from <= this.until
+  }
+}
+
+/** The times of an operation's invocation and response. */
+export const timesOf = ({ invoked, outcome }: TimedOperation): ReadonlyArray<ExactTime> =>
+  outcome._tag === "Unknown" ? [exact(invoked)] : [exact(invoked), exact(outcome.at)]
+
 /** Converts all timestamps to numbers. If some are too large for that, all become relative to the earliest of those. */
 export const withNumbers = (operations: ReadonlyArray<TimedOperation>): ReadonlyArray<RecordedOperation> => {
-  const timesOf = (
-    { invoked, outcome }: TimedOperation,
-  ) => [invoked, ...(outcome._tag === "Unknown" ? [] : [outcome.at])]
   let first: bigint | undefined
   for (const operation of operations) {
-    for (const time of timesOf(operation).map(exact)) {
+    for (const time of timesOf(operation)) {
       if (typeof time === "bigint" && (first === undefined || time < first)) first = time
     }
   }

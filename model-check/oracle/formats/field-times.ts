@@ -1,0 +1,90 @@
+/**
+ * Compares the two orders in which a file may give its events: that of its lines, and that of the times in one field.
+ *
+ * A process may be delayed between reading the clock and writing its line, so times need not increase. But it writes an
+ * invocation before it sends the request, so the response is later than every event above that invocation. Otherwise
+ * several logs were joined, or their clocks differ, and only the user knows which order is real.
+ *
+ * @module
+ */
+import type { HistoryEvent } from "../histories/recorded-operation.ts"
+import { UnreadableHistory } from "./unreadable-history.ts"
+import { type ExactTime, TimeSpan } from "./written-time.ts"
+
+/** The values of the option `order`. */
+export const ORDERS = ["time", "lines"] as const
+
+/** The order that the user has chosen, if any. */
+export type Order = typeof ORDERS[number] | undefined
+
+/** The parts of an event that its time is checked against. */
+export type TimedEvent = Pick<HistoryEvent, "_tag" | "process">
+
+interface Stamp {
+  readonly time: ExactTime
+  readonly written: unknown
+  readonly line: number
+}
+
+/** The times in one field of a file's events. */
+export class FieldTimes {
+  readonly field: string
+  /** The first event that lacks a time that is needed, or contradicts the lines. */
+  error: UnreadableHistory | undefined
+  /** The line of the first invocation that is timed before a response above it, unless the user has chosen an order. */
+  lateInvocation: number | undefined
+  /** Whether some event has a value in this field that is no time. */
+  hasOtherValues = false
+  /** The number of events that have a time. */
+  count = 0
+  readonly span = new TimeSpan()
+  /** By event, if the order is `time`. */
+  readonly times: Array<ExactTime> = []
+  readonly #parse: (written: unknown) => ExactTime | undefined
+  readonly #order: Order
+  #responded: ExactTime = -Infinity
+  #latest: Stamp | undefined
+  /** By process: the latest event above its pending invocation. */
+  readonly #before = new Map<string, Stamp | undefined>()
+
+  /** @param parse - accepts one notation only, since another may have a different unit. */
+  constructor(field: string, parse: (written: unknown) => ExactTime | undefined, order: Order) {
+    this.field = field
+    this.#parse = parse
+    this.#order = order
+  }
+
+  /** Adds the next event, with the value that it has in this field. */
+  add({ _tag, process }: TimedEvent, written: unknown, line: number): void {
+    const time = written === undefined ? undefined : this.#parse(written)
+    if (time !== undefined) {
+      this.span.add(time)
+      this.count++
+    } else if (written !== undefined && written !== null) this.hasOtherValues = true
+    if (this.#order === "lines" || this.error !== undefined) return
+    if (this.#order === "time") {
+      if (time !== undefined || _tag === "Unknown") return void this.times.push(time ?? 0)
+      return this.#fail(line, `to be ordered by time, each event needs a number or a date in the field ${this.field}`)
+    }
+    if (_tag === "Invoked" && this.#latest !== undefined) this.#before.set(process, this.#latest)
+    // An unknown outcome is no response, and orders nothing.
+    if (time === undefined || _tag === "Unknown") return
+    const before = _tag === "Invoked" ? undefined : this.#before.get(process)
+    if (before !== undefined && time < before.time) {
+      return this.#fail(
+        line,
+        `this response has the time ${written} in the field ${this.field}, but line ${before.line}, above its ` +
+          `invocation, has the later time ${before.written}. If you joined logs that share a clock, pass --order ` +
+          "time; if the lines are in real-time order, pass --order lines. " +
+          `In code, pass { order: "time" } or { order: "lines" }`,
+      )
+    }
+    if (_tag === "Invoked" && time < this.#responded) this.lateInvocation ??= line
+    if (_tag === "Ok" && time > this.#responded) this.#responded = time
+    if (this.#latest === undefined || time > this.#latest.time) this.#latest = { time, written, line }
+  }
+
+  #fail(line: number, reason: string): void {
+    this.error = new UnreadableHistory({ line, column: 1, reason })
+  }
+}
