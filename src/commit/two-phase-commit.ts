@@ -68,11 +68,13 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withEnding } from "../system/process/ending.ts"
 import { andThen, ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { system } from "../system/system.ts"
 import { TransactionOutcome } from "./decision.ts"
+import { coordinatorEnding, participantEnding } from "./ending.ts"
 import { announcement, commitmentMessages } from "./message.ts"
 import { participantBehaviour, participantLog, participantMemory } from "./participant.ts"
 
@@ -179,7 +181,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
      */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
-  return withSubjects(rules, byTag)
+  return withEnding(withSubjects(rules, byTag), coordinatorEnding)
 }
 
 /**
@@ -235,7 +237,7 @@ export const twoPhaseParticipant = (
       },
     },
   })
-  return withSubjects(rules, byTag)
+  return withEnding(withSubjects(rules, byTag), participantEnding)
 }
 
 /** The processes of `twoPhaseCommit`. Its proof uses the same function, with an unknown number of names. */

@@ -24,8 +24,8 @@ const forced = Metric.counter("touchstone_forced_writes", {
 })
 
 /**
- * The records with one text per name: instances that have `ended`, or were `lost` with an earlier log and have not
- * restarted yet; locks that are `held`; per peer, the last message `taken` and `stamp` seen.
+ * The records with one text per name: instances that have `ended`, with their outcomes, or were `lost` with an earlier
+ * log and have not restarted yet; locks that are `held`; per peer, the last message `taken` and `stamp` seen.
  */
 type Note = "ended" | "lost" | "held" | "taken" | "stamp"
 type Kind = Note | "state" | "trace"

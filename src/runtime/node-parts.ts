@@ -6,6 +6,7 @@
 import { Deferred, Effect } from "effect"
 import type { AnyProcess } from "../system/process/process.ts"
 import type { Channels } from "./channels.ts"
+import type { EndedInstances } from "./ended-instances.ts"
 import type { EventQueue } from "./event-queue.ts"
 import type { FullPeers } from "./instance-limit.ts"
 import type { Instances } from "./instances.ts"
@@ -32,8 +33,7 @@ export interface NodeParts {
   readonly fullPeers: FullPeers
   /** Only for a client whose crash orphans its locks. */
   readonly orphanedLocks: OrphanedLocks | undefined
-  /** The instances that the application has ended. They never start again. */
-  readonly ended: Set<string>
+  readonly ended: EndedInstances
   /** The instances that may have run with a lost log, and have not started since. */
   readonly lost: Set<string>
 }

@@ -18,6 +18,7 @@ import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { type Callbacks, callbacksOf } from "./callbacks.ts"
 import { batchWarning, Channels } from "./channels.ts"
 import { monitoredBy } from "./detector.ts"
+import { EndedInstances } from "./ended-instances.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
 import type { Stamp } from "./incarnation.ts"
 import { FullPeers } from "./instance-limit.ts"
@@ -129,7 +130,7 @@ export const startNode = Effect.fnUntraced(function*(
     tolerance,
     journal,
     channels,
-    ended: new Set((yield* notesOf("ended")).map(([instance]) => instance)),
+    ended: new EndedInstances(yield* notesOf("ended")),
     lost: new Set((yield* notesOf("lost")).map(([instance]) => instance)),
     waiters: new Waiters(),
     watchers: new Watchers(),

@@ -6,12 +6,14 @@
 import { Clock, Deferred, Effect, FiberSet, Latch, type Scope, Semaphore, Struct } from "effect"
 import type { InvalidDefinition } from "../model/errors.ts"
 import { invalid } from "../model/validation/definition.ts"
+import { validateFlags } from "../model/validation/flags.ts"
 import { deepCopy } from "../model/values/copy.ts"
 import { show } from "../model/values/show.ts"
 import type { Processes } from "../system/blueprint.ts"
 import type { LocalState, StateOf } from "../system/process/process.ts"
 import { retried } from "./callbacks.ts"
 import type { StoreMismatch } from "./log.ts"
+import { attempt } from "./node-parts.ts"
 import type { NodeOptions, RunnableSystem } from "./options.ts"
 import type { ListenFailed, StoreFailed, Transport } from "./ports.ts"
 import { serve, type ServedNode, type ServeOptions } from "./serve.ts"
@@ -114,6 +116,13 @@ export const participant = <const L extends Processes, P = never, C = never, R =
   options:
     & NodeOptions<Exclude<L[number]["name"], "coordinator">>
     & Pick<ServeOptions<string, never, never, never>, "store">
+    & {
+      /**
+       * Whether to {@link ProcessNode.end | end} each transaction once its outcome is applied, so that it no longer counts
+       * towards `instances`. Its state and its trace are then gone. Default: false.
+       */
+      readonly endFinished?: boolean | undefined
+    }
     & TransactionalResource<PayloadOf<StateOf<L[number]["process"]>>, P, C, R>,
 ): Effect.Effect<
   ServedNode<StateOf<Exclude<L[number], { readonly name: "coordinator" }>["process"]>>,
@@ -121,7 +130,8 @@ export const participant = <const L extends Processes, P = never, C = never, R =
   Transport | Scope.Scope | P | C | R
 > =>
   Effect.gen(function*() {
-    const { commit, concurrency = 1, name, prepare, rollback } = options
+    const { commit, concurrency = 1, endFinished, name, prepare, rollback } = options
+    yield* attempt<InvalidDefinition>()(() => validateFlags(options, ["endFinished"]))
     // With another protocol, or without one of the Effects, a yes might never be followed by its outcome.
     const inputs = system.definition.processes.find((one) => one.name === name)?.process.inputs
     if (inputs?.["applied"] === undefined) {
@@ -162,9 +172,13 @@ export const participant = <const L extends Processes, P = never, C = never, R =
     })
 
     const node: ServedNode = yield* serve<Processes, string, {}, P | C | R>(system, {
-      ...Struct.omit(options, ["prepare", "commit", "rollback", "concurrency"]),
+      ...Struct.omit(options, ["prepare", "commit", "rollback", "concurrency", "endFinished"]),
       inputs: { vote: (id, { work }) => vote(id, work.payload) },
       changed: Effect.fnUntraced(function*(id, state) {
+        if (endFinished && state.decision !== "none" && state.work === null) {
+          // Waiting for each write would end only one transaction per group commit.
+          yield* FiberSet.run(background, Effect.ignore(Effect.flatMap(Deferred.await(started), ({ end }) => end(id))))
+        }
         if (!isUnapplied(state)) return
         const hasSlot = yield* Latch.make()
         yield* FiberSet.run(background, apply(id, state.decision === "committed", state.work.payload, hasSlot))

@@ -8,15 +8,17 @@ import { Context, Data, type Effect, type Scope } from "effect"
 /**
  * A store failed to open, read or write. No effect that depends on the write has left the process.
  *
+ * If `doing` is `end`, the store is intact: {@link ProcessNode.end} has refused to erase unfinished work.
+ *
  * @category Errors
  */
 export class StoreFailed extends Data.TaggedError("StoreFailed")<{
-  readonly doing: "open" | "read" | "write"
+  readonly doing: "open" | "read" | "write" | "end"
   readonly reason: string
   readonly cause?: unknown
 }> {
   override get message(): string {
-    return `the store failed to ${this.doing}: ${this.reason}`
+    return this.doing === "end" ? this.reason : `the store failed to ${this.doing}: ${this.reason}`
   }
 }
 

@@ -89,6 +89,11 @@ export interface ProcessNode<S = any, R = any> {
    * Deletes an instance, except for its name. Late messages for it are dropped, so end it only when no peer needs a
    * response. The model does not check that, and the names accumulate: `forgetful` is the checked alternative. For an
    * instance that a forgetful process has forgotten, this only removes the trace.
+   *
+   * A participant of a commit protocol, and the coordinator of two-phase commit or presumed abort, also keep the outcome,
+   * and still answer decision requests and acknowledge. They refuse to end an unfinished transaction, with a StoreFailed
+   * whose `doing` is `end`: one that is prepared or undecided, that a {@link participant} has not applied, or for which
+   * the coordinator awaits acknowledgements. If your own callback applies the outcome, call `end` only after it has.
    */
   readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
   /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */
@@ -154,9 +159,31 @@ export const beginWithin = (
     }),
   )
 
+/** Erases an instance, and records its name and its outcome, unless its process still has work to do. */
+const endInstance = (node: StartedNode, instance: string): Effect.Effect<void, NodeStopped | StoreFailed> =>
+  node.queue.betweenSteps<void, StoreFailed>((done) => {
+    const { ended, instances, journal, name, process: { ending }, watchers } = node
+    const state = instances.latestStateOf(instance)
+    const unfinished = state && ending?.unfinished(state)
+    if (unfinished !== undefined) {
+      const reason = `${name} cannot end ${instance}, since it ${unfinished}; end it once it has finished`
+      return journal.afterwards(Deferred.fail(done, new StoreFailed({ doing: "end", reason })))
+    }
+    if (state !== undefined || !(instances.isForgetful || ended.has(instance))) {
+      const outcome = (state && ending?.outcome(state)) ?? ""
+      ended.add(instance, outcome)
+      journal.put("ended", instance, outcome)
+    }
+    instances.end(instance)
+    failWaiters(node, instance)
+    // An instance that has never begun may have watchers too.
+    journal.afterwards(Effect.sync(() => watchers.wake([instance])))
+    journal.afterwards(Deferred.succeed(done, undefined))
+  })
+
 /** The methods of a node. Those that change it run on its event queue. */
 export const processNode = (node: StartedNode, store: Store["Service"]): ProcessNode => {
-  const { ended, instances, isTraced, journal, name, queue, waiters } = node
+  const { instances, isTraced, journal, name, queue, waiters } = node
   const choose: ProcessNode["choose"] = (input, args = {}, instance = MAIN) =>
     Effect.flatMap(
       validateInput(node, input, args, instance),
@@ -194,17 +221,7 @@ export const processNode = (node: StartedNode, store: Store["Service"]): Process
     end: (instance = MAIN) =>
       // A malformed name cannot be encoded as a key, and no instance has one.
       !String(instance).isWellFormed() ? Effect.void : Effect.andThen(
-        queue.betweenSteps<void>((done) => {
-          if (!instances.isForgetful || instances.has(instance)) {
-            ended.add(instance)
-            journal.put("ended", instance, "")
-          }
-          instances.end(instance)
-          failWaiters(node, instance)
-          // An instance that has never begun may have watchers too.
-          journal.afterwards(Effect.sync(() => node.watchers.wake([instance])))
-          journal.afterwards(Deferred.succeed(done, undefined))
-        }),
+        endInstance(node, instance),
         // The instance records no further events, so its trace can be deleted.
         journal.forget(instance),
       ),

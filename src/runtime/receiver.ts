@@ -10,10 +10,15 @@ import { logDropped, type StartedNode } from "./node-parts.ts"
 import type { PeerRecovery } from "./peer-recovery.ts"
 import { MalformedMessage, type Receive } from "./ports.ts"
 
-/** Delivers a message, or returns false at the instance limit. A message for an ended instance is discarded. */
+/** Delivers a message, or returns false at the instance limit. An ended instance can only respond. */
 const arrive = (node: StartedNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
-  const { channels, ended, instances, journal, maxInstances: limit, name } = node
-  if (ended.has(instance)) return true
+  const { channels, ended, instances, journal, maxInstances: limit, name, process } = node
+  const outcome = ended.outcomeOf(instance)
+  if (outcome !== undefined) {
+    const response = process.ending?.respond(outcome, message, from)
+    if (response !== undefined) channels.send(instance, { _tag: "Envelope", from: name, to: from, message: response })
+    return true
+  }
   if (!instances.isForgetful && !instances.has(instance) && instances.size >= limit) {
     journal.afterwards(
       Effect.logWarning(

@@ -5,8 +5,10 @@
  */
 import { knownOptions } from "../../model/validation/options.ts"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withEnding } from "../../system/process/ending.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
+import { participantEnding } from "../ending.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
 import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 
@@ -53,5 +55,5 @@ export const paxosCommitParticipant = (
     voteNo: propose("aborted"),
     requestDecision: broadcast(leaders, { _tag: "DecisionRequest" }),
   })
-  return withSubjects(process({ ...behaviour, receive }), byTag)
+  return withEnding(withSubjects(process({ ...behaviour, receive }), byTag), participantEnding)
 }

@@ -5,10 +5,12 @@
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withEnding } from "../../system/process/ending.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { TransactionOutcome } from "../decision.ts"
+import { IS_UNDECIDED } from "../ending.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { decrement, RetriesLeft } from "./retries-left.ts"
 
@@ -171,5 +173,13 @@ export const presumedAbortCoordinator = (
     exhausted: ({ patience, phase }) => phase === "committing" && patience === 0,
     observed: ["phase"],
   })
-  return withSubjects(rules, byTag)
+  return withEnding(withSubjects(rules, byTag), {
+    unfinished: ({ awaited, phase }) => {
+      if (phase === "voting") return IS_UNDECIDED
+      return phase === "committing" ? `awaits the acknowledgement of ${awaited.join(", ")}` : undefined
+    },
+    outcome: () => "forgotten",
+    // An earlier release may have ended it while it was committing, so nothing can be presumed then.
+    respond: (outcome, { _tag }) => _tag === "DecisionRequest" && outcome !== "" ? { _tag: "Abort" } : undefined,
+  })
 }

@@ -5,9 +5,11 @@
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withEnding } from "../../system/process/ending.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
+import { IS_UNCERTAIN } from "../ending.ts"
 import { PresumedAbortMessage } from "./message.ts"
 import { decrement, RetriesLeft } from "./retries-left.ts"
 
@@ -183,5 +185,9 @@ export const presumedAbortParticipant = (coordinator: string, maxDecisionRequest
     exhausted: ({ patience, phase }) => phase === "prepared" && patience === 0,
     observed: ["phase"],
   })
-  return withSubjects(rules, byTag)
+  return withEnding(withSubjects(rules, byTag), {
+    unfinished: ({ phase }) => phase === "prepared" ? IS_UNCERTAIN : undefined,
+    outcome: () => "forgotten",
+    respond: (_, { _tag }) => _tag === "Commit" ? { _tag: "Ack" } : undefined,
+  })
 }

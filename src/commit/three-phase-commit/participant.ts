@@ -5,10 +5,12 @@
  */
 import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
+import { withEnding } from "../../system/process/ending.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
+import { participantEnding } from "../ending.ts"
 import { announcement } from "../message.ts"
 import { ThreePhaseCommitMessage } from "./message.ts"
 
@@ -230,5 +232,5 @@ export const threePhaseParticipant = (
     exhausted: (state) => state.recovering && isUndecided(state) && state.decisionRequests === maxDecisionRequests,
     observed: ["asked", "vote", "decision", "recovering"],
   })
-  return withSubjects(rules, byTag)
+  return withEnding(withSubjects(rules, byTag), participantEnding)
 }

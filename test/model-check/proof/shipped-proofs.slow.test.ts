@@ -234,6 +234,13 @@ describe("a seeded bug in the source", () => {
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
   })
 
+  it("fails the proof of acknowledgements, if a participant acknowledges before it has applied the outcome", async () => {
+    const [path, users] = ["src/commit/acknowledgements.ts", ["src/commit/two-phase-commit-with-payload.ts"]]
+    const proof = await seeded("commit/two-phase-commit/acknowledgements", path, " && work === null", "", users)
+    const outcome = await outcomeOfHandler(proof, "p receives Commit")
+    expect(outcome).toMatchObject({ counterexample: { obligation: { goal: { name: "ackIsApplied" } } } })
+  })
+
   it("fails the proof of Paxos, if a proposer reports its own value instead of the decision", async () => {
     const [path, users] = ["src/consensus/single-decree-paxos.ts", ["src/consensus/paxos-with-values.ts"]]
     const proof = await seeded(VALUES, path, `"Decided", value: state.decided`, `"Decided", value: own`, users)

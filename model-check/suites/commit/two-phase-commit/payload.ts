@@ -13,7 +13,8 @@ import { type DescribedRow, holds } from "../../rows.ts"
 import { next, without } from "../../sabotage.ts"
 import { type Constants, one, two } from "../transaction.ts"
 
-interface Scenario extends Timing {
+/** The network, faults and bounds of a configuration. */
+export interface Scenario extends Timing {
   readonly network: Network
   readonly faults: Faults
   readonly maxDecisionRequests: Budget
@@ -29,13 +30,14 @@ const systemOf = ({ participants }: Constants, { faults, maxDecisionRequests, ne
   })
 
 /** A message that is never delivered is lost. */
-const allRecover: Scenario = {
+export const allRecover: Scenario = {
   network: unordered({ duplication: "unbounded" }),
   faults: { crashRecovery: "unbounded" },
   maxDecisionRequests: 1,
 }
 
-const retrying: Scenario = {
+/** Participants retry until they learn the decision. */
+export const retrying: Scenario = {
   network: unordered({ loss: "unbounded", duplication: "unbounded" }),
   faults: { crashRecovery: 1 },
   maxDecisionRequests: "unbounded",

@@ -1,0 +1,62 @@
+/**
+ * The configurations of two-phase commit with a payload and acknowledgements. These do not read the payload, so there is
+ * only one.
+ *
+ * @module
+ */
+import { Schema } from "effect"
+import { atomicCommitment, terminates } from "../../../../spec/commit/atomic-commitment.ts"
+import { acknowledgedOutcome, transactionFinishes } from "../../../../spec/commit/two-phase-commit/acknowledgements.ts"
+import { payloadIntegrity, transactionReturns } from "../../../../spec/commit/two-phase-commit/payload.ts"
+import { twoPhaseCommitWithPayload } from "../../../../src/commit/index.ts"
+import { andThen, ignore, sampled } from "../../../../src/index.ts"
+import { configurationRows } from "../../configuration-rows.ts"
+import { type DescribedRow, holds } from "../../rows.ts"
+import { next, send, tryingOnce } from "../../sabotage.ts"
+import { type Constants, one, two } from "../transaction.ts"
+import { allRecover, retrying, type Scenario } from "./payload.ts"
+
+const systemOf = ({ participants }: Constants, { faults, maxDecisionRequests, network }: Scenario) =>
+  twoPhaseCommitWithPayload({
+    payloads: sampled(Schema.String, ["v1"]),
+    participants,
+    maxDecisionRequests,
+    network,
+    faults,
+    acknowledgements: true,
+  })
+
+const safety = [atomicCommitment, payloadIntegrity, acknowledgedOutcome]
+const liveness = { terminates, transactionReturns, transactionFinishes }
+
+const { broken, modelWith } = configurationRows(systemOf, [acknowledgedOutcome, liveness], allRecover)
+
+/** The rows of `twoPhaseCommitWithPayload` with `acknowledgements`. */
+// dprint-ignore
+export const acknowledgementRows: ReadonlyArray<DescribedRow<Constants>> = [
+  holds("acknowledged-all-recover-2", "With acknowledgements: unbounded crashes; lost, delayed and duplicated messages", {
+    constants: two, model: modelWith(allRecover, ...safety),
+  }),
+  holds("acknowledged-ends-1", "With acknowledgements: one crash, and unbounded message loss", {
+    constants: one, model: modelWith(retrying, ...safety, liveness),
+  }),
+  broken("sabotage-acknowledged-early", "A participant acknowledges a commit before it has applied it", {
+    constants: one, violates: "finishedIsApplied", steps: 6, target: "p",
+    bug: { receive: { Commit: (original) => andThen(original(), (state) => next(state, send("coordinator", { _tag: "Ack" }))) } },
+  }),
+  broken("sabotage-finished-early", "The coordinator finishes at the first acknowledgement", {
+    constants: two, violates: "finishedIsApplied", steps: 4, target: "coordinator",
+    bug: { receive: { Ack: (original) => andThen(original(), (state) => next({ ...state, finished: true })) } },
+  }),
+  broken("sabotage-finished-unlogged", "The coordinator does not persist that it has finished", {
+    constants: one, violates: "staysFinished", steps: 5, target: "coordinator", bug: { forgets: ["finished"] },
+  }),
+  broken("sabotage-acknowledged-once", "A participant does not acknowledge a repeated commit", {
+    constants: one, scenario: retrying, violates: "transactionFinishes", steps: 7, target: "p",
+    bug: { receive: { Commit: (original, state) => state.decision === "none" ? original() : ignore } },
+  }),
+  broken("sabotage-resent-once", "The coordinator resends the outcome only once", {
+    constants: one, scenario: retrying, violates: "transactionFinishes", steps: 5, target: "coordinator",
+    bug: { timers: { resend: tryingOnce.timers } },
+  }),
+]
