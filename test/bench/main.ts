@@ -29,6 +29,7 @@ const BENCHMARKS = [
   "symmetry",
   "threads",
   "trace",
+  "transact",
   "transactions",
   "transfer",
   "workers",
@@ -38,7 +39,7 @@ const BENCHMARKS = [
 const [name = "", ...args] = process.argv.slice(2)
 if (BENCHMARKS.includes(name)) {
   const file = join(import.meta.dirname, `${name}.ts`)
-  const flags = ["commit", "trace"].includes(name) ? ["--expose-gc"] : []
+  const flags = ["commit", "trace", "transact"].includes(name) ? ["--expose-gc"] : []
   process.exitCode = spawnSync(process.execPath, [...flags, file, ...args], { stdio: "inherit" }).status ?? 1
 } else {
   console.error(`name a benchmark: npm run bench -- ${BENCHMARKS.join(" | ")}`)
