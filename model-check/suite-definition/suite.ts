@@ -12,6 +12,7 @@ import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, vali
 import { type Expected, EXPECTED_KEYS, type Fuzzing } from "./expected.ts"
 import type { Expressions } from "./expressions.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
+import { type Sizing, sizingError } from "./sizing.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
 
 /**
@@ -112,6 +113,8 @@ export interface Suite {
   readonly unreachable: { readonly [name: string]: string }
   /** The protocol's features, for pairwise coverage: see {@link pairwiseMatrix}. */
   readonly pairwise?: Pairwise
+  /** How `touchstone check --size` checks it. */
+  readonly size?: Sizing
   /** The prose of its specification page. The page is generated without it, too. */
   readonly page?: ProtocolPage
 }
@@ -192,9 +195,13 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
  * `show` defines expressions for traces: `touchstone check mine --show committed` prints the value of the function
  * `committed` beside each step.
  *
+ * `size` names the constant that `touchstone check mine --size 5` replaces. That command checks each configuration that
+ * is expected to hold. To choose the configurations, or to limit their searches, give a {@link Sizing} instead.
+ *
  * @throws {@link touchstone!InvalidDefinition | InvalidDefinition} if two configurations have the same name, or a name
  *   contains `/`; if a configuration does not set exactly the declared constants; if an entry of `unreachable` has no
- *   reason; if the page describes a configuration that does not exist; or if `pairwise`, `covers` or `fuzz` is invalid.
+ *   reason; if the page describes a configuration that does not exist; or if `pairwise`, `covers`, `fuzz` or `size` is
+ *   invalid.
  *
  * @example
  * ```ts
@@ -229,6 +236,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   readonly show?: Expressions
   readonly unreachable?: { readonly [name: string]: string }
   readonly pairwise?: Pairwise<ConstantsOf<NoInfer<C>>>
+  readonly size?: (keyof NoInfer<C> & string) | Sizing<ConstantsOf<NoInfer<C>>>
   readonly page?: ProtocolPage
 }): Suite => {
   knownOptions(
@@ -244,6 +252,7 @@ export const suite = <const C extends ConstantSchemas>(definition: {
       "show",
       "unreachable",
       "pairwise",
+      "size",
       "page",
     ],
     {
@@ -283,14 +292,19 @@ export const suite = <const C extends ConstantSchemas>(definition: {
   if (noReason !== undefined) reject(`lists ${noReason[0]} as unreachable without a reason`)
   const unknownName = Object.keys(definition.page?.configurations ?? {}).find((name) => !names.includes(name))
   if (unknownName !== undefined) reject(`has a page that describes a configuration that does not exist: ${unknownName}`)
-  const mistake = configurations.map(fuzzingError).find(Boolean) ?? pairwiseError(configurations, definition.pairwise)
+  const { size: sizeOrConstant, ...fields } = definition
+  const size: Sizing | undefined = typeof sizeOrConstant === "string" ? { constant: sizeOrConstant } : sizeOrConstant
+  const mistake = configurations.map(fuzzingError).find(Boolean) ??
+    pairwiseError(configurations, definition.pairwise) ??
+    (size && sizingError(size, { configurations, constants }))
   if (mistake !== undefined) reject(mistake)
   return {
     [SuiteTypeId]: true,
     aliases: [],
     show: {},
     unreachable: {},
-    ...definition,
+    ...fields,
+    ...size && { size },
     constants,
     configurations: configurations.map((configuration) => withWitnesses(configuration, definition.pairwise)),
   }

@@ -11,7 +11,8 @@ import { withoutProperties } from "../../suite-definition/witness.ts"
 import { withFiles } from "../load/found-files.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { loadedTexts } from "../load/module-loader.ts"
-import { built, plan } from "../load/selection.ts"
+import { built } from "../load/selection.ts"
+import { planAt } from "../load/sized-selection.ts"
 import { UsageError } from "../usage-error.ts"
 
 /** Identifies a configuration by the command-line selection and its index in that selection. */
@@ -19,6 +20,7 @@ export interface Position {
   readonly targets: ReadonlyArray<string>
   readonly set: { readonly [name: string]: string }
   readonly all: boolean
+  readonly size?: number | undefined
   readonly position: number
   /** The properties that are left out, because the checkpoint that is resumed does not have them. */
   readonly omitted?: ReadonlyArray<string>
@@ -27,11 +29,13 @@ export interface Position {
 }
 
 /** Loads the model at a position. */
-export const load = ({ all, omitted = [], position, set, targets, texts }: Position): Promise<AnyModel | undefined> =>
+export const load = (
+  { all, omitted = [], position, set, size, targets, texts }: Position,
+): Promise<AnyModel | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
     const found = yield* withFiles(suites, targets)
-    const { planned } = yield* plan(suites, found.targets, set, all, found.unnamed)
+    const { planned } = yield* planAt(size, suites, found.targets, set, all, found.unnamed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
     if (changed !== undefined) return yield* new UsageError(`${changed} has changed since the check started`)
     const one = planned[position]

@@ -57,6 +57,9 @@ const SPECIFICATIONS: ReadonlyMap<string, readonly [selected: string, implementa
   ["raft", ["the abstract model replication/raft", "replication/raft-cluster"]],
 ])
 
+/** The reference implementation if a target is such an alias, and otherwise the target. */
+export const implementationOf = (target: string): string => SPECIFICATIONS.get(target)?.[1] ?? target
+
 /** A note for each target that is such an alias. */
 export const implementationNotes = (targets: ReadonlyArray<string>): ReadonlyArray<string> =>
   [...SPECIFICATIONS].filter(([alias]) => targets.includes(alias)).map(([alias, [selected, implementation]]) =>

@@ -13,7 +13,7 @@ import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
 import { aboveTrace, belowTrace, violationsFirst } from "./property-text.ts"
-import { coverageTable, verdictText } from "./text.ts"
+import { coverageTable, resultText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
 export const withDiagrams = <Values, Step>(renderer: Renderer<Values, Step>): Renderer<Values, Step> => ({
@@ -66,12 +66,12 @@ const section = (reported: Reported, isOpen: boolean): string => {
   const isGood = isAsExpected(outcome)
   const errorDiagram = error?.trace?.diagram
   const verdict = isGood
-    ? `<span class="right">${verdictText(report)}, as expected</span>`
+    ? `<span class="right">${resultText(report)}, as expected</span>`
     : `<span class="wrong">${escaped(failureSummary(reported))}</span>`
   return [
     `<details${isOpen || !isGood ? " open" : ""}><summary><h2>${escaped(nameOf(outcome))}</h2> ${verdict} · ${
-      count(report.distinct)
-    } distinct, ${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
+      report.walks === undefined ? `${count(report.distinct)} distinct, ` : ""
+    }${count(report.generated)} generated, ${report.seconds.toFixed(2)} s · ${
       escaped(showConstants(outcome.constants))
     }</summary>`,
     // The traces are drawn below.

@@ -1,0 +1,115 @@
+/**
+ * The result of `--size`: a table of each property's evidence, followed by the bounds and assumptions of each check.
+ *
+ * @module
+ */
+import type { RenderedOutcome, TextOutcome, TextProperty } from "../outcome/rendered.ts"
+import { counted } from "../text/count.ts"
+import type { Paint } from "../text/paint.ts"
+import { legible } from "../text/string.ts"
+import { columns } from "../text/table.ts"
+import { caveatLines } from "./caveats.ts"
+import { verdictText } from "./text.ts"
+
+/** A configuration that is checked for `--size`. */
+export interface SizedRun {
+  readonly configuration: string
+  /** The name of its check, which a search shares with the walks that make up for its smaller size. */
+  readonly check: string
+  readonly size: number
+  readonly faults: string
+  readonly bounds: string
+  /** Its invariants and step properties. */
+  readonly invariants: ReadonlyArray<string>
+}
+
+/** The checks of one suite at the requested size. */
+export interface SizeSummary {
+  readonly suite: string
+  readonly size: number
+  /** The plural noun for what the size counts. */
+  readonly unit: string
+  readonly runs: ReadonlyArray<SizedRun>
+  /** The claims of the suite's proofs, and their main restriction. */
+  readonly proved: { readonly claims: ReadonlyArray<string>; readonly only: string | undefined } | undefined
+}
+
+/** Pairs the runs that have an outcome with it. After Ctrl-C, some have none. */
+const finished = <O extends RenderedOutcome<unknown, unknown>>(
+  { runs, suite }: SizeSummary,
+  outcomes: ReadonlyArray<O>,
+) =>
+  runs.flatMap((run) => {
+    const outcome = outcomes.find((one) => one.suite === suite && one.configuration === run.configuration)
+    return outcome === undefined ? [] : [{ run, outcome }]
+  })
+
+const sizeText = (size: number, unit: string): string => size === 1 ? `${unit}=1` : `${size} ${unit}`
+
+/** The invariants that no exhaustive search has decided at the requested size. */
+const unexhausted = (
+  summary: SizeSummary,
+  outcomes: ReadonlyArray<RenderedOutcome<unknown, unknown>>,
+): ReadonlyArray<string> => {
+  const decided = finished(summary, outcomes).filter(({ run }) => run.size === summary.size)
+    .flatMap(({ outcome }) => outcome.report.properties)
+    .flatMap(({ name, verdict }) => verdict === "incomplete" ? [] : [name])
+  return [...new Set(summary.runs.flatMap(({ invariants }) => invariants))].filter((name) => !decided.includes(name))
+}
+
+/** Says which invariants lack a verdict at the requested size, if any do. */
+export const unexhaustedText = (
+  summary: SizeSummary,
+  outcomes: ReadonlyArray<RenderedOutcome<unknown, unknown>>,
+): string | undefined => {
+  const names = unexhausted(summary, outcomes)
+  if (names.length === 0) return undefined
+  const size = sizeText(summary.size, summary.unit)
+  return `${summary.suite}: incomplete: no exhaustive search has checked ${names.join(", ")} with ${size}`
+}
+
+const evidenceText = ({ kind, verdict }: TextProperty, { report }: TextOutcome, size: number, unit: string): string => {
+  const { stopped, walks } = report
+  if (verdict === "incomplete" && walks !== undefined && stopped === "max-walks") {
+    return `${kind === "reachable" ? "not reached" : "no violation"} in ${counted(walks, "walk")} with ${size}`
+  }
+  return `${verdictText({ ...report, verdict })} with ${sizeText(size, unit)}`
+}
+
+/** Formats the table of one suite. */
+export const sizeTable = (summary: SizeSummary, outcomes: ReadonlyArray<TextOutcome>, paint: Paint): string => {
+  const { proved, suite, unit } = summary
+  const runs = finished(summary, outcomes)
+  const entries = runs.flatMap((one) => one.outcome.report.properties.map((property) => ({ ...one, property })))
+  // A witness that was reached is no result of its own, so the notes list it.
+  const isReached = ({ property }: typeof entries[number]) =>
+    property.kind === "reachable" && property.verdict === "holds"
+  const byProperty = Map.groupBy(entries.filter((entry) => !isReached(entry)), ({ property }) => property.name)
+  const rows = [...byProperty].flatMap(([name, own]) =>
+    own.map(({ outcome, property, run }, index) => [
+      index === 0 ? name : "",
+      evidenceText(property, outcome, run.size, unit),
+      run.check,
+      run.faults,
+    ])
+  )
+  const notes = [...Map.groupBy(runs, ({ run }) => run.check)].flatMap(([check, own]) => {
+    const reached = new Set(
+      entries.filter((one) => one.run.check === check && isReached(one)).map((one) => one.property.name),
+    )
+    const facts = [own[0].run.bounds, reached.size === 0 ? "" : `reached ${[...reached].join(", ")}`].filter(Boolean)
+    const caveats = new Set(own.flatMap(({ outcome }) => caveatLines(outcome, paint)))
+    return facts.length + caveats.size === 0 ? [] : [legible(`${check}: ${facts.join("; ")}`.trimEnd()), ...caveats]
+  })
+  const claims = [...byProperty.keys()].filter((name) => proved?.claims.includes(name))
+  const scope = proved?.only === undefined ? "" : ` (${proved.only})`
+  return [
+    paint("bold", legible(`${suite} with ${sizeText(summary.size, unit)}`)),
+    columns(["property", "evidence", "check", "faults"], rows.map((row) => row.map((cell) => legible(cell, true)))),
+    "",
+    ...notes,
+    ...claims.length === 0
+      ? []
+      : [`a proof for any size${scope} covers ${claims.join(", ")}: touchstone prove ${suite}`],
+  ].join("\n").trimEnd()
+}
