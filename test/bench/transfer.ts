@@ -1,11 +1,10 @@
 /**
  * The speed of the transfer in `docs/runtime.md`, on two PostgreSQL servers with fsync:
- * `npm run bench -- transfer [COUNT] [CLIENTS] [ACCOUNTS]`. A round ends when both servers have applied its outcomes.
+ * `npm run bench -- transfer [COUNT] [CLIENTS] [ACCOUNTS]`. A transfer ends when both servers have applied it.
  *
  * @module
  */
 import { randomInt, randomUUID } from "node:crypto"
-import { setTimeout as pause } from "node:timers/promises"
 import { startBank } from "../conformance/postgres/bank.ts"
 
 const [count = 1_000, clients = 8, accounts = 1_000] = process.argv.slice(2).map(Number)
@@ -23,7 +22,6 @@ for (let round = 0; round < ROUNDS; round++) {
       if (await bank.transact(transfer) === "committed") committed++
     }
   }))
-  while (await bank.prepared() > 0) await pause(5)
   const rate = committed / (performance.now() - before) * 1_000
   console.log(`| ${committed} | ${count - committed} | ${Math.round(rate)} |`)
 }
