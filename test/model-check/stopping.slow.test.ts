@@ -74,6 +74,11 @@ describe.concurrent("stopping a check", () => {
     },
   )
 
+  it("names the growing variables, even if the machine is busy", async () => {
+    const { stdout } = await interrupted("SIGINT", ["test/model-check/fixtures/descheduled.ts"], 0)
+    expect(stdout).toContain("sent increases with depth")
+  })
+
   it("at a time limit continues with the other configurations if a function hangs", async () => {
     const { status, stderr, stdout } = await touchstone(
       ...["check", `${file}/stuck`, "consensus", "--json", "--max-seconds", "5"],

@@ -32,6 +32,12 @@ const HANGING = 50
  */
 const [SUSPENDING, HANGING_WHILE_SUSPENDING] = [600_000, 2_000]
 
+/**
+ * After an interrupt, a check has five seconds to finish its report, since a busy machine may give it little of them.
+ * It is ended sooner if one call of a function takes half a second. A second interrupt ends the command immediately.
+ */
+const [REPORTING, HANGING_WHILE_REPORTING] = [5_000, 500]
+
 /** Milliseconds by which loading the targets may exceed the time limit. */
 const LOADING = 10_000
 
@@ -141,15 +147,18 @@ export class CheckWorker implements PoolWorker {
     clearTimeout(this.#timer)
     // A longer delay overflows `setTimeout`, which would fire immediately.
     if (milliseconds >= 2 ** 31) return
-    const latest = performance.now() + milliseconds + SUSPENDING
+    const [extension, hanging] = this.#hasCheckpoints
+      ? [SUSPENDING, HANGING_WHILE_SUSPENDING]
+      : [this.#isInterrupted ? REPORTING : 0, HANGING_WHILE_REPORTING]
+    const latest = performance.now() + milliseconds + extension
     const poll = (): void => {
       const calls = callCount(this.#calls)
-      const isSuspending = this.#hasCheckpoints && this.current !== undefined && performance.now() < latest
+      const isExtended = extension > 0 && this.current !== undefined && performance.now() < latest
       this.#timer = setTimeout(() => {
         const isHanging = callCount(this.#calls) === calls && runningFunction(this.#calls) !== undefined
-        if (isSuspending && !isHanging) poll()
+        if (isExtended && !isHanging) poll()
         else this.#fail(failure, isHanging)
-      }, isSuspending ? HANGING_WHILE_SUSPENDING : HANGING)
+      }, isExtended ? hanging : HANGING)
     }
     this.#timer = setTimeout(poll, milliseconds)
   }
