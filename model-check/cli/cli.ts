@@ -11,6 +11,7 @@ import { styleText } from "node:util"
 import { ExitStatus } from "../report/outcome/exit-status.ts"
 import { listText, overviewText } from "../report/reporters/suite-list.ts"
 import type { Paint } from "../report/text/paint.ts"
+import { CORE_PROTOCOLS } from "../suites/core-protocols.ts"
 import { checkFlags } from "./check/check-flags.ts"
 import { cliServices } from "./cli-services.ts"
 import { asCheck, clusterFlags } from "./cluster/cluster-flags.ts"
@@ -111,7 +112,10 @@ const clusterCommand = Command.make(
 
 const listCommand = (name: Argument.Argument<string>) =>
   Command.make("list", {
-    names: name.pipe(Argument.withDescription("what to list (default: all built-in suites)"), Argument.variadic()),
+    names: name.pipe(
+      Argument.withDescription("what to list (default: the core suites on a terminal, otherwise all)"),
+      Argument.variadic(),
+    ),
   }, ({ names }) =>
     Effect.gen(function*() {
       const suites = yield* suitesFor(names)
@@ -121,7 +125,10 @@ const listCommand = (name: Argument.Argument<string>) =>
       // Scripts read the full list. Suites from files are not targets, so the overview's advice would not fit them.
       const isOverview = process.stdout.isTTY && listed.length > Math.max(1, names.length) &&
         listed.every((suite) => suites.includes(suite))
-      yield* Console.log(isOverview ? overviewText(listed, process.stdout.columns || 80) : listText(listed, paint))
+      if (!isOverview) return yield* Console.log(listText(listed, paint))
+      const others = names.length === 0 ? listed.filter(({ name }) => !Object.hasOwn(CORE_PROTOCOLS, name)) : []
+      const shown = listed.filter((suite) => !others.includes(suite))
+      yield* Console.log(overviewText(shown, process.stdout.columns || 80, others))
     })).pipe(
       Command.withDescription("Lists suites with their configurations, constants and expected verdicts"),
     )

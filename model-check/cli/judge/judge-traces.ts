@@ -20,6 +20,7 @@ import type { OracleOptions, TraceVerdict } from "../../oracle/traces/trace-verd
 import { ExitStatus } from "../../report/outcome/exit-status.ts"
 import { grouped } from "../../report/reporters/caveats.ts"
 import { counted } from "../../report/text/count.ts"
+import { shellWord } from "../../report/text/shell-word.ts"
 import { suitesFor } from "../load/loaded-suites.ts"
 import { reasonOf } from "../load/model-file.ts"
 import { select, UnknownName } from "../load/selection.ts"
@@ -55,7 +56,7 @@ const modelNamed = Effect.fnUntraced(
     )
     const [one, ...others] = selected
     if (one !== undefined && others.length === 0) return one.model
-    const names = selected.map(({ configuration, suite }) => `${suite}/${configuration}`)
+    const names = selected.map(({ target }) => shellWord(target))
     return yield* new UsageError(`--as ${as} matches ${names.length} models; name one: ${names.join(", ")}`)
   },
 )

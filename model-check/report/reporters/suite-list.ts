@@ -11,11 +11,24 @@ import type { Paint } from "../text/paint.ts"
 import { shortened } from "../text/string.ts"
 import { columns } from "../text/table.ts"
 
-/** One line per suite, sorted by name and so grouped by family. */
-export const overviewText = (suites: ReadonlyArray<Suite>, width: number): string => {
+/**
+ * One line per suite, sorted by name and so grouped by family.
+ *
+ * @param others - the suites that are left out, of which only the families are named.
+ */
+export const overviewText = (
+  suites: ReadonlyArray<Suite>,
+  width: number,
+  others: ReadonlyArray<Suite> = [],
+): string => {
   const nameWidth = suites.reduce((widest, { name }) => Math.max(widest, name.length), 0)
   const lines = suites.map(({ description, name }) => shortened(`${name.padEnd(nameWidth)}  ${description}`, width))
-  return [...lines.toSorted(), "", "touchstone list SUITE shows its configurations and constants"].join("\n")
+  const families = [...new Set(others.map(({ name }) => name.replace(/\/.*/, "/")))].toSorted()
+  const more = others.length === 0 ? [] : [
+    `These are the core protocols. For ${counted(others.length, "more suite")}, run touchstone list with any of:`,
+    `  ${families.join(" ")}`,
+  ]
+  return [...lines.toSorted(), "", ...more, "touchstone list SUITE shows its configurations and constants"].join("\n")
 }
 
 const showExpected = (expected: Expected): string => {
