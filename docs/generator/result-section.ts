@@ -11,7 +11,7 @@ import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assu
 import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
 import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
-import { inWords, modelOf, type Subject } from "./subject.ts"
+import { constantsOf, inWords, modelOf, type Subject } from "./subject.ts"
 
 /** A longer table is collapsed. */
 const MAX_ROWS = 8
@@ -31,7 +31,7 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
     return [
       scenarioOf(subject, configuration),
       `${code(name)}${search === undefined ? "" : " (symbolic search)"}${reduceAll ? " (all reductions)" : ""}`,
-      escaped(showConstants(configuration.constants)),
+      escaped(showConstants(constantsOf(configuration))),
       `${distinct === undefined ? "" : count(distinct)}${long ? "†" : ""}`,
     ]
   })
@@ -43,13 +43,16 @@ const explored = (subject: Subject): ReadonlyArray<string> => {
 
 const fuzzed = (subject: Subject): ReadonlyArray<string> => {
   const { configurations = [] } = subject.suite ?? {}
-  const rows = extentOf({ configurations }).fuzzed.map(({ constants, covers, depth, name, walks }) => [
-    scenarioOf(subject, configurations.find((configuration) => configuration.name === name)!),
-    code(name),
-    escaped(showConstants(constants)),
-    `${count(walks)} × ${count(depth)}`,
-    escaped(covers.join("; ")),
-  ])
+  const rows = extentOf({ configurations }).fuzzed.map(({ covers, depth, name, walks }) => {
+    const configuration = configurations.find((one) => one.name === name)!
+    return [
+      scenarioOf(subject, configuration),
+      code(name),
+      escaped(showConstants(constantsOf(configuration))),
+      `${count(walks)} × ${count(depth)}`,
+      escaped(covers.join("; ")),
+    ]
+  })
   return rows.length === 0 ? [] : [folded(
     `${counted(rows.length, "configuration")} only fuzzed`,
     "Random simulation found no violation, which does not show that there is none.",

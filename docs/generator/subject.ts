@@ -5,8 +5,11 @@
  */
 import type { Report } from "../../model-check/engine/report.ts"
 import type { Outcome, Suite } from "../../model-check/index.ts"
+import type { ConstantsOf } from "../../model-check/suite-definition/constant.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
+import { tracked } from "../../model-check/suite-definition/used-constants.ts"
 import type { AnyModel } from "../../src/index.ts"
+import { getOrInsert } from "../../src/model/values/lookup.ts"
 import type { ProofSummary } from "../../src/system/proof/summary.ts"
 import type { Role } from "./algorithm/roles.ts"
 import type { DocumentedFile } from "./doc-comment.ts"
@@ -51,17 +54,24 @@ export const provedOf = ({ proofs = [] }: Pick<Subject, "proofs">) => {
   return [...new Map(claims.map((claim) => [claim.name, claim])).values()]
 }
 
-const models = new Map<Configuration, AnyModel>()
+const models = new Map<Configuration, { readonly model: AnyModel; readonly used: ConstantsOf }>()
+
+const built = (configuration: Configuration) =>
+  getOrInsert(models, configuration, () => {
+    const { constants, used } = tracked(configuration.constants)
+    return { model: configuration.model(constants), used: used() }
+  })
 
 /** The model of a configuration with its own constants, built once. */
-export const modelOf = (configuration: Configuration): AnyModel => {
-  if (!models.has(configuration)) models.set(configuration, configuration.model(configuration.constants))
-  return models.get(configuration)!
-}
+export const modelOf = (configuration: Configuration): AnyModel => built(configuration).model
+
+/** The constants that a configuration uses. */
+export const constantsOf = (configuration: Configuration): ConstantsOf => built(configuration).used
 
 /** A configuration of a suite, with its report. */
 export const checkedWith = (suite: Suite, configuration: Configuration, report: Report): Checked => {
-  const { constants, expected, model, name } = configuration
+  const { expected, model, name } = configuration
+  const constants = constantsOf(configuration)
   return {
     outcome: { suite: suite.name, configuration: name, constants, expected, model: modelOf(configuration), report },
     model,

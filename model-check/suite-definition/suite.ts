@@ -13,6 +13,7 @@ import { type Expected, EXPECTED_KEYS, type Fuzzing } from "./expected.ts"
 import type { Expressions } from "./expressions.ts"
 import type { ProtocolPage } from "./protocol-page.ts"
 import { type Sizing, sizingError } from "./sizing.ts"
+import { untracked } from "./used-constants.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
 
 /**
@@ -177,7 +178,7 @@ const withWitnesses = (configuration: Configuration, pairwise?: Pairwise): Confi
   const isOwn = (constants: ConstantsOf) => Object.keys(own).every((name) => show(own[name]) === show(constants[name]))
   return {
     ...configuration,
-    model: (constants) => witnessed(model(constants), constants, pairwise, isOwn(constants) ? covers : []),
+    model: (constants) => witnessed(model(constants), constants, pairwise, isOwn(untracked(constants)) ? covers : []),
   }
 }
 

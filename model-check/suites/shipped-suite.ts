@@ -5,7 +5,9 @@
  */
 import type { AnyModel } from "../../src/model/model.ts"
 import { systemPartsOf, withSystemParts } from "../../src/model/system-parts.ts"
+import { getOrInsert } from "../../src/model/values/lookup.ts"
 import type { Expected } from "../suite-definition/expected.ts"
+import type { Configuration } from "../suite-definition/suite.ts"
 import { suite as define } from "./measured-suite.ts"
 
 /**
@@ -34,11 +36,13 @@ const withScheduler = (expected: Expected): Expected =>
 /** Defines a suite in which no action or milestone is exempt from coverage. */
 export const suite: typeof define = (definition) => {
   const defined = define(definition)
+  // Configurations that share a function must still share one, so that `--set` can tell when they become identical.
+  const marked = new Map<Configuration["model"], Configuration["model"]>()
   return {
     ...defined,
     configurations: defined.configurations.map((configuration) => ({
       ...configuration,
-      model: (constants) => asShipped(configuration.model(constants)),
+      model: getOrInsert(marked, configuration.model, () => (constants) => asShipped(configuration.model(constants))),
       expected: withScheduler(configuration.expected),
     })),
   }

@@ -34,7 +34,7 @@ export const commandIdentity = ({ configuration, suite }: Selected, set: CheckFl
 })
 
 /** The search identity stored in a folder. Read errors are left for the search to report. */
-const storedIn = (folder: string): SearchIdentity | undefined => {
+export const storedIn = (folder: string): SearchIdentity | undefined => {
   try {
     return readIdentity(folder)
   } catch {

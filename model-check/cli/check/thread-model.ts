@@ -21,6 +21,7 @@ export interface Position {
   readonly set: { readonly [name: string]: string }
   readonly all: boolean
   readonly size?: number | undefined
+  readonly isResumed?: boolean
   readonly position: number
   /** The properties that are left out, because the checkpoint that is resumed does not have them. */
   readonly omitted?: ReadonlyArray<string>
@@ -30,12 +31,12 @@ export interface Position {
 
 /** Loads the model at a position. */
 export const load = (
-  { all, omitted = [], position, set, size, targets, texts }: Position,
+  { all, isResumed, omitted = [], position, set, size, targets, texts }: Position,
 ): Promise<AnyModel | undefined> =>
   Effect.runPromise(Effect.gen(function*() {
     const suites = yield* suitesFor(targets)
     const found = yield* withFiles(suites, targets)
-    const { planned } = yield* planAt(size, suites, found.targets, set, all, found.unnamed)
+    const { planned } = yield* planAt(size, suites, found.targets, set, all, found.unnamed, isResumed)
     const [changed] = [...texts].find(([path, text]) => (loadedTexts.get(path) ?? text) !== text) ?? []
     if (changed !== undefined) return yield* new UsageError(`${changed} has changed since the check started`)
     const one = planned[position]

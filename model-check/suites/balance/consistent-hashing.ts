@@ -86,10 +86,10 @@ export const consistentHashingSuite: Suite = suite({
   // dprint-ignore
   configurations: [
     holds("unbounded-3", "Servers leave, rejoin, become unhealthy and crash; no bound", {
-      constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, model: unbounded,
+      constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, model: unbounded, ignores: ["percent"],
     }),
     holds("all-keys-asked", "No faults; no bound", {
-      constants: { ...base, keys: 12, inFlight: 1, percent: 100 },
+      constants: { ...base, keys: 12, inFlight: 1, percent: 100 }, ignores: ["percent"],
       model: modelWith(withoutBound, { nobodyStarves: noBackendStarves }),
     }),
     holds("bounded-2", "Servers leave, rejoin, become unhealthy and crash; with a bound", {
@@ -118,6 +118,7 @@ export const consistentHashingSuite: Suite = suite({
     }),
     violating("one-key-asked", "The same key is requested forever", {
       constants: { ...base, keys: 1 }, scenario: withoutBound, violates: "nobodyStarves", steps: 2,
+      ignores: ["percent"],
     }),
     violating(
       "sabotage-leak",

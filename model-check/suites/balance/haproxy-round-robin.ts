@@ -93,7 +93,7 @@ export const haproxyRoundRobinSuite: Suite = suite({
       },
     ),
     violating("sabotage-unweighted", "The weights are ignored: plain round robin", {
-      constants: { weights: [5, 1, 1], scale: 1 }, scenario: { balancer: roundRobin },
+      constants: { weights: [5, 1, 1], scale: 1 }, scenario: { balancer: roundRobin }, ignores: ["scale"],
       violates: "proportionally", steps: 10,
     }),
     violating("sabotage-blind", "The balancer selects by due time and ignores health", {

@@ -76,6 +76,7 @@ export const maglevSuite: Suite = suite({
     // The claim that only the keys of an added or removed backend move.
     violating("others-move", "A server becomes unhealthy", {
       constants: base, scenario: { events: ["fail", "join"] }, violates: "onlyItsKeysMove", steps: 1,
+      ignores: ["moved"],
     }),
     // The claim that even fewer slots change owner.
     violating("fewer-moves", "The claim that fewer slots move", {
@@ -83,7 +84,7 @@ export const maglevSuite: Suite = suite({
       violates: "fewPlacesMove", steps: 1,
     }),
     violating("sabotage-stale", "The table is not rebuilt when a backend becomes unhealthy", {
-      constants: base, violates: "onlyHealthy", steps: 2,
+      constants: base, violates: "onlyHealthy", steps: 2, ignores: ["moved"],
       scenario: {
         change: ({ choose }) => ({
           choose: (state, request) => {
@@ -98,7 +99,7 @@ export const maglevSuite: Suite = suite({
       "sabotage-greedy",
       "Each backend claims all its preferred slots before the next has a turn, so the first owns most",
       {
-        constants: base, violates: "evenTable", steps: 1,
+        constants: base, violates: "evenTable", steps: 1, ignores: ["moved"],
         scenario: {
           change: ({ choose }) => ({
             choose: (state, request) => {
@@ -118,7 +119,7 @@ export const maglevSuite: Suite = suite({
       "On a collision, a backend takes the adjacent slot instead of its next preference, " +
         "so neighbours get each other's keys",
       {
-        constants: base, violates: "takenInTurn", steps: 1,
+        constants: base, violates: "takenInTurn", steps: 1, ignores: ["moved"],
         scenario: {
           change: ({ choose }) => ({
             choose: (state, request) => {
@@ -137,7 +138,7 @@ export const maglevSuite: Suite = suite({
       },
     ),
     violating("sabotage-keyless", "All keys are looked up in the same slot", {
-      constants: base, violates: "everybodyHasKeys", steps: 0,
+      constants: base, violates: "everybodyHasKeys", steps: 0, ignores: ["moved"],
       scenario: {
         change: ({ choose }) => ({
           choose: (state, request) => choose(state, { ...request, key: "k" }, null),
@@ -145,7 +146,7 @@ export const maglevSuite: Suite = suite({
       },
     }),
     violating("sabotage-refusing", "The request is rejected if its slot belongs to an unhealthy backend", {
-      constants: base, violates: "served", steps: 2,
+      constants: base, violates: "served", steps: 2, ignores: ["moved"],
       scenario: {
         change: () => ({
           choose: (state, { candidates, key }) => {
@@ -157,6 +158,7 @@ export const maglevSuite: Suite = suite({
     }),
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: base, scenario: { events: [], change: offByOne }, violates: "nobodyStarves", steps: 5,
+      ignores: ["moved"],
     }),
   ],
 })

@@ -17,6 +17,7 @@ import { primaryBackup } from "../../../src/replication/index.ts"
 import type { AnyProcess } from "../../../src/system/process/process.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
+import { overriding } from "../../suite-definition/used-constants.ts"
 import { amended, configurationRows, omitting, type PropertySource } from "../configuration-rows.ts"
 import { atLeast } from "../constants.ts"
 import { fuzzed, holds } from "../rows.ts"
@@ -93,7 +94,7 @@ const { broken, modelWith, violating } = configurationRows(services, [safe, answ
 const stops = (network: Network = fifo()) => amended(serversStop, { network })
 const slow = (network: Network = fifo()) => amended(serversAreSlow, { network })
 /** A server restarts, and has lost its state. */
-const restarts = (constants: Constants) => serversRestart({ ...constants, failures: 1 })
+const restarts = (constants: Constants) => serversRestart(overriding(constants, { failures: 1 }))
 
 /** A client restarts, and the primary stops. */
 const clientRestarts: Scenario = {
@@ -208,7 +209,7 @@ export const primaryBackupSuite: Suite = suite({
       constants: base, model: modelWith(slow(unordered()), safe, answers), long: true,
     }),
     holds("restarts", "A server restarts without its state", {
-      constants: writes, model: modelWith(restarts, safe, answers, copies),
+      constants: writes, model: modelWith(restarts, safe, answers, copies), ignores: ["failures"],
     }),
     holds("restarts-read", "A server restarts while a client reads", {
       constants: base, model: modelWith(restarts, safe, answers), long: true,
@@ -227,7 +228,7 @@ export const primaryBackupSuite: Suite = suite({
     }),
     // s1 is wrongly removed, so s2 acknowledges a write alone, and then loses it.
     violating("slow-and-restarts", "One of two servers is wrongly suspected, and the other restarts", {
-      constants: { ...writes, failures: 2 }, scenario: suspicionAnd("crashRecovery", ["s2"]),
+      constants: { ...writes, failures: 2 }, scenario: suspicionAnd("crashRecovery", ["s2"]), ignores: ["failures"],
       violates: "keepsAcknowledged", steps: 7,
     }),
     holds("slow-and-stops-3", "One of three servers is wrongly suspected, and one stops", {
@@ -245,7 +246,7 @@ export const primaryBackupSuite: Suite = suite({
       constants: idle, model: modelWith(slow(unordered()), safe, copies),
     }),
     holds("state-in-chunks", "A restart, with a state that exceeds one message", {
-      constants: writes, model: modelWith(inChunks, safe, answers, copies),
+      constants: writes, model: modelWith(inChunks, safe, answers, copies), ignores: ["failures"],
     }),
     holds("restarts-between-chunks", "A backup restarts during its state transfer", {
       constants: writes, model: omitting(modelWith(joinsInChunks, safe, answers), "mayTakeOver"),
@@ -284,7 +285,7 @@ export const primaryBackupSuite: Suite = suite({
     ),
     ...sessionRows,
     broken("sabotage-chunks-volatile", "A joining server does not persist the chunks of its state", {
-      constants: writes, scenario: joinsInChunks, violates: "nobodyWaits", steps: 10,
+      constants: writes, scenario: joinsInChunks, violates: "nobodyWaits", steps: 10, ignores: ["failures"],
       target: "s", bug: { forgets: ["chunks"] },
     }),
     broken("sabotage-no-deduplication", "Servers execute a retried request again", {
@@ -293,6 +294,7 @@ export const primaryBackupSuite: Suite = suite({
     }),
     broken("sabotage-numbers-reused", "A restarted client reuses its sequence numbers", {
       constants: writes, scenario: clientRestarts, violates: "linearizable", steps: 10, target: "c", bug: reusesNumbers,
+      ignores: ["failures"],
     }),
     configurationRows(services, [finish], {}).broken(
       "sabotage-view-forgotten",
@@ -304,23 +306,25 @@ export const primaryBackupSuite: Suite = suite({
     ),
     broken("sabotage-expired-executed-again", "A duplicate from an expired session is executed again", {
       constants: expiring, scenario: expires, violates: "linearizable", steps: 10, target: "s", bug: forgetsExpiry,
+      ignores: ["failures"],
     }),
     broken("sabotage-view-announced-once", "A crash of the view service loses its announcement of a view", {
-      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 10,
+      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 10, ignores: ["failures"],
       target: "views", bug: restartsWithout("NewView"),
     }),
     broken("sabotage-state-queried-once", "A crash of the view service loses its query for the backup's state", {
-      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 9,
+      constants: writes, scenario: viewsRestart, violates: "nobodyWaits", steps: 9, ignores: ["failures"],
       target: "views", bug: restartsWithout("StateQuery"),
     }),
     broken("sabotage-join-dropped", "A join request that arrives before the state is known to be complete is dropped", {
       constants: writes, scenario: afterJoin, violates: "nobodyWaits", steps: 9, target: "views", bug: dropsJoin,
+      ignores: ["failures"],
     }),
     broken(
       "sabotage-complete-lost",
       "The primary's crash loses the report that its backup has the state, and the backup never reports it",
       {
-        constants: writes, scenario: afterJoin, violates: "nobodyWaits", steps: 8,
+        constants: writes, scenario: afterJoin, violates: "nobodyWaits", steps: 8, ignores: ["failures"],
         target: "s", bug: { receive: { StateQuery: () => ignore } },
       },
     ),

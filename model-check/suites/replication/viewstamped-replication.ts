@@ -266,6 +266,7 @@ export const viewstampedReplicationSuite: Suite = suite({
     }),
     broken("sabotage-numbers-reused", "A restarted client reuses its sequence numbers", {
       constants: base, scenario: restartingClient, violates: "linearizable", steps: 10, target: "c", bug: reusesNumbers,
+      ignores: ["crashes", "stops"],
     }),
     holds("recoveries-overlap", "Two of five replicas recover concurrently", {
       constants: { ...threeRestart, crashes: 2 }, model: modelWith(overlapping, safe, viewsSettle),

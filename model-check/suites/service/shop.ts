@@ -256,7 +256,7 @@ export const shopSuite: Suite = suite({
       constants: { ...base, orders: 2, stops: 1 }, model: modelWith({}, safe),
     }),
     holds("answered-in-the-end", "An order service stops, and messages are duplicated without limit", {
-      constants: { ...base, stops: 1 }, model: modelWith(unboundedRetries, safe, liveness),
+      constants: { ...base, stops: 1 }, model: modelWith(unboundedRetries, safe, liveness), ignores: ["attempts"],
     }),
     holds("stores-fail-over", "A server of each store stops", {
       constants: { ...base, services: 1, attempts: 1, inventory: 2, payment: 2 }, model: modelWith({}, safe),
@@ -293,37 +293,41 @@ export const shopSuite: Suite = suite({
       covers: ["retry + recovery + duplication + crashStop + crashRecovery"],
     }),
     holds("stop-and-restart", "An order service stops, and the other one or the balancer restarts", {
-      constants: abandoned, model: modelWith(stopAndRestart(true), safe, finishes),
+      constants: abandoned, model: modelWith(stopAndRestart(true), safe, finishes), ignores: ["stops"],
     }),
     holds("payment-throws", "The payment store throws on an empty card", {
       constants: { ...base, money: 0 }, model: modelWith(paymentThrows, safe, releasesReservations, finishes),
+      ignores: ["payment"],
     }),
     holds("payment-throws-on-retry", "The payment store votes yes to one service, and throws for the other", {
-      constants: base, model: modelWith(paymentThrows, safe, finishes),
+      constants: base, model: modelWith(paymentThrows, safe, finishes), ignores: ["payment"],
     }),
     holds("restart-on-paxos", "The order service restarts, and its Multi-Paxos client repeats a request", {
       constants: { ...base, services: 1, money: 0 }, model: modelWith(restartOnPaxos, safe, releasesReservations),
+      ignores: ["stops", "payment"],
     }),
     holds("bounded-load", "No faults; the balancer counts active requests", {
-      constants: base, model: modelWith(boundedLoad, safe, releasesLoad),
+      constants: base, model: modelWith(boundedLoad, safe, releasesLoad), ignores: ["balancer"],
     }),
     violating("recovery-spent", "A restart undoes the last recovery, and recoveries are not renewed", {
-      constants: abandoned, scenario: stopAndRestart(false), violates: "neverBlocked", steps: 8,
+      constants: abandoned, scenario: stopAndRestart(false), violates: "neverBlocked", steps: 8, ignores: ["stops"],
     }),
     broken("sabotage-failure-is-yes", "An order service takes a failed payment for a yes vote", {
       constants: { ...base, attempts: 1, money: 0 }, scenario: paymentThrows, violates: "keepsOrders", steps: 13,
+      ignores: ["payment"],
       target: "o", bug: shopSabotage.failureIsYes,
     }),
     broken("sabotage-failure-is-no", "An order service takes a failed payment for a no vote", {
-      constants: base, scenario: paymentThrows, violates: "refusedIsFree", steps: 23,
+      constants: base, scenario: paymentThrows, violates: "refusedIsFree", steps: 23, ignores: ["payment"],
       target: "o", bug: shopSabotage.failureIsNo,
     }),
     broken("sabotage-stale-result", "A restarted order service does not await its earlier request", {
-      constants: { ...base, services: 1, money: 0 }, scenario: restartOnPaxos,
+      constants: { ...base, services: 1, money: 0 }, scenario: restartOnPaxos, ignores: ["stops", "payment"],
       violates: "refusedIsGivenBack", steps: 16, target: "o", bug: shopSabotage.staleResult,
     }),
     broken("sabotage-never-released", "The balancer never releases a finished request", {
       constants: { ...base, attempts: 1 }, scenario: boundedLoad, violates: "loadIsReleased", steps: 14,
+      ignores: ["balancer"],
       target: "balancer", bug: { receive: { Finished: () => ignore } },
     }),
     violating("sabotage-no-recovery", "An order service stops, the customer does not retry, and recovery is off", {
@@ -346,10 +350,11 @@ export const shopSuite: Suite = suite({
     }),
     violating("one-service", "The only order service stops", {
       constants: { ...base, services: 1, stops: 1 }, scenario: unboundedRetries, violates: "answered", steps: 2,
+      ignores: ["attempts"],
       kind: "flawed",
     }),
     violating("sticky-balancer", "The balancer always picks the same service, which stops", {
-      constants: { ...base, stops: 1, balancer: "rendezvous" }, scenario: unboundedRetries,
+      constants: { ...base, stops: 1, balancer: "rendezvous" }, scenario: unboundedRetries, ignores: ["attempts"],
       violates: "answered", steps: 2, kind: "flawed",
     }),
     violating("one-server", "The inventory has a single server, which stops", {
@@ -364,7 +369,7 @@ export const shopSuite: Suite = suite({
       "sabotage-not-restocked",
       "The inventory aborts a reservation, but does not return the book to the stock",
       {
-        constants: { ...base, services: 1, attempts: 1, money: 0 },
+        constants: { ...base, services: 1, attempts: 1, money: 0 }, ignores: ["inventory"],
         scenario: { options: { inventory: keepingAbortedUnits(atomicStore) } }, violates: "nothingIsLost", steps: 9,
       },
     ),
@@ -375,6 +380,7 @@ export const shopSuite: Suite = suite({
     ),
     broken("sabotage-asks-once", "Customers do not retry", {
       constants: { ...base, stops: 1 }, scenario: unboundedRetries, violates: "answered", steps: 3,
+      ignores: ["attempts"],
       target: "c", bug: { timers: { retry: () => ignore } },
     }),
   ],

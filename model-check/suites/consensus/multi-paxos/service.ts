@@ -43,6 +43,7 @@ import {
 } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
 import type { Configuration } from "../../../suite-definition/suite.ts"
+import { overriding } from "../../../suite-definition/used-constants.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
 import { restricted } from "../../restriction.ts"
@@ -316,7 +317,9 @@ const livenessModel = (
   definition: { readonly rounds: ReadonlyArray<Budget>; readonly network: Network },
   bug?: Omit<Sabotage, "property">,
 ): AnyModel => {
-  const { recording: _, ...given } = definitionOf(constants, majority)
+  const leaders = definition.rounds.filter((rounds) => rounds !== 0).length
+  const replaced = overriding(constants, { leaders, candidacies: 1, network: "kept", losses: 0 })
+  const { recording: _, ...given } = definitionOf(replaced, majority)
   const system = multiPaxos({ ...given, ...definition })
   const propertySets = (of: typeof system) => ({
     everybodyIsAnswered: allClientsGetResponses(of, names("c", constants.clients)),

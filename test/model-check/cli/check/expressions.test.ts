@@ -36,6 +36,7 @@ const selected = (model: AnyModel, show: Expressions = {}): Selected => ({
   configuration: "c",
   target: "",
   constants: {},
+  usedConstants: () => ({}),
   expected: { verdict: "holds" },
   model,
   show,

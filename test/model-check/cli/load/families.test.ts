@@ -5,6 +5,7 @@ import { withFiles } from "../../../../model-check/cli/load/found-files.ts"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { plan, suitesNamed } from "../../../../model-check/cli/load/selection.ts"
 import { implementationNotes } from "../../../../model-check/cli/load/suite-names.ts"
+import { familyNamed } from "../../../../model-check/cli/load/suite-names.ts"
 import { overviewText } from "../../../../model-check/report/reporters/suite-list.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 
@@ -43,4 +44,17 @@ it("lists one suite per line within the width of a terminal", () => {
   const lines = overviewText(suites, 80).split("\n")
   expect(lines).toHaveLength(suites.length + 2)
   expect(lines.filter(({ length }) => length > 80)).toEqual([])
+})
+
+it("names the families of the suites that an overview leaves out", () => {
+  const [first, ...others] = suites
+  const families = overviewText([first], 80, others).split("\n").at(-2)!.trim().split(" ")
+  expect(new Set(families.flatMap((family) => familyNamed(suites, family)))).toEqual(new Set(suites))
+})
+
+it("checks shipped configurations once if a setting makes them identical, and skips those that ignore it", () => {
+  const names = (suite: string, settings: { readonly [name: string]: string }) =>
+    Effect.runSync(plan(suites, [suite], settings, false)).planned.map(({ configuration }) => configuration)
+  expect(names("service/deadline", { timeouts: "4,2" })).not.toContain("three-services")
+  expect(names("balance/retrying", { more: "2" })).not.toContain("budget-half")
 })

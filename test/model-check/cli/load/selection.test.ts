@@ -49,7 +49,7 @@ const suites = [
       {
         name: "half",
         constants: { rate: 0.5, fair: true, mode: "fast" },
-        model: () => build({ size: 1 }),
+        model: (constants) => build({ ...constants, size: 1 }),
         expected: { verdict: "holds" },
       },
     ],
@@ -151,6 +151,15 @@ describe("a constant that is set", () => {
       { configuration: "large", constants: { size: 9 }, expected: { verdict: "holds", distinct: 2 } },
       { configuration: "sabotage", constants: { size: 9 }, expected: { verdict: "violated", property: "p" } },
     ])
+  })
+
+  it("does not merge a fuzzed configuration with an exhaustive one", async () => {
+    const [sizes] = suites
+    const [small, large] = sizes.configurations
+    const fuzzed = { ...large, expected: { verdict: "holds", fuzz: { walks: 1, depth: 1 } } } as const
+    const mixed = [{ ...sizes, configurations: [small, fuzzed] }]
+    const { selected } = await Effect.runPromise(Effect.provide(select(mixed, [], { size: "5" }, false), cliServices))
+    expect(selected).toHaveLength(2)
   })
 
   it("is read by its Schema", async () => {

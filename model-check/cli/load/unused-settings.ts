@@ -1,0 +1,74 @@
+/**
+ * Finds the values of `--set` that a configuration does not use.
+ *
+ * A setting is rejected only if it is certainly unused. A user's model may read a constant late in its search, or read
+ * it only to replace it. If a short search leaves either possibility open, the user gets a warning instead.
+ *
+ * @module
+ */
+import { Effect, Result } from "effect"
+import type { AnyModel } from "../../../src/model/model.ts"
+import type { ConstantsOf, ConstantValue } from "../../suite-definition/constant.ts"
+import type { Configuration } from "../../suite-definition/suite.ts"
+import { tracked } from "../../suite-definition/used-constants.ts"
+
+/** The number of states in a short search. */
+const MAX_STATES = 5_000
+
+/** A configuration to which `--set` has been applied. */
+interface Reconfigured {
+  readonly configuration: Configuration
+  readonly constants: ConstantsOf
+  /** The names of its constants that are set. */
+  readonly set: ReadonlyArray<string>
+}
+
+/** The report of a short search, or `undefined` if the model has an error, which its real check will report. */
+const shortSearch = Effect.fnUntraced(function*(model: AnyModel) {
+  const { check } = yield* Effect.promise(() => import("../../check/check.ts"))
+  const exit = yield* Effect.exit(check(model, { maxStates: MAX_STATES, keepGoing: true }))
+  return exit._tag === "Success" ? exit.value : undefined
+})
+
+/**
+ * The constants that are set, but that the model certainly never reads. Fails with the exception of its builder.
+ *
+ * @param isShipped - whether it is one of our models, which read their constants while they are built.
+ */
+export const unusedSettings = Effect.fnUntraced(
+  function*({ configuration, constants, set }: Reconfigured, isShipped: boolean) {
+    const reads = tracked(constants)
+    const model = yield* Effect.try({ try: () => configuration.model(reads.constants), catch: (cause) => ({ cause }) })
+    const unread = () => set.filter((name) => !Object.hasOwn(reads.used(), name))
+    if (isShipped || unread().length === 0) return unread()
+    const report = yield* shortSearch(model)
+    return report !== undefined && report.stopped === undefined ? unread() : []
+  },
+)
+
+/** A value that makes any arithmetic, conversion or access to a field throw. */
+const poison = (): ConstantValue => {
+  const { proxy, revoke } = Proxy.revocable([], {})
+  revoke()
+  return proxy
+}
+
+/** The changed constants of a user's model for which a short search gives the same results with any value. */
+export const ineffectiveSettings = ({ configuration, constants, set }: Reconfigured): Effect.Effect<Array<string>> => {
+  const resultsWith = Effect.fnUntraced(function*(name: string, value: ConstantValue) {
+    const model = Result.getOrUndefined(Result.try(() => configuration.model({ ...constants, [name]: value })))
+    const report = model && (yield* shortSearch(model))
+    return report &&
+      JSON.stringify([report.distinct, report.generated, report.properties.map(({ verdict }) => verdict)])
+  })
+  return Effect.filter(
+    set,
+    Effect.fnUntraced(function*(name) {
+      const [own, given] = [configuration.constants[name], constants[name]]
+      if (String(own) === String(given)) return false
+      const results = yield* resultsWith(name, poison())
+      if (results === undefined) return false
+      return results === (yield* resultsWith(name, own)) && results === (yield* resultsWith(name, given))
+    }),
+  )
+}
