@@ -52,7 +52,9 @@ export const sizeSummary = (
       check,
       size,
       faults: faultsOf(found.model),
-      bounds: hasSettings || bounds === undefined ? showConstants(Struct.omit(found.constants, [constant])) : bounds,
+      bounds: hasSettings || bounds === undefined
+        ? showConstants(Struct.omit(found.usedConstants(), [constant]))
+        : bounds,
       invariants: invariantsOf(found.model),
     }]
   })

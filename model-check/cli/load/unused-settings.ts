@@ -8,6 +8,7 @@
  */
 import { Effect, Result } from "effect"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { isOrderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import type { ConstantsOf, ConstantValue } from "../../suite-definition/constant.ts"
 import type { Configuration } from "../../suite-definition/suite.ts"
 import { tracked } from "../../suite-definition/used-constants.ts"
@@ -30,21 +31,16 @@ const shortSearch = Effect.fnUntraced(function*(model: AnyModel) {
   return exit._tag === "Success" ? exit.value : undefined
 })
 
-/**
- * The constants that are set, but that the model certainly never reads. Fails with the exception of its builder.
- *
- * @param isShipped - whether it is one of our models, which read their constants while they are built.
- */
-export const unusedSettings = Effect.fnUntraced(
-  function*({ configuration, constants, set }: Reconfigured, isShipped: boolean) {
-    const reads = tracked(constants)
-    const model = yield* Effect.try({ try: () => configuration.model(reads.constants), catch: (cause) => ({ cause }) })
-    const unread = () => set.filter((name) => !Object.hasOwn(reads.used(), name))
-    if (isShipped || unread().length === 0) return unread()
-    const report = yield* shortSearch(model)
-    return report !== undefined && report.stopped === undefined ? unread() : []
-  },
-)
+/** The constants that are set, but that the model certainly never reads. Fails with the exception of its builder. */
+export const unusedSettings = Effect.fnUntraced(function*({ configuration, constants, set }: Reconfigured) {
+  const reads = tracked(constants)
+  const model = yield* Effect.try({ try: () => configuration.model(reads.constants), catch: (cause) => ({ cause }) })
+  const unread = () => set.filter((name) => !Object.hasOwn(reads.used(), name))
+  // Only the shipped models have this mark, and they read their constants while they are built.
+  if (unread().length === 0 || isOrderIndependent(model)) return unread()
+  const report = yield* shortSearch(model)
+  return report !== undefined && report.stopped === undefined ? unread() : []
+})
 
 /** A value that makes any arithmetic, conversion or access to a field throw. */
 const poison = (): ConstantValue => {
