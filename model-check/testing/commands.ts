@@ -8,12 +8,15 @@
  */
 import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { key } from "../engine/state/fingerprint.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../engine/step/compiled-model.ts"
+import type { CoverageGaps } from "../oracle/traces/trace-coverage.ts"
 import { showAction } from "../report/text/value.ts"
 import { type ObservingActions, performStep } from "./perform-step.ts"
+import { WalkCoverage } from "./walk-coverage.ts"
 
 export type { ObservingActions }
 
@@ -57,6 +60,8 @@ export interface ModelCommands<S> {
    * earlier commands are removed, which helps shrinking.
    */
   readonly command: (number: number) => ModelCommand<S>
+  /** Returns the actions and milestones that no command has exercised so far. Call it after the test. */
+  readonly unseen: () => CoverageGaps
 }
 
 /**
@@ -97,7 +102,9 @@ export const commandsOf = <V extends Variables, A, S>(
   model: Model<V, A>,
   actions: ObservingActions<V, A, S>,
 ): ModelCommands<S> => {
+  rejectSystem("commandsOf(…)", model)
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
+  const coverage = new WalkCoverage(compiled.model, () => compiled.transitions.milestones)
   const stateOf = ({ start, steps }: ModelRun): CompiledState => steps.at(-1)?.state ?? start
   const command = (number: number): ModelCommand<S> => {
     let text = `command ${number}`
@@ -106,6 +113,7 @@ export const commandsOf = <V extends Variables, A, S>(
       run: async (run, system) => {
         const rank = ({ action, parameters }: CompiledStep) => key(number, [], encode([action, parameters]))[0]
         const step = compiled.enabled(stateOf(run)).reduce((one, other) => rank(other) < rank(one) ? other : one)
+        coverage.add(compiled.plain(stateOf(run)), [step])
         run.steps.push(step)
         const { action, parameters } = step
         text = showAction(action, parameters)
@@ -124,5 +132,5 @@ export const commandsOf = <V extends Variables, A, S>(
     // text of the run that failed.
     return Object.assign(made, { [CLONE]: () => command(number) })
   }
-  return { begin: () => ({ start: compiled.initial(), steps: [] }), command }
+  return { begin: () => ({ start: compiled.initial(), steps: [] }), command, unseen: () => coverage.unseen }
 }

@@ -15,19 +15,23 @@ import type { AnyModel, Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { invalid, withKnownKeys } from "../../src/model/validation/definition.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { shrinkTrials } from "../../src/model/values/shrink.ts"
 import type { Plain, Variables } from "../../src/model/variables/variable.ts"
 import { attempt, emptyReport } from "../check/check.ts"
 import { GuidedWalker, numbersOf } from "../engine/walk/guided-walk.ts"
 import { validateWalks } from "../engine/walk/walk-search.ts"
+import type { CoverageGaps } from "../oracle/traces/trace-coverage.ts"
 import { spaceTimeOf } from "../report/diagram/space-time.ts"
 import { NotAsExpected, promised } from "../report/outcome/not-as-expected.ts"
 import { writeFailurePage } from "../report/reporters/failure-page.ts"
 import { tracePage } from "../report/reporters/page.ts"
 import { showAction, showValue } from "../report/text/value.ts"
 import { traceLines } from "../report/trace/trace.ts"
+import { goalsOf, missedGoals, type MustReach, requiredGoals } from "./must-reach.ts"
 import { hasObservations, mismatches, observable, type ObservedState } from "./observation.ts"
 import type { SystemActions } from "./system-actions.ts"
+import { WalkCoverage } from "./walk-coverage.ts"
 
 /**
  * A value that is returned directly, as a promise, or as an Effect that requires `R`.
@@ -90,6 +94,8 @@ export interface ConformanceOptions<
   readonly milliseconds?: number
   /** The actions that no walk is expected to take, each with the reason. */
   readonly unreachable?: { readonly [action: string]: string }
+  /** The milestones that some walk must reach, or `true` for all. Every action must be taken in any case. */
+  readonly mustReach?: MustReach
 }
 
 const OPTIONS = [
@@ -104,6 +110,7 @@ const OPTIONS = [
   "replay",
   "milliseconds",
   "unreachable",
+  "mustReach",
 ] as const
 
 /**
@@ -116,6 +123,8 @@ export interface Conformance {
   readonly steps: number
   /** How often each action was taken. */
   readonly taken: { readonly [action: string]: number }
+  /** The actions and milestones that no walk has exercised, such as a handler that never ran. */
+  readonly unseen: CoverageGaps
 }
 
 type AnyOptions = ConformanceOptions<any, any, any, any, any, any>
@@ -314,12 +323,16 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
   options: ConformanceOptions<V, A, S, F, R, Q>,
 ): Effect.Effect<Conformance, NotAsExpected, Exclude<R | Q | RequirementsOf<F[keyof F]>, Scope.Scope>> =>
   Effect.gen(function*() {
+    rejectSystem("conforms(…)", model)
     const { replay, unreachable = {}, walks = 100 } = options
     const depth = options.depth ?? (model.processes === undefined ? DEPTH : SYSTEM_DEPTH)
+    const walked = { ...withoutView(model), properties: {} }
     const guided = yield* runEngine(model, () => {
       validate(model, options)
-      return new GuidedWalker({ ...withoutView(model), properties: {} }, Infinity, undefined, true)
+      return new GuidedWalker(walked, Infinity, undefined, true)
     })
+    const required = yield* runEngine(model, () => requiredGoals(goalsOf(model), options.mustReach))
+    const coverage = new WalkCoverage(walked, () => guided.walkers.milestones)
     const times = new Map(Object.keys(model.actions).map((action) => [action, 0]))
     const walkCount = replay === undefined ? walks : 1
     let steps = 0
@@ -337,9 +350,12 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
       if (difference !== undefined) {
         return yield* new NotAsExpected({ message: yield* shrinkAndReport(model, options, guided, difference) })
       }
-      steps += trace.steps.length - 1
-      for (const { action } of trace.steps.slice(1)) times.set(String(action), (times.get(String(action)) ?? 0) + 1)
+      const calls = trace.steps.slice(1).map(({ action, parameters }) => ({ action: action!, parameters }))
+      steps += calls.length
+      for (const { action } of calls) times.set(action, times.get(action)! + 1)
+      coverage.add(trace.steps[0].state, calls)
     }
+    const unseen = yield* runEngine(model, () => coverage.unseen)
     const taken = Object.fromEntries(times)
     const problems = [...observed].filter(([, isInformative]) => !isInformative)
       .map(([name]) => `observe returns ${name}, but never any of its keys; return some of them, or omit it`)
@@ -350,10 +366,12 @@ export const conforms = <V extends Variables, A, S, const F extends ActionImplem
           .map((action) => `${action} was never taken in ${walks} walks of ${depth} steps; raise walks or depth`),
         ...Object.keys(unreachable).filter((action) => taken[action] !== 0)
           .map((action) => `${action} is listed as unreachable, but was reached`),
+        ...missedGoals(required, { ...unseen, actions: [] })
+          .map((milestone) => `no walk reached ${milestone}; raise walks or depth`),
       )
     }
     if (problems.length > 0) return yield* new NotAsExpected({ message: `${model.name}: ${problems.join("; ")}` })
-    return { walks: walkCount, steps, taken }
+    return { walks: walkCount, steps, taken, unseen }
   })
 
 /**

@@ -10,6 +10,7 @@ import { markBuiltIn } from "../../src/history/built-in.ts"
 import type { NondeterministicObject } from "../../src/history/sequential-object.ts"
 import type { Model } from "../../src/model/model.ts"
 import { withoutView } from "../../src/model/reduction/counter-abstraction.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import type { Variables } from "../../src/model/variables/variable.ts"
 import { CompiledModel, type CompiledState } from "../engine/step/compiled-model.ts"
 import { Expected } from "../oracle/traces/expected-event.ts"
@@ -79,6 +80,7 @@ const INITIAL = 0
  * @category Model-based testing
  */
 export const objectOf = <V extends Variables, A>(model: Model<V, A>): ModelObject<V, A> => {
+  rejectSystem("objectOf(…)", model)
   const compiled = new CompiledModel({ ...withoutView(model), properties: {} })
   const states: Array<ReadonlyArray<CompiledState>> = []
   const numbers = new Map<string, number>()

@@ -10,6 +10,7 @@ import type { AppliedRules } from "../../src/model/shipped-rules.ts"
 import { correctionsIn, earlierSettingsOf, rulesIn } from "../../src/model/system-parts.ts"
 import type { Trace } from "../../src/model/trace.ts"
 import { invalid } from "../../src/model/validation/definition.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { encode } from "../../src/model/values/encoding.ts"
 import { CompiledModel } from "../engine/step/compiled-model.ts"
 import { validateLasso } from "../engine/walk/lasso-validation.ts"
@@ -124,6 +125,7 @@ const replayPath = (given: AnyModel, path: string): Replay => {
  * @category Replay
  */
 export const replay = (model: AnyModel, trace: Trace | TraceJson | string): Replay => {
+  rejectSystem("replay(…)", model)
   let best: Replay = { ...replayExactly(model, trace), ...rulesIn(model) }
   for (const { applyTo, release } of earlierSettingsOf(model)) {
     if (best.difference === undefined) break

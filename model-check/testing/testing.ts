@@ -22,6 +22,7 @@
 import { Effect } from "effect"
 import type { AnyModel, PlainStateOf } from "../../src/model/model.ts"
 import { validateFlags } from "../../src/model/validation/flags.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { warn } from "../../src/model/validation/warning.ts"
 import { show } from "../../src/model/values/show.ts"
 import { check, type CheckOptions } from "../check/check.ts"
@@ -52,6 +53,7 @@ export { NotAsExpected } from "../report/outcome/not-as-expected.ts"
 export * from "./commands.ts"
 export * from "./conformance.ts"
 export { type ActionOperation, type ModelObject, objectOf } from "./model-object.ts"
+export type { MustReach } from "./must-reach.ts"
 export type { ObservedState, ObservedValue } from "./observation.ts"
 export * from "./replay.ts"
 export { assertRefines, type LoggedTrace, type TraceAssertionOptions } from "./trace-assertion.ts"
@@ -192,6 +194,7 @@ export const holds = <M extends AnyModel>(
   model: M,
   { depth, distinct, generated, unreachable = {}, ...options }: HoldsOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, NotAsExpected> => {
+  rejectSystem("holds(…)", model)
   const counts = {
     ...(depth !== undefined && { depth }),
     ...(distinct !== undefined && { distinct }),
@@ -234,6 +237,7 @@ export const violates = <M extends AnyModel>(
   property: string,
   { steps, ...options }: ViolatesOptions = {},
 ): Effect.Effect<Report<PlainStateOf<M>>, NotAsExpected> => {
+  rejectSystem("violates(…)", model)
   const selected = Object.hasOwn(model.properties, property) ? model.properties[property] : undefined
   if (selected === undefined) {
     const known = Object.keys(model.properties)
@@ -291,8 +295,9 @@ export interface FuzzOptions extends Pick<CheckOptions, "walks" | "depth" | "see
 export const fuzz = (
   model: AnyModel,
   { mustReach = false, ...options }: FuzzOptions = {},
-): Effect.Effect<Report, NotAsExpected> =>
-  Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
+): Effect.Effect<Report, NotAsExpected> => {
+  rejectSystem("fuzz(…)", model)
+  return Effect.flatMap(outcomeOf(single(model, { verdict: "holds" }), { ...options, search: "walk" }), (outcome) => {
     validateFlags({ mustReach }, ["mustReach"], "warn")
     const hasWalkProperty = Object.values(model.properties).some(({ about }) => about !== "graph")
     if (!hasWalkProperty) {
@@ -307,6 +312,7 @@ export const fuzz = (
     for (const gap of gaps) warn(`${model.name}: ${gap}`)
     return reportOf(outcome)
   })
+}
 
 /**
  * Checks every configuration of a suite. Those that should hold must do so with their pinned counts, each seeded bug

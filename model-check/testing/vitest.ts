@@ -7,6 +7,7 @@
 import { Effect } from "effect"
 import { expect } from "vitest"
 import { type AnyModel, isModel } from "../../src/model/model.ts"
+import { rejectSystem } from "../../src/model/validation/model-argument.ts"
 import { type AssertionOptions, judgeEvidence, messageOf, type RecordedHistory } from "../oracle/histories/assertion.ts"
 import { isJudgedObject } from "../oracle/histories/consistency.ts"
 import type { JudgedObject } from "../oracle/index.ts"
@@ -138,6 +139,7 @@ const result = async (
 ): Promise<{ readonly pass: boolean; readonly message: () => string }> => {
   // Any failure, even a limit or a typo, would satisfy the negation.
   if (isNot) throw new Error(`this matcher does not support \`not\`; write ${instead}`)
+  rejectSystem("this matcher", received)
   if (!isModel(received)) throw new TypeError("expect(…) was not given a model")
   return Effect.runPromise(Effect.match(checked(received), {
     onFailure: ({ message }) => ({ pass: false, message: () => message }),
@@ -163,6 +165,7 @@ expect.extend({
   toBeConsistent: judged,
   toRefine(received: unknown, model: unknown, options?: TraceAssertionOptions) {
     if (!Array.isArray(received)) throw new TypeError("expect(…) was not given a list of events")
+    rejectSystem("toRefine(…)", model)
     if (!isModel(model)) throw new TypeError("toRefine(…) was not given a model")
     const { message, verdict } = judgeTrace(model, received, options)
     if (verdict.verdict === "unknown") throw new Error(message)

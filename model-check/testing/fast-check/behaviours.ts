@@ -15,7 +15,11 @@ import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
 import type { Violation, Walk, WalkPath } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
+import type { CoverageGaps } from "../../oracle/traces/trace-coverage.ts"
+import { NotAsExpected } from "../../report/outcome/not-as-expected.ts"
 import { showAction, showArguments } from "../../report/text/value.ts"
+import { missedGoals, type MustReach, requiredGoals } from "../must-reach.ts"
+import { type CoverageScope, WalkCoverage } from "../walk-coverage.ts"
 
 /**
  * A trace of a model, with the verdicts of the model's properties on it. It prints as a list of its steps.
@@ -46,6 +50,22 @@ export interface BehaviourOptions {
    * Default: false.
    */
   readonly guided?: boolean
+  /**
+   * The goals that the behaviours must be able to reach; none by default. An arbitrary cannot know when its test ends.
+   * So it makes up to 100 trial runs from fixed seeds when it is created, and throws `NotAsExpected` if they miss a goal.
+   * They do not change the runs of your seed, whose own gaps are in `unseen`.
+   */
+  readonly mustReach?: MustReach
+}
+
+/**
+ * An arbitrary that knows which parts of its model it has not exercised.
+ *
+ * @category Fuzzing
+ */
+export interface CoveringArbitrary<A> extends fc.Arbitrary<A> {
+  /** The actions and milestones that none of the values generated so far has exercised. Read it after the test. */
+  readonly unseen: CoverageGaps
 }
 
 /**
@@ -53,7 +73,7 @@ export interface BehaviourOptions {
  *
  * @category Fuzzing
  */
-export interface FuzzedBehaviours<S = PlainState> extends fc.Arbitrary<FuzzedBehaviour<S>> {
+export interface FuzzedBehaviours<S = PlainState> extends CoveringArbitrary<FuzzedBehaviour<S>> {
   /** Per `reachable` property: how many of the behaviours generated so far reached it. */
   readonly reachedBy: { readonly [property: string]: number }
 }
@@ -100,6 +120,18 @@ type Shrinks = ReturnType<fc.Arbitrary<FuzzedBehaviour>["shrink"]>
 const shrinksOf = (values: IteratorObject<fc.Value<FuzzedBehaviour>>): Shrinks =>
   Reflect.get(fc, "stream")?.(values) ?? values
 
+/** The number of trial runs for `mustReach`. By default, fast-check makes as many. */
+const TRIALS = 100
+
+/** How an arbitrary departs from the walks of {@link behaviours}. */
+interface Variation {
+  /** Whether steps that change nothing are taken. */
+  readonly stutters?: boolean
+  /** Replaces the fuzzer. */
+  readonly walkOf?: (walker: Walker, seed: number, depth: number) => Walk
+  readonly scope?: CoverageScope
+}
+
 /** The arbitrary behind {@link behaviours}. */
 export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements FuzzedBehaviours {
   readonly reachedBy: { [property: string]: number }
@@ -107,19 +139,12 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
   readonly #walkers: RenewingWalker
   readonly #walk: (seed: number) => Walk
   readonly #lassosOf: ((walker: Walker) => LassoFinder) | undefined
+  readonly #coverage: WalkCoverage
 
-  /**
-   * @param stutters - whether steps that change nothing are taken.
-   * @param walkOf - replaces the fuzzer.
-   */
-  constructor(
-    model: AnyModel,
-    options: BehaviourOptions,
-    stutters: boolean,
-    walkOf?: (walker: Walker, seed: number, depth: number) => Walk,
-  ) {
+  constructor(model: AnyModel, options: BehaviourOptions, variation: Variation = {}) {
     super()
-    const { depth = 100, guided = false } = options
+    const { depth = 100, guided = false, mustReach } = options
+    const { scope, stutters = false, walkOf } = variation
     validateWalks({ depth })
     this.#model = model
     this.#walkers = new RenewingWalker(model, { stutters })
@@ -131,11 +156,45 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     this.reachedBy = Object.fromEntries(
       Object.entries(model.properties).flatMap(([name, { sought }]) => sought === "example" ? [[name, 0]] : []),
     )
+    this.#coverage = new WalkCoverage(model, () => this.#walkers.milestones, scope)
+    const required = requiredGoals(this.unseen, mustReach)
+    if (required.length === 0) return
+    // Guided walks depend on earlier ones, so the trials have an arbitrary of their own.
+    const missed = new BehaviourArbitrary(model, { depth, guided }, variation).#missedInTrials(required)
+    if (missed.length === 0) return
+    const message = `${model.name}: ${TRIALS} runs of ${depth} steps never reached: ${missed.join(", ")}`
+    throw new NotAsExpected({ message: `${message}; raise depth, or enable the faults and inputs that lead there` })
+  }
+
+  #missedInTrials(required: ReadonlyArray<string>): ReadonlyArray<string> {
+    let missed = required
+    for (let seed = 0; seed < TRIALS && missed.length > 0; seed++) {
+      this.#coveredWalk(seed)
+      missed = missedGoals(missed, this.unseen)
+    }
+    return missed
+  }
+
+  get unseen(): CoverageGaps {
+    return this.#coverage.unseen
+  }
+
+  /** Like `map`, but the result has `unseen` too. */
+  mapCovering<A>(mapper: (behaviour: FuzzedBehaviour) => A): CoveringArbitrary<A> {
+    return Object.defineProperty(this.map(mapper), "unseen", { get: () => this.unseen }) as CoveringArbitrary<A>
+  }
+
+  #coveredWalk(seed: number): Walk {
+    const walk = this.#walk(seed)
+    const { lastPath: { start, taken }, transitions: { instances } } = this.#walkers.current
+    const calls = taken.map((instance) => instances[instance].call.callee)
+    this.#coverage.add(this.#model.initial[start], calls.map(({ name, parameters }) => ({ action: name, parameters })))
+    return walk
   }
 
   /** The bias is ignored: it favours small numbers, and a small seed is no simpler than another. */
   generate(random: fc.Random): fc.Value<FuzzedBehaviour> {
-    const walk = this.#walk(random.nextInt(0, 2 ** 32 - 1))
+    const walk = this.#coveredWalk(random.nextInt(0, 2 ** 32 - 1))
     const walker = this.#walkers.current
     const value = this.#valueOf(walker, walk, { at: 0, size: Math.ceil(walk.length / 2) })
     for (const property of value.value.reached) this.reachedBy[property]++
@@ -187,7 +246,7 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
   if (!isModel(model)) {
     throw invalid(`${caller}(…) takes a model; for a system, pass system.model(properties)`)
   }
-  withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided"])
+  withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided", "mustReach"])
   validateFlags({ guided: options.guided ?? false }, ["guided"])
 }
 
@@ -225,5 +284,5 @@ export const behaviours = <M extends AnyModel>(
   options: BehaviourOptions = {},
 ): FuzzedBehaviours<PlainStateOf<M>> => {
   validateArguments("behaviours", model, options)
-  return new BehaviourArbitrary(model, options, false) as FuzzedBehaviours<any>
+  return new BehaviourArbitrary(model, options) as FuzzedBehaviours<any>
 }

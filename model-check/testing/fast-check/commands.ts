@@ -10,7 +10,7 @@ import { invalid, withKnownKeys } from "../../../src/model/validation/definition
 import type { Plain, Variables } from "../../../src/model/variables/variable.ts"
 import { showAction } from "../../report/text/value.ts"
 import { type ObservingActions, performStep } from "../perform-step.ts"
-import { BehaviourArbitrary, type BehaviourOptions, validateArguments } from "./behaviours.ts"
+import { BehaviourArbitrary, type BehaviourOptions, type CoveringArbitrary, validateArguments } from "./behaviours.ts"
 
 /**
  * The commands of one behaviour, for a system `S`. Each knows the state that must follow it, so the `model` that
@@ -62,7 +62,7 @@ export const commands = <V extends Variables, A, S>(
   model: Model<V, A>,
   actions: ObservingActions<V, A, S>,
   options: BehaviourOptions = {},
-): fc.Arbitrary<CommandSequence<V, S>> => {
+): CoveringArbitrary<CommandSequence<V, S>> => {
   validateArguments("commands", model, options)
   const names = Object.keys(model.actions)
   const given: { readonly [action: string]: unknown } = actions
@@ -72,7 +72,8 @@ export const commands = <V extends Variables, A, S>(
     throw invalid(`commands(…) needs a function for the action ${missing} of ${model.name}`)
   }
   const { depth = 20 } = options
-  return new BehaviourArbitrary({ ...withoutView(model), properties: {} }, { ...options, depth }, true).map(
+  const walked = { ...withoutView(model), properties: {} }
+  return new BehaviourArbitrary(walked, { ...options, depth }, { stutters: true }).mapCovering(
     (behaviour) => {
       const { steps } = behaviour
       const sequence = steps.slice(1).map(({ action, parameters, state }, at): fc.AsyncCommand<object, S> => ({

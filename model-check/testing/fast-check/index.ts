@@ -5,6 +5,12 @@
  *
  * @module touchstone/fast-check
  */
-export { type BehaviourOptions, behaviours, type FuzzedBehaviour, type FuzzedBehaviours } from "./behaviours.ts"
+export {
+  type BehaviourOptions,
+  behaviours,
+  type CoveringArbitrary,
+  type FuzzedBehaviour,
+  type FuzzedBehaviours,
+} from "./behaviours.ts"
 export { commands, type CommandSequence } from "./commands.ts"
 export { type RoleEvent, type RoleStep, stepsOf } from "./steps.ts"

@@ -4,6 +4,7 @@
  * @module
  */
 import type { AnyModel } from "../../../src/model/model.ts"
+import type { Clock } from "../../../src/system/environment/clock.ts"
 import { Random } from "../../engine/walk/random.ts"
 import { hashOf } from "../../engine/walk/rendezvous.ts"
 import { perWalker } from "../../engine/walk/renewing-walker.ts"
@@ -12,21 +13,31 @@ import { StepTraits } from "../../engine/walk/step-traits.ts"
 import { swarm } from "../../engine/walk/swarm.ts"
 import type { Walk } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
+import { SKIP, ticksToTimer } from "./time-skip.ts"
 import { tornRounds } from "./torn-rounds.ts"
 
 /** The share of the walks that start with torn rounds, if the system has broadcasts. */
 const IN_ROUNDS = 0.2
 
-/** A walk may spend this many ticks per unit of its depth on waiting for timers. They do not count as steps. */
+/**
+ * A walk may take this many single ticks per unit of its depth while it waits for timers. They do not count as steps.
+ * It skips to a timer that is further away. Users' seeds depend on this number.
+ */
 const TICKS_PER_STEP = 10
 
 /** Makes a walk that depends only on the seed. The walker must take steps that change nothing. */
-export const roleWalks = (model: AnyModel, role: string) => {
+export const roleWalks = (model: AnyModel, role: string, clock: Clock = {}) => {
   const traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
+  const skipOf = perWalker(({ transitions }) =>
+    transitions.instances.findIndex(({ call }) => call.callee.name === SKIP)
+  )
   const actor = hashOf("actor", role)
   const [tick, timeout] = ["tick", "timeout"].map((name) => Object.keys(model.actions).indexOf(name))
   return (walker: Walker, seed: number, depth: number): Walk => {
     const [traits, random] = [traitsOf(walker), new Random(seed)]
+    const skip = skipOf(walker)
+    const ticksAtLeast = ({ base, words }: ChoicePoint): number =>
+      ticksToTimer(walker.transitions.layout.plain(words, base), clock, clock.rate?.max)
     const isOwn = (instance: number) => traits.of(instance).actor === actor
     const anyOf = (point: ChoicePoint, isWanted: (instance: number) => boolean): number | undefined => {
       const wanted = [...point.open].filter(isWanted).toSorted((one, other) => point.hashOf(one) - point.hashOf(other))
@@ -42,11 +53,14 @@ export const roleWalks = (model: AnyModel, role: string) => {
     // A generator of their own leaves the other walks of a seed as they are.
     const forRounds = new Random(~seed >>> 0)
     const hasRounds = forRounds.chance(IN_ROUNDS)
+    // Once a timer has been too far away for single ticks, no stored seed depends on them.
+    let skips = false
     const candidate = () => {
       const round = hasRounds ? tornRounds(traits, forRounds) : undefined
       const [next, repeats] = [swarm(traits, random), random.oneOf([0.05, 0.2, 0.4])]
       const seen = new Set<number>()
-      let [steps, ticks, last] = [0, waits ? depth * TICKS_PER_STEP : 0, NO_STEP]
+      let [steps, ticks, last] = [0, depth * TICKS_PER_STEP, NO_STEP]
+      let isWaiting = false
       // A slow role lets the others finish, and then takes its backlog in any order, so its timers race its messages.
       const slowStep = (point: ChoicePoint): number | undefined => {
         const isFirst = (one: number) =>
@@ -60,10 +74,17 @@ export const roleWalks = (model: AnyModel, role: string) => {
         random.chance(repeats)
           ? anyOf(point, (one) => isOwn(one) && point.isEnabled(one) && !point.changes(one))
           : undefined
-      walker.steered(0, (point) => {
+      walker.steered(0, (given) => {
         if (steps >= depth) return NO_STEP
         const hasTicked = last !== NO_STEP && traits.of(last).action === tick
-        if (hasTicked && awaitsTimer(point) && point.changes(last) && ticks-- > 0) return last
+        if (waits && hasTicked && awaitsTimer(given) && given.changes(last)) {
+          skips ||= ticks <= 0 || (!isWaiting && ticksAtLeast(given) > ticks)
+          isWaiting = true
+          if (skips && given.changes(skip)) return last = skip
+          if (ticks-- > 0) return last
+        }
+        isWaiting = false
+        const point = skip < 0 ? given : { ...given, open: given.open.filter((one) => one !== skip) }
         last = idleStep(point) ?? round?.(point) ?? (isSlow && steps < depth / 2 ? slowStep(point) : undefined) ??
           next({ ...point, isEnabled: point.changes })
         steps++

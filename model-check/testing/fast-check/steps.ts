@@ -5,6 +5,7 @@
  */
 import * as fc from "fast-check"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { TraceStep } from "../../../src/model/trace.ts"
 import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { copyOf } from "../../../src/model/values/snapshots.ts"
@@ -15,6 +16,7 @@ import { channelName } from "../../../src/system/environment/network.ts"
 import {
   type AnyProcess,
   ignore,
+  type InputsOf,
   type MessageOf,
   recovered,
   type ReplyOf,
@@ -23,20 +25,37 @@ import {
 } from "../../../src/system/process/process.ts"
 import { react } from "../../../src/system/process/reaction.ts"
 import { loggedModel } from "../../oracle/traces/logged-model.ts"
-import { BehaviourArbitrary, type BehaviourOptions } from "./behaviours.ts"
+import { goalsOf } from "../must-reach.ts"
+import type { CoverageScope } from "../walk-coverage.ts"
+import { BehaviourArbitrary, type BehaviourOptions, type CoveringArbitrary } from "./behaviours.ts"
 import { roleWalks } from "./role-walk.ts"
+import { SKIP, ticksToTimer, withTimeSkip } from "./time-skip.ts"
+
+type InputEvent<Name, Args> = {
+  readonly _tag: "Input"
+  readonly input: Name
+  readonly args: Args & { readonly [name: string]: unknown }
+}
+
+/**
+ * The events of the inputs `I`. The one with an empty name never occurs. It lets the branch that handles an unknown
+ * input read the event, whose type would otherwise be `never` there.
+ */
+type InputEvents<I> = [keyof I] extends [never] ? InputEvent<string, unknown>
+  : { [name in keyof I & string]: InputEvent<name, I[name]> }[keyof I & string] | InputEvent<"", unknown>
 
 /**
  * What happens to a process. `Start` begins each run, and recurs if a blank process replaces this one. `Restart` is a
  * crash and the recovery from it: memory and timers are gone, and the disk is intact.
  *
+ * @typeParam I - the arguments of each input. By default, any input may have any arguments.
  * @category Model-based testing
  */
-export type RoleEvent<P = AnyProcess> =
+export type RoleEvent<P = AnyProcess, I = {}> =
   | { readonly _tag: "Start" }
   | { readonly _tag: "Message"; readonly from: string; readonly message: MessageOf<P> }
   | { readonly _tag: "Timer"; readonly timer: TimerOf<P> }
-  | { readonly _tag: "Input"; readonly input: string; readonly args: { readonly [name: string]: unknown } }
+  | InputEvents<I>
   | { readonly _tag: "Closed"; readonly from: string }
   | { readonly _tag: "Restart" }
 
@@ -45,8 +64,8 @@ export type RoleEvent<P = AnyProcess> =
  *
  * @category Model-based testing
  */
-export interface RoleStep<P = AnyProcess> {
-  readonly event: RoleEvent<P>
+export interface RoleStep<P = AnyProcess, I = {}> {
+  readonly event: RoleEvent<P, I>
   /** The process's own clock, in ticks; 0 in a system without a clock. */
   readonly now: number
   /** The messages of this step, in order. */
@@ -112,6 +131,7 @@ const projected = (definition: Definition, role: string, trace: ReadonlyArray<Tr
   const process = processes.get(role)!
   const timers = new Map<string, number | null>()
   const steps: Array<RoleStep> = []
+  const rate = clock?.rate?.min ?? 1
   let now = 0
   // The model's copy may have its keys in another order, on which the order of the sends can depend.
   let { state } = process.start
@@ -119,7 +139,8 @@ const projected = (definition: Definition, role: string, trace: ReadonlyArray<Tr
   for (const [at, step] of trace.entries()) {
     // Without a horizon the state has only relative times, so the ticks are counted here.
     if (clock?.horizon !== undefined) now = step.state.clock + step.state.offset[role]
-    else if (step.action === "tick") now += (step.parameters as any).by?.[role] ?? clock.rate?.min ?? 1
+    else if (step.action === "tick") now += (step.parameters as any).by?.[role] ?? rate
+    else if (step.action === SKIP) now += ticksToTimer(trace[at - 1].state, clock) * rate
     const event = eventOf(definition, role, process, step, trace[at - 1]?.state)
     if (event === false) continue
     if (event._tag === "Start" || event._tag === "Restart") timers.clear()
@@ -157,6 +178,21 @@ const withIntactDisk = (model: AnyModel, role: string): AnyModel => {
   return { ...model, actions: { ...model.actions, loseUnforced: { ...lose, run } } }
 }
 
+/** The goals of a role: its inputs, its recoveries and its handlers, and that each message of the system is sent. */
+const scopeOf = (model: AnyModel, role: string, { inputs }: AnyProcess): CoverageScope => {
+  const { actions, milestones } = goalsOf(model)
+  const own = new Set(["restart", "replace", ...Object.keys(inputs).map((input) => `${role}.${input}`)])
+  const others = new Set(model.processes!.filter((name) => name !== role))
+  const { subjects } = systemPartsOf(model)
+  return {
+    goals: {
+      actions: actions.filter((action) => own.has(action)),
+      milestones: milestones.filter((name) => !others.has(subjects!.get(name)!)),
+    },
+    counts: ({ action, parameters }) => action.startsWith(`${role}.`) || parameters["process"] === role,
+  }
+}
+
 const textOf = (steps: ReadonlyArray<RoleStep>): string =>
   steps.map(({ event, now }) => `\n  ${now === 0 ? "" : `at ${now}: `}${JSON.stringify(event)}`).join("") + "\n"
 
@@ -168,9 +204,11 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
  * The steps include the reference's harmless choices, such as whether it responds to a stale request, so a correct but
  * independent implementation usually differs from them. Test one with its kit in `touchstone/conformance`.
  *
- * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. Up to ten
- *   times as many ticks of waiting for timers do not count.
- * @throws a ModelError if the system has no such process, or an option is invalid.
+ * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. The ticks of
+ *   waiting for a timer do not count, however long it is. `mustReach` lists goals that the runs must be able to reach.
+ * @returns the arbitrary. Its `unseen` lists the inputs, recoveries and handlers of the role that no run has exercised
+ *   so far, and the messages that no process has sent.
+ * @throws a ModelError if the system has no such process, or an option is invalid; NotAsExpected for `mustReach`.
  *
  * @example
  * ```ts
@@ -189,15 +227,19 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
 export const stepsOf = <const L extends Processes, N extends L[number]["name"]>(
   system: { readonly definition: SystemDefinition<L, any, any, any, any>; readonly model: () => AnyModel },
   role: N,
-  options: Pick<BehaviourOptions, "depth"> = {},
-): fc.Arbitrary<ReadonlyArray<RoleStep<Role<L, N>>>> => {
+  options: Pick<BehaviourOptions, "depth" | "mustReach"> = {},
+): CoveringArbitrary<ReadonlyArray<RoleStep<Role<L, N>, InputsOf<Role<L, N>>>>> => {
   const { definition } = system
   if (definition === undefined) throw invalid("stepsOf(…) takes a system, not its model")
   const names = definition.processes.map(({ name }) => name)
   if (!names.includes(role)) throw invalid(`there is no process ${role}; expected one of: ${names.join(", ")}`)
-  withKnownKeys("the options of stepsOf(…)", options, ["depth"])
-  const model = withIntactDisk(loggedModel(system.model()).model, role)
-  return new BehaviourArbitrary(model, options, true, roleWalks(model, role)).map(({ steps: trace }) => {
+  withKnownKeys("the options of stepsOf(…)", options, ["depth", "mustReach"])
+  const { clock, network, processes } = definition
+  const logged = withIntactDisk(loggedModel(system.model()).model, role)
+  const model = clock === undefined ? logged : withTimeSkip(logged, clock, network)
+  const scope = scopeOf(logged, role, processes[names.indexOf(role)].process)
+  const walkOf = roleWalks(model, role, clock)
+  return new BehaviourArbitrary(model, options, { stutters: true, walkOf, scope }).mapCovering(({ steps: trace }) => {
     const steps = projected(definition, role, trace)
     return Object.defineProperty(steps, fc.toStringMethod, { value: () => textOf(steps) }) as never
   })

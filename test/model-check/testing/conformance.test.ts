@@ -318,7 +318,7 @@ describe("a vacuous or invalid test", () => {
     [
       locked,
       { walk: 3 },
-      "locked: unknown key walk in the options of conforms for locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable",
+      "locked: unknown key walk in the options of conforms for locked; expected one of: system, begin, release, actions, observe, walks, depth, seed, replay, milliseconds, unreachable, mustReach",
     ],
     [locked, { milliseconds: NaN }, "locked: milliseconds is NaN; expected a positive number"],
     [locked, { walks: 0 }, "locked: the number of walks is 0; give an integer of at least 1"],

@@ -1,16 +1,16 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, expectTypeOf, it } from "vitest"
-import { stepsOf } from "../../../model-check/testing/fast-check/index.ts"
+import { type RoleStep, stepsOf } from "../../../model-check/testing/fast-check/index.ts"
 import { assertConforms } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
-import { ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
-import { optimisticLock, optimisticStore } from "../../../src/lock/index.ts"
+import { fifo, ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
+import { optimisticLock, optimisticStore, pessimisticLock } from "../../../src/lock/index.ts"
 import { callsThroughBreaker } from "../../../src/service/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { replay } from "../../support/replay.ts"
-import { slow } from "../../support/slow.ts"
+import { slow, slowRows } from "../../support/slow.ts"
 
 const proposals = [{ value: "x", rounds: 1 }, { value: "y", rounds: 1 }]
 const paxos = singleDecreePaxos({ proposals, quorums: majority(names("a", 5)), network: unordered() })
@@ -69,6 +69,34 @@ describe("stepsOf", () => {
     expect(counterexample?.[0].at(-1)?.now).toBeGreaterThanOrEqual(120)
   })
 
+  it.each([
+    { clock: {}, network: unordered() },
+    ...slowRows([
+      { clock: { horizon: 12_000 }, network: fifo({ delay: { min: 0, max: 2 } }) },
+      { clock: { rate: { min: 2, max: 3 } }, network: unordered() },
+      { clock: { rate: { min: 2, max: 3 }, horizon: 9_000 }, network: unordered() },
+    ]),
+  ])("skips to the end of a long lease, with the clock $clock", ({ clock, network }) => {
+    const lease = { term: 2_000, lease: 5_000 }
+    const lock = pessimisticLock({ clients: 1, lease, requests: 1, extensions: 0, network, clock })
+    const seen = { expired: 0 }
+    const isOnTime = fc.property(stepsOf(lock, "server", { depth: 20 }), (steps) => {
+      const at = steps.findIndex(({ event }) => event._tag === "Timer")
+      if (at < 0) return
+      seen.expired++
+      // A fast clock can pass the due time by less than its rate.
+      expect(steps[at].now - steps[at - 1].timers.expire!).toBeOneOf("rate" in clock ? [0, 1, 2] : [0])
+    })
+    fc.assert(isOnTime, reaching(5, { expired: 1 }, () => seen))
+  })
+
+  it("keeps the runs of a released seed, if no timer is far away", () => {
+    const lease = { term: 3, lease: 7 }
+    const lock = pessimisticLock({ clients: 1, lease, requests: 2, extensions: 0, network: unordered(), clock: {} })
+    const runs = fc.sample(stepsOf(lock, "server", { depth: 30 }), { seed: 2, numRuns: 3 })
+    expect(runs.map((steps) => steps.map(({ now }) => now).join())).toEqual(["0,3,3,3,6", "0,0,1,2,4", "0,0,0,0,7,7"])
+  })
+
   slow("often lets a timer overtake the last of the messages that would cancel it", () => {
     const network = unordered({ loss: "unbounded", duplication: "unbounded" })
     const lossy = twoPhaseCommit({ participants: 3, maxDecisionRequests: 2, network })
@@ -108,6 +136,22 @@ describe("stepsOf", () => {
     expectTypeOf(state).toHaveProperty("highest")
     Object.assign(state, { highest: 99 })
     expect(fc.sample(runs, 1)[0][0].state).not.toEqual(state)
+  })
+
+  it("types the inputs by role, and still compiles code that treats them as unknown", () => {
+    const describeInput = ({ event }: RoleStep): string => event._tag === "Input" ? event.input : ""
+    for (const step of fc.sample(stepsOf(commit, "p1", { depth: 1 }), 1)[0]) {
+      const { event } = step
+      describeInput(step)
+      if (event._tag !== "Input") continue
+      expectTypeOf<"Vote">().not.toExtend<typeof event.input>()
+      expectTypeOf(event.args["other"]).toBeUnknown()
+      if (event.input === "vote") expectTypeOf(event.args.yes).toEqualTypeOf<boolean>()
+      else expectTypeOf(event.input).toBeString()
+    }
+    for (const { event } of fc.sample(stepsOf(commit, "coordinator", { depth: 1 }), 1)[0]) {
+      if (event._tag === "Input") expectTypeOf(event.input).toEqualTypeOf<string>()
+    }
   })
 
   it("rejects a model, an unknown role and an unknown option", () => {

@@ -1,8 +1,20 @@
 import { globSync, readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import "../../../model-check/testing/vitest.ts"
-import { assertRefines, NotAsExpected } from "../../../model-check/testing/testing.ts"
+import {
+  assertConforms,
+  assertHolds,
+  assertRefines,
+  commandsOf,
+  fuzz,
+  NotAsExpected,
+  objectOf,
+  replay,
+  violates,
+} from "../../../model-check/testing/testing.ts"
 import { TwoPhase } from "../../../spec/tla/two-phase.ts"
+import { twoPhaseCommit } from "../../../src/commit/index.ts"
+import { unordered } from "../../../src/index.ts"
 
 const model = TwoPhase({ rms: 2 })
 const right = [{ action: "rmPrepare" }, { action: "tmRcvPrepared" }, { action: "tmAbort" }]
@@ -64,3 +76,13 @@ it("an unknown verdict fails the test, even with `not`, as do invalid arguments"
   expect(() => expect("a log").toRefine(model)).toThrow("expect(…) was not given a list of events")
   expect(() => expect(right).toRefine({} as never)).toThrow("toRefine(…) was not given a model")
 })
+
+it.each(Object.entries({ assertRefines, assertHolds, assertConforms, violates, fuzz, commandsOf, objectOf, replay }))(
+  "%s advises `model()` if it is given a system",
+  async (_, entryPoint) => {
+    const system = twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network: unordered() })
+    await expect(async () => Reflect.apply(entryPoint, undefined, [system, right])).rejects.toThrow(
+      "pass system.model()",
+    )
+  },
+)
