@@ -69,6 +69,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withGrowingTimers } from "../system/process/growing-timers.ts"
 import { ignore, type Next } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
@@ -225,8 +226,8 @@ export const paxosAcceptor = (definition: {
 
 /**
  * A proposer, which is also the learner of its ballots. It starts a ballot immediately, and a higher one after each
- * crash and whenever its timer `retry` fires, until it has decided. A runtime should fire the timer soon after a nack,
- * with a random delay so that proposers do not retry together. It replies with {@link PaxosDecided}.
+ * crash and whenever its timer `retry` fires, until it has decided. The timer needs a random duration, so that proposers
+ * do not retry together, and must grow until a ballot can finish. It replies with {@link PaxosDecided}.
  *
  * @throws InvalidBudget
  *
@@ -342,7 +343,7 @@ export const paxosProposer = (definition: {
     exhausted: ({ begun, decided }) => decided === null && begun === maxRounds,
     observed: ["decided", "begun", "highest"],
   })
-  return withSubjects(rules, byTag)
+  return withGrowingTimers(withSubjects(rules, byTag), { retry: ["Promise", "Accepted"] })
 }
 
 /** The processes of `singleDecreePaxos`. Its proof uses the same function, with an unknown number of names. */

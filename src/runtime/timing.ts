@@ -30,8 +30,8 @@ const readPublished = Schema.decodeUnknownOption(Schema.fromJsonString(Published
 export interface Timing {
   /** Converts a time to ticks. */
   readonly ticks: (milliseconds: number) => number
-  /** The milliseconds until a timer fires that is set to this many ticks. */
-  readonly wait: (timer: string, ticks: number) => Effect.Effect<number>
+  /** The milliseconds until a timer fires that is set to this many ticks. A clock's timers ignore the backoff `factor`. */
+  readonly wait: (timer: string, ticks: number, factor: number) => Effect.Effect<number>
   /** The timers that safety requires to fire on time, with their maximum milliseconds. */
   readonly deadlines: ReadonlyMap<string, number>
   /** The violated liveness rules. */
@@ -80,8 +80,8 @@ const withoutClock = (process: AnyProcess, options: NodeOptions): Timing => {
   if (unsafe !== undefined) throw invalid(unsafe)
   return {
     ticks: () => 0,
-    wait: (timer) => {
-      const [min, max] = durations[timer]
+    wait: (timer, _, factor) => {
+      const [min, max] = durations[timer].map((milliseconds) => factor * milliseconds)
       return min === max ? Effect.succeed(min) : Random.nextBetween(min, max)
     },
     deadlines: new Map(safety.map(({ shorter }) => [shorter, durations[shorter][1]])),

@@ -17,6 +17,7 @@ const BENCHMARKS = [
   "liveness",
   "oracle",
   "program",
+  "proposals",
   "quorums",
   "reach",
   "real-clusters",

@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
+import { withGrowingTimers } from "../../system/process/growing-timers.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
@@ -182,5 +183,5 @@ export const paxosCommitLeader = (
     restart: startBallot,
     observed: ["ballot", "decision"],
   })
-  return withSubjects(rules, byTag)
+  return withGrowingTimers(withSubjects(rules, byTag), { ballot: ["Phase1b"] })
 }

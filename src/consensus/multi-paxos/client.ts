@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { survivingDataLoss } from "../../system/process/data-loss.ts"
+import { withGrowingTimers } from "../../system/process/growing-timers.ts"
 import { reportingLargeResults } from "../../system/process/large-result.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
@@ -104,7 +105,7 @@ export const multiPaxosClient = (definition: {
     },
   })
   return survivingDataLoss(
-    reportingLargeResults(withSubjects(rules, byTag)),
+    reportingLargeResults(withGrowingTimers(withSubjects(rules, byTag), { retry: ["Response"] })),
     (state, floor) => state.floor === floor ? state : { ...state, asked: null, floor },
   )
 }
