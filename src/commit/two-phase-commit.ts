@@ -70,6 +70,7 @@ import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { withEnding } from "../system/process/ending.ts"
 import { andThen, ignore } from "../system/process/process.ts"
+import { setOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { system } from "../system/system.ts"
@@ -181,7 +182,10 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
      */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
-  return withEnding(withSubjects(rules, byTag), coordinatorEnding)
+  return withSafetyParameters(
+    withEnding(withSubjects(rules, byTag), coordinatorEnding),
+    () => ({ participants: setOf(participants) }),
+  )
 }
 
 /**
@@ -237,7 +241,11 @@ export const twoPhaseParticipant = (
       },
     },
   })
-  return withEnding(withSubjects(rules, byTag), participantEnding)
+  // An added peer has not voted, and would answer a request for the decision of a committed transaction with `Abort`.
+  return withSafetyParameters(
+    withEnding(withSubjects(rules, byTag), participantEnding),
+    () => ({ peers: setOf(peers) }),
+  )
 }
 
 /** The processes of `twoPhaseCommit`. Its proof uses the same function, with an unknown number of names. */

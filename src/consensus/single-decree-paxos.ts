@@ -71,6 +71,7 @@ import { atMost, type Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { withGrowingTimers } from "../system/process/growing-timers.ts"
 import { ignore, type Next } from "../system/process/process.ts"
+import { ballotShare, quorumsOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
 import { withSettings } from "../system/process/with-settings.ts"
@@ -343,8 +344,18 @@ export const paxosProposer = (definition: {
     exhausted: ({ begun, decided }) => decided === null && begun === maxRounds,
     observed: ["decided", "begun", "highest"],
   })
-  return withGrowingTimers(withSubjects(rules, byTag), { retry: ["Promise", "Accepted"] })
+  return withSafetyParameters(
+    withGrowingTimers(withSubjects(rules, byTag), { retry: ["Promise", "Accepted"] }),
+    () => ({ quorums: quorumsOf(quorums), ballots: ballotShare(index, proposers) }),
+  )
 }
+
+/** An acceptor that records the quorums and the number of proposers too, since a changed proposer may have a new log. */
+export const acceptorOf = (quorums: QuorumSystem, proposers: ReadonlyArray<string>, sendsNacks?: boolean) =>
+  withSafetyParameters(
+    paxosAcceptor({ ...(sendsNacks !== undefined && { sendsNacks }) }),
+    () => ({ quorums: quorumsOf(quorums), proposers: String(proposers.length) }),
+  )
 
 /** The processes of `singleDecreePaxos`. Its proof uses the same function, with an unknown number of names. */
 export const singleDecreePaxosProcesses = <P extends string, A extends string>(
@@ -357,7 +368,7 @@ export const singleDecreePaxosProcesses = <P extends string, A extends string>(
     ...proposers.map((name, index) =>
       named(name, paxosProposer({ ...proposalOf(name, index), index, proposers: proposers.length, quorums }))
     ),
-    ...quorums.members.map((name) => named(name, paxosAcceptor({ ...(sendsNacks !== undefined && { sendsNacks }) }))),
+    ...quorums.members.map((name) => named(name, acceptorOf(quorums, proposers, sendsNacks))),
   ] as const
 
 /**

@@ -48,6 +48,7 @@ import { type Clock, clock as clockOf } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { anyOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { system } from "../system/system.ts"
 import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
 import { redlockClient } from "./redlock/client.ts"
@@ -159,11 +160,12 @@ export const redlock = <N extends AnyNetwork, C extends Clock>(
   if (2 * quorum <= count && !mayBeDisjoint) throw new DisjointNodeQuorums({ nodes: count, quorum })
   const { lease: granted, term } = validateLease(lease, clock)
   const nodes = names("n", count)
+  const parameters = () => ({ quorums: anyOf(quorum, nodes) })
   return system({
     options: definition,
     name: "Redlock",
     processes: [
-      ...nodes.map((name) => named(name, redlockNode(granted, persistence))),
+      ...nodes.map((name) => named(name, withSafetyParameters(redlockNode(granted, persistence), parameters))),
       ...names("c", clients).map((name) => named(name, redlockClient(nodes, quorum, term, requests, timeout))),
     ],
     network,

@@ -59,6 +59,7 @@ import type { Network } from "../system/environment/network.ts"
 import { type Budget, budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { type AnyProcess, ignore, type Subject } from "../system/process/process.ts"
+import { quorumsOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { withSubjects } from "../system/process/subjects.ts"
 import { withSettings } from "../system/process/with-settings.ts"
@@ -303,7 +304,10 @@ export const abdClient = (definition: {
     },
     observed: ["phase"],
   })
-  const declared = withSubjects(rules, byOperation)
+  const declared = withSafetyParameters(
+    withSubjects(rules, byOperation),
+    () => ({ quorums: quorumsOf(quorums) }),
+  )
   // Any other client takes the same steps in every release.
   return hasUnlistedWriters
     ? withSettings(declared, settings, (earlier): AnyProcess => abdClient({ ...definition, ...earlier }))
@@ -391,11 +395,14 @@ export const abdRegister = <R extends Recording | undefined = undefined>(
   replicaSet(quorums.members, quorums.members)
   const isSoleWriter = clients.filter(listsWrite).length === 1
   const hasUnlistedWriters = isSoleWriter && clients.filter(mayWrite).length > 1
+  // A sole writer does not query the replicas, so it would number its writes below those of an earlier writer.
+  const soleWriter = isSoleWriter && !hasUnlistedWriters ? `c${clients.findIndex(listsWrite) + 1}` : null
+  const parameters = () => ({ quorums: quorumsOf(quorums), "sole writer": soleWriter })
   return system({
     options: definition,
     name: "ABD register",
     processes: [
-      ...quorums.members.map((name) => named(name, abdReplica(initial))),
+      ...quorums.members.map((name) => named(name, withSafetyParameters(abdReplica(initial), parameters))),
       ...names("c", clients.length).map((self, index) =>
         named(self, abdClient({ ...clients[index], self, quorums, isSoleWriter, hasUnlistedWriters }))
       ),

@@ -8,7 +8,7 @@ import { Effect, Metric } from "effect"
 import { newRun, REMEDY, type Stamp } from "./incarnation.ts"
 import type { RecordedEvent } from "./instances.ts"
 import { type StoredEntries, StoreMismatch } from "./log.ts"
-import { Store, type StoreFailed } from "./ports.ts"
+import { type Changes, Store, type StoreFailed } from "./ports.ts"
 
 /**
  * The version of the stored format. Version 1 stored each instance as one entry. Version 2 did not record which optional
@@ -264,11 +264,13 @@ export const readHeader = Effect.fnUntraced(function*(system: string, process: s
  * Opens the journal of a process, and starts another epoch.
  *
  * @param objection - why a peer rejects the stamp with which the process is about to run, if one does.
+ * @param parameters - the record of its safety parameters, which must be durable before its first step.
  */
 export const openJournal = Effect.fnUntraced(function*(
   { epoch, process, system }: Header,
   { acceptsLoss, assumesLoss, isStateless, mayBeReplaced, recoversFromPeers }: Tolerance,
   objection: (stamp: Stamp) => Effect.Effect<string | undefined>,
+  parameters: Changes,
 ) {
   const store = yield* Store
   const run = newRun()
@@ -283,7 +285,7 @@ export const openJournal = Effect.fnUntraced(function*(
   else if (loss !== undefined) return yield* new StoreMismatch({ reason: `of ${process} ${loss}; ${REMEDY}` })
 
   const node = JSON.stringify({ format: FORMAT, system, process, epoch: stamp.epoch })
-  const records = new Map([["node", node], [IDENTITY, identityOf(stamp)]])
+  const records = new Map([["node", node], [IDENTITY, identityOf(stamp)], ...parameters])
   const isMarked = epoch === 0 ? assumesLoss : (yield* store.read(ASSUMES_LOSS)).length > 0
   yield* store.write(isMarked ? records.set(ASSUMES_LOSS, "true") : records, true)
   return new Journal(process, stamp, store, isMarked)

@@ -17,7 +17,7 @@ import { losslessCodec, messagesOf, STRICT } from "./codec.ts"
 import type { Changes } from "./ports.ts"
 
 /**
- * A store belongs to another process or another version of it, or has lost data.
+ * A store belongs to another process or another version of it, was written with other quorums, or has lost data.
  *
  * @category Errors
  */

@@ -33,6 +33,7 @@ import { PeerRecovery } from "./peer-recovery.ts"
 import { Environment, type ListenFailed, type Receive, Store, type StoreFailed, Transport } from "./ports.ts"
 import { type ProcessNode, processNode } from "./process-node.ts"
 import { receiverOf } from "./receiver.ts"
+import { verifyParameters } from "./recorded-parameters.ts"
 import { TIMING_REQUEST, timingOf, verifyTiming } from "./timing.ts"
 import { Waiters } from "./waiters.ts"
 import { Watchers } from "./watchers.ts"
@@ -100,6 +101,7 @@ export const startNode = Effect.fnUntraced(function*(
   const environment = yield* Environment
   const clock = yield* Clock.Clock
   const header = yield* readHeader(definition.name, name)
+  const parameters = yield* verifyParameters(runnable, options)
   const stamps = new Map<string, Stamp>((yield* notesOf("stamp")).map(([from, text]) => [from, JSON.parse(text)]))
   const stored = yield* storedInstances
   const storedNames = [...stored.keys()]
@@ -117,7 +119,7 @@ export const startNode = Effect.fnUntraced(function*(
   )
   yield* verifyTiming(name, peers, timing, transport)
   for (const warning of warningsAbout(name, runnable, transport)) yield* Effect.logWarning(warning)
-  const journal = yield* openJournal(header, tolerance, askPeers(name, peers, transport))
+  const journal = yield* openJournal(header, tolerance, askPeers(name, peers, transport), parameters)
   if (tolerance.acceptsLoss && runnable.afterDataLoss === undefined) {
     yield* Effect.logWarning(`${name} starts with acceptDataLoss; remove it, or the next loss goes unnoticed`)
   }

@@ -6,11 +6,12 @@
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { ignore } from "../../system/process/process.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
-import { Acceptances, inBallot, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
+import { Acceptances, inBallot, parametersOf, PaxosCommitMessage, type PaxosCommitRoles, Values } from "./message.ts"
 
 /**
  * An acceptor of Paxos Commit, which serves all instances. Its log holds the highest ballot that it has `promised`, and
@@ -93,5 +94,5 @@ export const paxosCommitAcceptor = (roles: PaxosCommitRoles) => {
     acceptor,
     (message) => message._tag === "Phase2b" && message.ballot === 0 ? JSON.stringify(message) : message._tag,
   )
-  return withSettings(rules, resolveSettings("paxosCommitAcceptor"))
+  return withSettings(withSafetyParameters(rules, () => parametersOf(roles)), resolveSettings("paxosCommitAcceptor"))
 }

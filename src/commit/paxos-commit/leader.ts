@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { withGrowingTimers } from "../../system/process/growing-timers.ts"
 import { ignore } from "../../system/process/process.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineCommand, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
@@ -15,6 +16,7 @@ import {
   Acceptances,
   type Accepted,
   inBallot,
+  parametersOf,
   PaxosCommitMessage,
   type PaxosCommitRoles,
   type Value,
@@ -183,5 +185,8 @@ export const paxosCommitLeader = (
     restart: startBallot,
     observed: ["ballot", "decision"],
   })
-  return withGrowingTimers(withSubjects(rules, byTag), { ballot: ["Phase1b"] })
+  return withSafetyParameters(
+    withGrowingTimers(withSubjects(rules, byTag), { ballot: ["Phase1b"] }),
+    () => parametersOf(roles),
+  )
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { setOf } from "../../system/process/safety-parameters.ts"
 import { commitmentMessages } from "../message.ts"
 
 /**
@@ -58,4 +59,11 @@ export const PaxosCommitMessage = Schema.TaggedUnion({
   Phase2a: { ballot: Schema.Int, values: Values },
   /** An acceptor has accepted values. */
   Phase2b: { ballot: Schema.Int, values: Values },
+})
+
+/** The safety parameters of every process. The order of the leaders assigns their ballots. */
+export const parametersOf = ({ acceptors, leaders, participants }: PaxosCommitRoles) => ({
+  acceptors: setOf(acceptors),
+  leaders: leaders.join(", "),
+  participants: setOf(participants),
 })

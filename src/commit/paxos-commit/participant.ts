@@ -6,11 +6,12 @@
 import { knownOptions } from "../../model/validation/options.ts"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { participantEnding } from "../ending.ts"
 import { participantBehaviour, participantLog, participantMemory } from "../participant.ts"
-import { PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
+import { parametersOf, PaxosCommitMessage, type PaxosCommitRoles, type Value } from "./message.ts"
 
 /**
  * A participant of Paxos Commit (a *resource manager* in the paper). After `Prepare`, the application votes through the
@@ -55,5 +56,8 @@ export const paxosCommitParticipant = (
     voteNo: propose("aborted"),
     requestDecision: broadcast(leaders, { _tag: "DecisionRequest" }),
   })
-  return withEnding(withSubjects(process({ ...behaviour, receive }), byTag), participantEnding)
+  return withSafetyParameters(
+    withEnding(withSubjects(process({ ...behaviour, receive }), byTag), participantEnding),
+    () => parametersOf(roles),
+  )
 }

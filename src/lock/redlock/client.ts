@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
+import { anyOf, withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
@@ -136,7 +137,7 @@ export const redlockClient = (
   })
   // The key of a superseded `Del` expires.
   const timed: typeof rules = {
-    ...withSubjects(rules, byTag),
+    ...withSafetyParameters(withSubjects(rules, byTag), () => ({ quorums: anyOf(quorum, nodes) })),
     minTicks: { next: Math.min(share, 0.5) },
     hasQuorumWithout: ({ size }) => nodes.length - size >= quorum,
   }

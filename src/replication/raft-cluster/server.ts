@@ -9,6 +9,7 @@ import type { Budget } from "../../system/faults/budget.ts"
 import { withAliases } from "../../system/process/input-alias.ts"
 import { withBatchSize } from "../../system/process/message-size.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
+import { setOf, withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { withSubjects } from "../../system/process/subjects.ts"
 import { withTimerRules } from "../../system/process/timer-rule.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
@@ -100,7 +101,9 @@ export const raftServer = (
     (message) =>
       message._tag === "Response" || message._tag === "SessionExpired" ? responseSubject(message) : message._tag,
   )
-  const batching = withBatchSize(superseding, { bytes: settings.batchBytes, option: "limits.batchBytes" })
+  // This server would keep the members in its log, but an added one would count the majorities of the new list.
+  const fixed = withSafetyParameters(superseding, () => settings.changes === 0 ? { members: setOf(members) } : {})
+  const batching = withBatchSize(fixed, { bytes: settings.batchBytes, option: "limits.batchBytes" })
   const knowsAliases = definition.profile !== undefined || definition.idempotentChanges !== undefined
   return withSettings(
     withAliases(withTimerRules(batching, timerRulesOf(lease)), knowsAliases, "change", CHANGE_ALIASES),

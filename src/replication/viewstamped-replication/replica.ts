@@ -7,6 +7,7 @@ import type { SequentialObject } from "../../history/sequential-object.ts"
 import { knownOptions } from "../../model/validation/options.ts"
 import { roles } from "../../system/composition/role.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { withSubjects } from "../../system/process/subjects.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
@@ -121,7 +122,8 @@ export const viewstampedReplica = (
     start: (state) => next(state, monitorPrimary(settings, 1), self === primaryOf(settings, 1) ? beat(settings) : []),
     ...roles(normalOperation(settings), viewChange(settings), recoveryProtocol(settings), idlePrimary(settings)),
   })
-  const rules = withSubjects(handlers, subjectOf)
+  // The order of the replicas determines the primary of each view.
+  const rules = withSafetyParameters(withSubjects(handlers, subjectOf), () => ({ replicas: replicas.join(", ") }))
   return withSettings(
     chunkedTransfer ? withChunkedTransfer(rules, ["DoViewChange", "StartView", "RecoveryResponse"]) : rules,
     resolved,

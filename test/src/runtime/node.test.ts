@@ -491,6 +491,7 @@ describe("an application", () => {
     expect([...kept.get("p1") as StoreContents].map(([key]) => key)).toEqual([
       "node",
       "identity",
+      "parameters",
       "stamp/coordinator",
       "ended/t1",
     ])
