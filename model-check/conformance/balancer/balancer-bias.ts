@@ -124,6 +124,7 @@ export const longRunScenario =
       let made = 0
       void afterSteps(world, picks / STEP_COST).then(() => limit = 0)
       while (made < limit) {
+        if (made % BATCH === 0) balancer.remote?.expectPicks(Math.min(BATCH, limit - made))
         let picked: unknown
         try {
           picked = balancer.instance.pick()

@@ -8,11 +8,13 @@ import type { WeightedBackend } from "../../../src/history/objects/balanced.ts"
 import { counted } from "../../report/text/count.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import { invalid } from "../../simulation/base/simulation-error.ts"
+import { currentExecution } from "../../simulation/execution/execution.ts"
 import type { World } from "../../simulation/index.ts"
 import { type Async, described, type Outcome } from "../kit/outcome.ts"
 import { checkMethods } from "../kit/validation.ts"
 import { watchdog, type WatchedCall } from "../kit/watchdog.ts"
 import type { LoopGuard } from "./loop-guard.ts"
+import { type RemoteBalancer, remoteBalancers } from "./remote-balancer.ts"
 
 /**
  * The methods of a load balancer.
@@ -54,6 +56,7 @@ export class MonitoredBalancer {
   readonly backends: ReadonlyArray<WeightedBackend>
   readonly tracksHealth: boolean
   readonly instance: BalancerUnderTest
+  readonly remote: RemoteBalancer | undefined
   readonly #weights: Map<string, number>
   readonly #down = new Set<string>()
   readonly #world: World
@@ -66,6 +69,7 @@ export class MonitoredBalancer {
     const backends = weights.map((weight, index) => ({ name: NAMES[index], weight }))
     world.note(() => `create(${backends.map(({ name, weight }) => `${name}: weight ${weight}`).join(", ")})`)
     this.instance = checkMethods("create of checkBalancer", check.create(structuredClone(backends)), check.required)
+    this.remote = remoteBalancers.get(currentExecution())
     this.backends = backends
     this.tracksHealth = this.instance.setHealth !== undefined
     if (this.tracksHealth) check.methods.add("setHealth")
@@ -116,7 +120,11 @@ export class MonitoredBalancer {
 
   async pick(times: number, { concurrent = false, isShown = true } = {}): Promise<ReadonlyArray<unknown>> {
     const direct = (): unknown => this.instance.pick()
-    const method = this.#healthy.length > 0 ? direct : (): unknown => this.#guard.run(direct, ENDLESS_SEARCH)
+    // The guard would take a slow round trip for a loop.
+    const isGuarded = this.#healthy.length === 0 && this.remote === undefined
+    const method = isGuarded ? (): unknown => this.#guard.run(direct, ENDLESS_SEARCH) : direct
+    // Without a healthy backend, each pick may fail on its own.
+    if (this.#healthy.length > 0) this.remote?.expectPicks(times)
     const pick = (): Promise<Outcome<unknown>> => this.#call("client", "pick", method)
     const outcomes = concurrent ? await Promise.all(Array.from({ length: times }, pick)) : []
     while (outcomes.length < times) outcomes.push(await pick())

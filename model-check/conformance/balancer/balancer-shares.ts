@@ -81,6 +81,7 @@ export const sharesScenario = (
       // A change in the middle of a cycle may leave some backends permanently ahead.
       const tolerance = hasChanged ? sumOf(weights) : 0
       const counts = new Map<unknown, number>()
+      balancer.remote?.expectPicks(cycles * cycle)
       for (let done = 1; done <= cycles; done++) {
         for (const name of await balancer.pick(cycle, { concurrent, isShown: done <= 3 })) {
           counts.set(name, (counts.get(name) ?? 0) + 1)

@@ -6,6 +6,9 @@
  */
 import type { SimulationError } from "../../simulation/base/simulation-error.ts"
 
+/** The version of the line protocol. */
+export const VERSION = 1
+
 /** The end of a program, such as a failed assertion or a panic. The next exchange starts the program again. */
 export class ProgramExit extends Error {
   override readonly name = "ProgramExit"
@@ -13,7 +16,8 @@ export class ProgramExit extends Error {
 
 /** A program, as its nodes use it. */
 export interface Program {
-  readonly exchange: (line: string) => string | ProgramExit
+  /** @param ifSilent - the advice in the error, if the program does not respond. */
+  readonly exchange: (line: string, ifSilent?: string) => string | ProgramExit
   /** Ends the simulation with an error. `what` continues "the program". */
   readonly fail: (reason: SimulationError["reason"], what: string) => never
 }
