@@ -7,7 +7,7 @@
 import type { ConstantsOf } from "./constant.ts"
 
 /** Constants whose reads are recorded. */
-export interface TrackedConstants {
+interface TrackedConstants {
   /** The constants from which to build a model. */
   readonly constants: ConstantsOf
   /** Those that have been read so far. */
