@@ -55,7 +55,12 @@ export interface SizedConfiguration extends Configuration, Pick<SizedCheck, "bou
   /** The name of its check. A check that is limited to a smaller size has a second configuration, which is fuzzed. */
   readonly check: string
   readonly size: number
+  /** The size constant, and the constants of the configuration from which this one was derived. */
+  readonly origin: { readonly constant: string; readonly constants: ConstantsOf }
 }
+
+/** Whether a configuration was derived for a size. */
+export const isSized = (configuration: Configuration): configuration is SizedConfiguration => "origin" in configuration
 
 /** The number of walks at a size that is too large to search. */
 const WALKS = 200
@@ -132,6 +137,7 @@ export const configurationsAt = (
       name: name + suffix,
       check: name,
       size,
+      origin: { constant: sizing.constant, constants: own.constants },
       ...check.bounds !== undefined && { bounds: check.bounds },
       constants: {
         ...own.constants,

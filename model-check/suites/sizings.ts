@@ -71,7 +71,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: "two leaders, each with one ballot and one client's request",
       },
       crash: {
-        configuration: "crash", largest: 4, properties: ["linearizable", "mayAnswerAll"],
+        configuration: "crash", largest: 5, properties: ["linearizable", "mayAnswerAll"],
         bounds: "two leaders, each with one ballot; one request",
       },
       progress: {

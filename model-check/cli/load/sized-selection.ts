@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Effect } from "effect"
+import { Console, Effect } from "effect"
 import { shellWord } from "../../report/text/shell-word.ts"
 import { configurationsAt, type SizedConfiguration, type Sizing } from "../../suite-definition/sizing.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
@@ -56,10 +56,10 @@ const resized = Effect.fnUntraced(function*(suite: Suite, sizing: Sizing, size: 
 /**
  * As {@link plan}, at a size if one is given.
  *
- * @returns the selection, with the suites that were resized, and the names of those that were skipped for lack of a size.
+ * @returns the selection, with the suites that were resized.
  */
 export const planAt = Effect.fnUntraced(function*(size: number | undefined, ...selection: Parameters<typeof plan>) {
-  if (size === undefined) return { ...yield* plan(...selection), sized: [], unsized: [] }
+  if (size === undefined) return { ...yield* plan(...selection), sized: [] }
   const [suites, targets, settings, , unnamed = new Set<string>()] = selection
   const named = targets.length === 0
     ? suites.filter((suite) => suite.size !== undefined)
@@ -79,8 +79,13 @@ export const planAt = Effect.fnUntraced(function*(size: number | undefined, ...s
         "change a constant with --set instead",
     )
   }
+  const found = yield* plan(sized, sized.map(({ name }) => name), settings, true)
+  const printNotes = unsized.length === 0 ? found.printNotes : Effect.andThen(
+    Console.error(`touchstone: skipped for lack of a size: ${unsized.join(", ")}`),
+    found.printNotes,
+  )
   // These few configurations are not meant to exercise all that their suites do.
-  return { ...yield* plan(sized, sized.map(({ name }) => name), settings, true), whole: [], sized, unsized }
+  return { ...found, printNotes, whole: [], sized }
 })
 
 /** For each suite whose size `--set` changes in several configurations, the command that checks that size instead. */

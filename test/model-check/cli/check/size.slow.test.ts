@@ -6,8 +6,9 @@ const atSize = (suite: string, size: number, ...flags: Array<string>) =>
   touchstone("check", `${FILE}/${suite}`, "--size", String(size), ...flags)
 
 describe.concurrent("touchstone check --size", () => {
-  it("checks the holding configurations of a suite that names its size constant", async () => {
-    const { status, stdout } = await atSize("named", 5)
+  it("checks the holding configurations of a suite that names its size constant, unless they ignore it", async () => {
+    const { status, stderr, stdout } = await atSize("named", 5)
+    expect(stderr).toContain("whose model does not use guests: couple")
     expect(stdout.trim().split("\n")).toEqual([
       "named with 5 guests",
       "property      evidence             check  faults",
