@@ -8,7 +8,7 @@ import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { Validator } from "./json-text.ts"
 
 /** A timestamp as written: a number, a bigint, or a string of digits. */
-export type WrittenTime = number | bigint | string
+type WrittenTime = number | bigint | string
 
 /** A parsed timestamp. It is a bigint only if it is an unsafe integer. */
 export type ExactTime = number | bigint
@@ -29,7 +29,7 @@ export const isTime: Validator = (value) =>
     : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
 
 /** Converts a timestamp to a number, or to a bigint if it is an unsafe integer. */
-export const exact = (time: WrittenTime): ExactTime => {
+const exact = (time: WrittenTime): ExactTime => {
   if (typeof time === "string") return exact(/\.0*[1-9]/.test(time) ? Number(time) : BigInt(time.replace(/\..*/, "")))
   return typeof time === "bigint" && Number.isSafeInteger(Number(time)) ? Number(time) : time
 }
