@@ -13,6 +13,7 @@
 import { Schema } from "effect"
 import { untyped } from "../system/process/machine.ts"
 import { andThen, type AnyProcess, ignore, type LocalState, type Reaction } from "../system/process/process.ts"
+import { machine } from "../system/process/shipped-machine.ts"
 import { announcement } from "./message.ts"
 
 const { broadcast, cancelTimer, due, next, send, setTimer } = untyped
@@ -27,50 +28,80 @@ export interface Acknowledgements {
   readonly unacknowledged?: ReadonlyArray<string>
 }
 
-/** The coordinator's timer for resending the outcome. */
-const RESEND = "resend"
-
 const isDecided = ({ aborted, committed }: LocalState) => committed || aborted
 
-/** Adds acknowledgements to the coordinator of `twoPhaseCommitWithPayload`. */
-export const awaitingAcknowledgements = (rules: AnyProcess, participants: ReadonlyArray<string>): AnyProcess => {
-  /** The step that decides also sets the timer. */
-  const deciding = (on: Handler): Handler => (state, ...event) =>
-    andThen(on(state, ...event), (after) => isDecided(after) ? next(after, setTimer(RESEND)) : ignore)
-  return {
-    ...rules,
-    // A log that was written without acknowledgements lacks the field.
-    durable: { ...rules.durable, finished: Schema.optionalKey(Schema.Boolean) },
-    volatile: { ...rules.volatile, unacknowledged: Schema.Array(Schema.String) },
-    start: { ...rules.start, state: { ...rules.start.state, finished: false, unacknowledged: participants } },
+/** A step that decides also sets the timer `resend`. */
+const deciding = (on: Handler): Handler => (state, ...event) =>
+  andThen(on(state, ...event), (after) => isDecided(after) ? next(after, setTimer("resend")) : ignore)
+
+/**
+ * With the option `acknowledgements`, the coordinator also has this state and these rules, and sets the timer `resend`
+ * when it decides. A participant sends `Ack` once it has applied the outcome, and again whenever that is repeated.
+ */
+const acknowledgementRules = (participants: ReadonlyArray<string>, announceAgain: Handler): AnyProcess => {
+  const { process } = machine({
+    durable: {
+      /** The end record: every participant has applied the outcome. A log without acknowledgements lacks it. */
+      finished: Schema.optionalKey(Schema.Boolean),
+    },
+    volatile: {
+      /** The participants whose acknowledgement is outstanding. */
+      unacknowledged: Schema.Array(Schema.String),
+    },
+    messages: Schema.TaggedUnion({
+      /** The participant has applied the outcome. */
+      Ack: {},
+    }),
+    timers: ["resend"],
+  })
+  return process({
+    initial: { finished: false, unacknowledged: participants },
     receive: {
-      ...rules.receive,
-      Yes: deciding(rules.receive["Yes"]),
-      No: deciding(rules.receive["No"]),
       /** If decided, remove the sender from `unacknowledged`. If it was the last, log `finished`, and stop resending. */
       Ack: (state, _, { from }) => {
         if (!isDecided(state) || !state.unacknowledged.includes(from)) return ignore
-        const unacknowledged = state.unacknowledged.filter((name: string) => name !== from)
+        const unacknowledged = state.unacknowledged.filter((name) => name !== from)
         return unacknowledged.length === 0
-          ? next({ ...state, unacknowledged, finished: true }, cancelTimer(RESEND))
+          ? next({ ...state, unacknowledged, finished: true }, cancelTimer("resend"))
           : next({ ...state, unacknowledged })
       },
     },
     timers: {
-      ...Object.fromEntries(participants.map((name) => [name, deciding(rules.timers[name])])),
       /** Send the outcome to the participants in `unacknowledged`, and set the timer again. */
-      [RESEND]: (state: any) =>
+      resend: (state: any) =>
         next(
           state,
           broadcast(state.unacknowledged, announcement(state.committed ? "committed" : "aborted")),
-          setTimer(RESEND),
+          setTimer("resend"),
         ),
     },
     /** If `finished`, restore the outcome, and send nothing. Otherwise announce it, and await every acknowledgement. */
-    restart: (state, context) =>
+    restart: (state: any, context) =>
       state.finished
         ? next({ ...state, aborted: !state.committed, awaited: [], unacknowledged: [] })
-        : deciding(rules.restart)(state, context),
+        : announceAgain(state, context),
+  })
+}
+
+/** Adds acknowledgements to the coordinator of `twoPhaseCommitWithPayload`. */
+export const awaitingAcknowledgements = (rules: AnyProcess, participants: ReadonlyArray<string>): AnyProcess => {
+  const added = acknowledgementRules(participants, deciding(rules.restart))
+  return {
+    ...rules,
+    durable: { ...rules.durable, ...added.durable },
+    volatile: { ...rules.volatile, ...added.volatile },
+    start: { ...rules.start, state: { ...rules.start.state, ...added.start.state } },
+    receive: {
+      ...rules.receive,
+      ...added.receive,
+      Yes: deciding(rules.receive["Yes"]),
+      No: deciding(rules.receive["No"]),
+    },
+    timers: {
+      ...Object.fromEntries(participants.map((name) => [name, deciding(rules.timers[name])])),
+      ...added.timers,
+    },
+    restart: added.restart,
     ending: {
       ...rules.ending!,
       unfinished: (state) =>
