@@ -25,7 +25,9 @@ export const tracked = (given: ConstantsOf): TrackedConstants => {
       enumerable: true,
       configurable: true,
       get: () => (read.add(name), values[name]),
-      set: (value) => void (values[name] = value),
+      set: (value) => {
+        values[name] = value
+      },
     })
   }
   originals.set(constants, given)
