@@ -4,12 +4,13 @@
  *
  * The implementations and their bugs are model-written, from the guides and type declarations alone, and the list of
  * bugs was fixed before any kit ran on it. Do not drop or alter a bug because a kit misses it. The bugs that need
- * several transactions are an exception: the commit kit was extended to find them.
+ * several transactions or unsynced writes are an exception: the kits were extended to find them.
  *
  * @module
  */
 import type { Family } from "../model-check/conformance/subjects/family.ts"
 import { severalTransactions } from "../model-check/conformance/subjects/locking-commit.ts"
+import { syncedCommit, syncedPaxos, syncedRaft } from "../model-check/conformance/subjects/unsynced-writes.ts"
 import { twoPhaseCommit } from "./hit-rate/atomic-commit.ts"
 import { balancers } from "./hit-rate/balancer.ts"
 import { paxos } from "./hit-rate/consensus.ts"
@@ -27,9 +28,9 @@ const KITS: ReadonlyArray<readonly [kit: string, families: ReadonlyArray<Family>
   ["balancer", balancers],
   ["saga", [orchestratedSaga]],
   ["outbox", [leasedOutbox]],
-  ["atomic commit", [twoPhaseCommit, severalTransactions]],
-  ["consensus", [paxos]],
-  ["replicated store", stores],
+  ["atomic commit", [twoPhaseCommit, severalTransactions, syncedCommit]],
+  ["consensus", [paxos, syncedPaxos]],
+  ["replicated store", [...stores, syncedRaft]],
 ]
 const SEEDS = [1, 2, 3, 4, 5]
 

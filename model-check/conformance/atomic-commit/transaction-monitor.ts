@@ -38,7 +38,10 @@ export class TransactionMonitor {
   readonly #veto: number
   /** Whether only a fault justifies an abort. */
   readonly #mustCommit: boolean
-  readonly #firstTo: { [Key in Decision]?: string } = {}
+  /** The nodes that have taken each decision, in order. */
+  readonly #deciders = { committed: new Set<string>(), aborted: new Set<string>() }
+  /** The participants that have lost writes, and have not been observed since. */
+  readonly #withdrawn = new Set<number>()
   #result: Outcome<unknown> | undefined
 
   constructor(world: World, { isAlone, name, votes }: Transaction) {
@@ -52,7 +55,7 @@ export class TransactionMonitor {
 
   /** Whether any node has committed. */
   get isCommitted(): boolean {
-    return this.#firstTo.committed !== undefined
+    return this.#deciders.committed.size > 0
   }
 
   /** A participant that was never asked to prepare need not learn of an abort. */
@@ -63,11 +66,20 @@ export class TransactionMonitor {
 
   /** Records the current state of a participant. */
   observe(id: number, state: CommitState): void {
-    if (state === this.states[id]) return
+    if (!this.#withdrawn.delete(id) && state === this.states[id]) return
     checkOneOf(`state of checkAtomicCommit for p${id}`, state, STATES)
+    if (state !== this.states[id]) this.#world.note(`${this.#label}p${id} is ${state}`)
     this.states[id] = state
-    this.#world.note(`${this.#label}p${id} is ${state}`)
     if (state === "committed" || state === "aborted") this.#decide(`p${id}`, state)
+  }
+
+  /**
+   * Forgets the decision of a participant whose crash has lost writes, unless it still has it after its restart. A
+   * decision is not final before it is synced. If the participant has told another node, that node's decision remains.
+   */
+  withdraw(id: number): void {
+    for (const nodes of Object.values(this.#deciders)) nodes.delete(`p${id}`)
+    this.#withdrawn.add(id)
   }
 
   /** Records the outcome of the coordinator's `run`. */
@@ -93,8 +105,8 @@ export class TransactionMonitor {
   }
 
   #decide(node: string, decision: Decision): void {
-    this.#firstTo[decision] ??= node
-    const { aborted, committed } = this.#firstTo
+    this.#deciders[decision].add(node)
+    const { aborted: [aborted], committed: [committed] } = this.#deciders
     const veto = this.#veto
     if (committed && veto >= 0) this.#fail("validity", `${node} has committed, but the vote of p${veto} is no`)
     if (committed && aborted) this.#fail("agreement", `${committed} has committed, and ${aborted} has aborted`)

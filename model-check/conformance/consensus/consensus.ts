@@ -7,16 +7,18 @@
  */
 import type * as FastCheck from "fast-check"
 import { shown } from "../../simulation/base/payload.ts"
-import { faultProfiles, type NodeContext, type SimulatedNode, type World } from "../../simulation/index.ts"
+import { type Disk, faultProfiles, type NodeContext, type SimulatedNode, type World } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
 import type { NodeKitOptions } from "../kit/options.ts"
 import { type Async, attempt, described, type Outcome } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { checkMethods, checkShape } from "../kit/validation.ts"
+import type { BufferedDisk } from "../nodes/buffered-disk.ts"
 import {
   clusterSize,
   connected,
   excludedFaults,
+  type Mount,
   type NodeSettings,
   nodeSettingsOf,
   recover,
@@ -39,15 +41,16 @@ interface Proposer {
  * A consensus protocol, for {@link checkConsensus}.
  *
  * @typeParam Node - the type of a node, which gives `peers` its methods.
+ * @typeParam Storage - {@link BufferedDisk} for a node that calls `disk.write` and `disk.sync`.
  *
  * @category Nodes
  */
-export interface ConsensusSubject<Node = any> {
+export interface ConsensusSubject<Node = any, Storage extends Disk = Disk> {
   /**
    * Starts or restarts a node. Its `propose(value)` returns the decided value; if it throws or returns nothing, the kit
    * proposes again. A node has one proposal at a time.
    */
-  readonly node: (context: NodeContext<Node>) => Node & Proposer
+  readonly node: (context: NodeContext<Node, Storage>) => Node & Proposer
   /** The default is 3. */
   readonly nodes?: number
 }
@@ -127,15 +130,17 @@ const proposalsOf = (world: World, reach: (reached: Case) => void, onFirstDecisi
 }
 
 const scenarioOf = (
-  subject: ConsensusSubject,
+  subject: ConsensusSubject<any, BufferedDisk>,
   settings: NodeSettings,
   { faultySteps, isolatesDecider, recovery, spread, starts }: Workload,
+  mount: Mount,
 ): KitScenario<Case> =>
 (world, reach) => {
   const nodes = world.cluster<Proposer>(
     "n",
     starts.length,
-    (context) => checkMethods("node of checkConsensus", subject.node(context), ["propose"]),
+    (context) =>
+      checkMethods("node of checkConsensus", subject.node({ ...context, disk: mount(context.disk) }), ["propose"]),
   )
   let isFaulty = true
   let hasTurns = false
@@ -194,7 +199,7 @@ const scenarioOf = (
  * @category Nodes
  */
 export const checkConsensus = async <Node = any>(
-  subject: ConsensusSubject<Node>,
+  subject: ConsensusSubject<Node, BufferedDisk>,
   options?: NodeKitOptions,
 ): Promise<KitResult> => {
   const name = "checkConsensus"
@@ -222,7 +227,7 @@ export const checkConsensus = async <Node = any>(
     steps: STEPS,
     workloads: `competing proposals at ${size} nodes`,
     generated: (fc) => workloadsOf(fc, size, settings),
-    scenario: (workload) => scenarioOf(subject, settings, workload),
+    scenario: (workload, mount) => scenarioOf(subject, settings, workload, mount),
   }, settings)
 }
 
@@ -246,6 +251,6 @@ export const checkConsensus = async <Node = any>(
  * @category Nodes
  */
 export const assertConsensus = <Node = any>(
-  subject: ConsensusSubject<Node>,
+  subject: ConsensusSubject<Node, BufferedDisk>,
   options?: NodeKitOptions,
 ): Promise<KitResult> => asserted(checkConsensus(subject, options))

@@ -57,6 +57,11 @@ export interface Kit<Case extends string> {
 /** A scenario that reports the cases that it reaches. A `SimulationError` that it throws anywhere ends the check. */
 export type KitScenario<Case extends string> = (world: World, reach: (reached: Case) => void) => ReturnType<Scenario>
 
+/** A scenario that also counts the faults which it injects itself, by the name that the report gives them. */
+type CountingScenario<Case extends string> = (
+  ...args: [...Parameters<KitScenario<Case>>, injected: (fault: string) => void]
+) => ReturnType<Scenario>
+
 /** One of several workloads of a kit: its part of a replay token, and its description. */
 export interface WorkloadLabel {
   readonly id: string
@@ -105,7 +110,7 @@ export class KitRun<Case extends string> {
   }
 
   /** @throws {@link SimulationError} if the implementation cannot be checked. */
-  async search(scenario: KitScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
+  async search(scenario: CountingScenario<Case>, options: SimulationOptions, id = ""): Promise<SimulationResult> {
     const reach = (reached: Case): void => void this.#reached.add(reached)
     const { connector } = this.#kit
     const logProgress = this.#progress.search(options.maxTotalSteps)
@@ -114,7 +119,7 @@ export class KitRun<Case extends string> {
       currentExecution().kit = WITHOUT_STORE
       logProgress(currentExecution())
       if (connector !== undefined) this.#incidents.started(currentExecution())
-      return scenario(world, reach)
+      return scenario(world, reach, (fault) => this.#count(fault, 1))
     }
     const { excused, result } = await explore(watched, { ...SEARCH_LIMITS, ...options }, undefined, connector?.fixture)
     this.#incidents.ended()
@@ -123,7 +128,7 @@ export class KitRun<Case extends string> {
     this.executions += executions
     this.#steps += steps
     this.#caveats.add(result)
-    for (const [fault, times] of Object.entries(faults)) this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
+    for (const [fault, times] of Object.entries(faults)) this.#count(fault, times)
     if (excused !== undefined) {
       this.#cut ??= { reason: reason!, replay: this.#token(result, id), story: [...result.schedule!, excused.message] }
     } else if (cut > 0 && violation === undefined) {
@@ -139,7 +144,7 @@ export class KitRun<Case extends string> {
    */
   async replay(
     token: string,
-    find: (id: string) => { readonly scenario: KitScenario<Case>; readonly label?: WorkloadLabel } | undefined,
+    find: (id: string) => { readonly scenario: CountingScenario<Case>; readonly label?: WorkloadLabel } | undefined,
     options: SimulationOptions = {},
   ): Promise<KitResult> {
     const { name } = this.#kit
@@ -255,6 +260,10 @@ export class KitRun<Case extends string> {
     }
   }
 
+  #count(fault: string, times: number): void {
+    this.#faults.set(fault, (this.#faults.get(fault) ?? 0) + times)
+  }
+
   #token({ replay }: SimulationResult, id: string): string {
     return `${this.#kit.name}/${id}/${replay}`
   }
@@ -272,7 +281,7 @@ export const runKit = async <Case extends string>(
   kit: Kit<Case>,
   settings: KitSettings,
   { options, ordinarySteps = SEARCH_LIMITS.maxSteps, scenario, workloads }: {
-    readonly scenario: KitScenario<Case>
+    readonly scenario: CountingScenario<Case>
     readonly options: SimulationOptions
     readonly ordinarySteps?: number
     readonly workloads: string

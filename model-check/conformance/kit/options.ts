@@ -58,8 +58,8 @@ export interface NodeKitOptions extends KitOptions {
   readonly ordered?: boolean
   /**
    * Whether consecutive disk writes of one step are atomic together. With `false`, a node can also crash between them;
-   * choose that unless your storage commits them in one transaction. The default is `true`. A replay needs the same
-   * value.
+   * choose that unless your storage commits them in one transaction. With `true`, the default, a crash also loses
+   * all or none of the consecutive calls of `disk.write`. A replay needs the same value.
    */
   readonly atomicWrites?: boolean
 }

@@ -7,12 +7,13 @@ import type * as FastCheck from "fast-check"
 import { shown } from "../../simulation/base/payload.ts"
 import type { KitTurns } from "../../simulation/cluster/cluster.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
-import type { FaultProfile, SimulatedNode, World } from "../../simulation/index.ts"
+import type { Disk, FaultProfile, SimulatedNode, World } from "../../simulation/index.ts"
 import { loadFastCheck } from "../../simulation/search/fast-check.ts"
 import { type Kit, type KitScenario, runKit } from "../kit/kit.ts"
 import { type KitFault, type KitSettings, type NodeKitOptions, settingsOf } from "../kit/options.ts"
 import type { KitResult } from "../kit/result.ts"
 import { checkAtLeast } from "../kit/validation.ts"
+import { buffered, type BufferedDisk, pageCacheOf } from "./buffered-disk.ts"
 
 /** The options with their defaults. */
 export interface NodeSettings extends KitSettings {
@@ -84,7 +85,9 @@ export const turnsIn = (
   if (settings.isLegacy || isExcluded || !world.choose("turns", odds)) return undefined
   // Turns restart nodes at rates of their own. This one is for a write after a send.
   world.setFaults(tolerated({ crash: [0.1, 0.3, 0.6], maxDelay: 1 }, settings))
-  return currentExecution().population.cluster.takeTurns(isOneShot)
+  const { cluster } = currentExecution().population
+  for (const host of cluster.hosts.values()) pageCacheOf(host)!.isFast = true
+  return cluster.takeTurns(isOneShot)
 }
 
 /** The limits that name the faults which a kit leaves out, although `without` does not list them. */
@@ -96,6 +99,9 @@ export const excludedFaults = ({ duplicates, without }: NodeSettings): Array<str
 /** Few executions are longer than this, unless the nodes make no progress. */
 const ORDINARY_STEPS = 20_000
 
+/** Extends the disk of a node as it starts. `onLoss` is called if its next crash loses a write. */
+export type Mount = (disk: Disk, onLoss?: () => void) => BufferedDisk
+
 /** A kit for nodes. Each execution draws a workload, and has no faults until its scenario sets some. */
 export interface NodeKit<Case extends string, Workload> extends Kit<Case> {
   /** The budget at the default effort. */
@@ -103,7 +109,7 @@ export interface NodeKit<Case extends string, Workload> extends Kit<Case> {
   /** A description of the generated workloads. */
   readonly workloads: string
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Workload>
-  readonly scenario: (workload: Workload) => KitScenario<Case>
+  readonly scenario: (workload: Workload, mount: Mount) => KitScenario<Case>
 }
 
 const ORDERED = "No message overtakes another on its link, as { ordered: true } declares."
@@ -130,9 +136,14 @@ export const runNodeKit = async <Case extends string, Workload>(
   ]
   const generated = kit.generated(await loadFastCheck(kit.name))
   return runKit({ ...kit, assumptions }, settings, {
-    scenario: (world, reach) => {
+    scenario: (world, reach, injected) => {
       currentExecution().population.cluster.configure({ atomicWrites, assumedAtomic }, ordered)
-      return kit.scenario(world.choose("workload", generated))(world, reach)
+      const mount: Mount = (disk, onLoss) =>
+        buffered(disk, () => {
+          injected("loss of unsynced writes")
+          onLoss?.()
+        })
+      return kit.scenario(world.choose("workload", generated), mount)(world, reach)
     },
     options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
     ordinarySteps: ORDINARY_STEPS,

@@ -4,26 +4,30 @@
  * @module
  */
 import { Schema } from "effect"
+import type { Entry } from "../nodes/page-cache.ts"
 
-const SaveOne = Schema.Struct({ type: Schema.Literal("save"), key: Schema.String, value: Schema.Unknown })
-const SaveMany = Schema.Struct({ type: Schema.Literal("save"), values: Schema.Record(Schema.String, Schema.Unknown) })
+const ONE_KEY = { key: Schema.String, value: Schema.Unknown }
+const MANY_KEYS = { values: Schema.Record(Schema.String, Schema.Unknown) }
 
 /** The commands take effect in order, so a node can crash between a send and a later save. */
 const Command = Schema.Union([
   Schema.Struct({ type: Schema.Literal("send"), to: Schema.Int, message: Schema.Unknown }),
-  SaveOne,
-  SaveMany,
+  Schema.Struct({ type: Schema.Literal("save"), ...ONE_KEY }),
+  Schema.Struct({ type: Schema.Literal("save"), ...MANY_KEYS }),
   Schema.Struct({ type: Schema.Literal("timer"), name: Schema.String, after: Schema.NullOr(Schema.Finite) }),
   Schema.Struct({ type: Schema.Literal("return"), id: Schema.Int, value: Schema.optionalKey(Schema.Unknown) }),
   Schema.Struct({ type: Schema.Literal("fail"), id: Schema.Int, error: Schema.String }),
+  Schema.Struct({ type: Schema.Literal("write"), ...ONE_KEY }),
+  Schema.Struct({ type: Schema.Literal("write"), ...MANY_KEYS }),
+  Schema.Struct({ type: Schema.Literal("sync"), name: Schema.String }),
 ])
 
 /** A command of a program. */
 export type Command = typeof Command.Type
 
 const isCommand = Schema.is(Command)
-const savesOne = Schema.is(SaveOne)
-const savesMany = Schema.is(SaveMany)
+const hasOneKey = Schema.is(Schema.Struct(ONE_KEY))
+const hasManyKeys = Schema.is(Schema.Struct(MANY_KEYS))
 
 const parsed = (text: string): unknown => {
   try {
@@ -49,8 +53,8 @@ export const commandsIn = (response: string, line: string, reject: (what: string
   return commands
 }
 
-/** The keys and values of a save. It may have both forms: a typed language prints a struct's unused fields too. */
-export const entriesOf = (save: Command): Array<readonly [key: string, value: unknown]> => [
-  ...savesOne(save) ? [[save.key, save.value] as const] : [],
-  ...savesMany(save) ? Object.entries(save.values) : [],
+/** The entries of a save or write. It may have both forms: a typed language prints a struct's unused fields too. */
+export const entriesOf = (command: Command): Array<Entry> => [
+  ...hasOneKey(command) ? [[command.key, command.value] as const] : [],
+  ...hasManyKeys(command) ? Object.entries(command.values) : [],
 ]

@@ -1,11 +1,12 @@
 /**
- * Adds what only the line protocol knows to the schedule in a report: the names of timers, and the saves.
+ * Adds what only the line protocol knows to the schedule in a report: the names of timers and syncs, and the writes.
  *
  * @module
  */
 import type { Actor } from "../../simulation/base/actor.ts"
 import { shown } from "../../simulation/base/payload.ts"
 import type { Trace } from "../../simulation/reporting/trace.ts"
+import type { Entry } from "../nodes/page-cache.ts"
 
 /** The line of an event that a program handles. It is the last line of the trace when the event starts. */
 export class ProgramStep {
@@ -19,10 +20,11 @@ export class ProgramStep {
     this.#actor = actor
     if (type !== "start" || actor.restarts > 0) this.#index = trace.steps.length - 1
     if (type === "timer") this.#rewrite(() => `${actor.name}: timer ${shown(name)} fires`)
+    if (type === "synced") this.#rewrite((text) => `${text}; ${shown(name)} is synced`)
   }
 
-  saved(entries: ReadonlyArray<readonly [key: string, value: unknown]>): void {
-    this.#rewrite((text) => `${text}; saves ${entries.map(([key, value]) => `${key} = ${shown(value)}`).join(", ")}`)
+  stored(verb: "saves" | "writes", entries: ReadonlyArray<Entry>): void {
+    this.#rewrite((text) => `${text}; ${verb} ${entries.map(([key, value]) => `${key} = ${shown(value)}`).join(", ")}`)
   }
 
   #rewrite(change: (text: string) => string): void {

@@ -7,16 +7,18 @@
  * @module
  */
 import { currentExecution } from "../../simulation/execution/execution.ts"
-import type { FaultProfile, NodeContext } from "../../simulation/index.ts"
+import type { Disk, FaultProfile, NodeContext } from "../../simulation/index.ts"
 import type { KitScenario } from "../kit/kit.ts"
 import type { NodeKitOptions } from "../kit/options.ts"
 import { described } from "../kit/outcome.ts"
 import { asserted, type KitResult } from "../kit/result.ts"
 import { checkMethods, checkShape } from "../kit/validation.ts"
+import type { BufferedDisk } from "../nodes/buffered-disk.ts"
 import {
   clusterSize,
   connected,
   excludedFaults,
+  type Mount,
   type NodeSettings,
   nodeSettingsOf,
   recover,
@@ -35,15 +37,16 @@ import { limitsOf, type Tolerance, toleranceOf } from "./tolerance.ts"
  * A replicated store, for {@link checkReplicatedStore}.
  *
  * @typeParam Node - the type of a node, which gives `peers` its methods.
+ * @typeParam Storage - {@link BufferedDisk} for a node that calls `disk.write` and `disk.sync`.
  *
  * @category Nodes
  */
-export interface ReplicatedStoreSubject<Node = any> {
+export interface ReplicatedStoreSubject<Node = any, Storage extends Disk = Disk> {
   /**
    * Starts or restarts a node, with `read(key)` and `write(key, value)`. A read returns nothing for a key that was never
    * written. A node that cannot serve a call, such as a follower, throws; any result of a write means success.
    */
-  readonly node: (context: NodeContext<Node>) => Node & Replica
+  readonly node: (context: NodeContext<Node, Storage>) => Node & Replica
   /** The default is 3. */
   readonly nodes?: number
   /** For a design that is not based on majorities, such as primary-backup. By default, any minority may stay down. */
@@ -72,17 +75,22 @@ const PRE_VOTE =
 const MILD_FAULTS: FaultProfile = { late: [0.2, 0.5], lost: [0, 0, 0.05], maxDelay: MIN_ELECTION }
 
 const scenarioOf = (
-  subject: ReplicatedStoreSubject,
+  subject: ReplicatedStoreSubject<any, BufferedDisk>,
   size: number,
   tolerance: Required<Tolerance> | undefined,
   settings: NodeSettings,
   { phases, recovery }: Workload,
+  mount: Mount,
 ): KitScenario<Case> =>
 (world, reach) => {
   const nodes = world.cluster<Replica>(
     "n",
     size,
-    (context) => checkMethods("node of checkReplicatedStore", subject.node(context), ["read", "write"]),
+    (context) =>
+      checkMethods("node of checkReplicatedStore", subject.node({ ...context, disk: mount(context.disk) }), [
+        "read",
+        "write",
+      ]),
   )
   const { hosts } = currentExecution().population.cluster
   for (const id of tolerance?.reliable ?? []) hosts.get(nodes[id].name)!.isReliable = true
@@ -174,7 +182,7 @@ const scenarioOf = (
  * @category Nodes
  */
 export const checkReplicatedStore = async <Node = any>(
-  subject: ReplicatedStoreSubject<Node>,
+  subject: ReplicatedStoreSubject<Node, BufferedDisk>,
   options?: NodeKitOptions,
 ): Promise<KitResult> => {
   const name = "checkReplicatedStore"
@@ -207,7 +215,7 @@ export const checkReplicatedStore = async <Node = any>(
     steps: STEPS,
     workloads: `concurrent reads and writes at ${size} nodes`,
     generated: (fc) => workloadsOf(fc, size, settings),
-    scenario: (workload) => scenarioOf(subject, size, tolerance, settings, workload),
+    scenario: (workload, mount) => scenarioOf(subject, size, tolerance, settings, workload, mount),
   }, settings)
 }
 
@@ -228,6 +236,6 @@ export const checkReplicatedStore = async <Node = any>(
  * @category Nodes
  */
 export const assertReplicatedStore = <Node = any>(
-  subject: ReplicatedStoreSubject<Node>,
+  subject: ReplicatedStoreSubject<Node, BufferedDisk>,
   options?: NodeKitOptions,
 ): Promise<KitResult> => asserted(checkReplicatedStore(subject, options))

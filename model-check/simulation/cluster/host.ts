@@ -39,7 +39,7 @@ export interface WriteModel {
 /** After a crash, this many writes throw. Later ones are ignored, so that a loop that retries a write ends. */
 const MAX_UNWINDINGS = 1_000
 
-const DURABLE_WRITES = "A disk write is atomic, and durable when it returns: no crash tears it or loses it."
+const DURABLE_WRITES = "A write by disk.set is atomic, and durable when it returns: no crash tears it or loses it."
 const ATOMIC_STEPS = "A node never crashes between two disk writes of one step, unless it sends a message in between."
 
 const listedKeys = (keys: ReadonlyArray<string>): string => keys.map(shown).join(", ")
@@ -54,8 +54,9 @@ export class Host {
   role: string
   /** Whether it never crashes. */
   isReliable = false
-  /** The number of its disk writes. */
+  /** The number of its disk writes, and that of its requests and non-empty replies. */
   writes = 0
+  sends = 0
   /** The last thing that it did in the current step, of those that outlast a crash. */
   lastEffect: "send" | "write" | undefined
   /** The contents of its disk. */

@@ -39,12 +39,12 @@ export interface Disk {
  *
  * @category Nodes
  */
-export interface NodeContext<Methods> {
+export interface NodeContext<Methods, Storage extends Disk = Disk> {
   /** Counts from 0. */
   readonly id: number
   /** All members by id. A node reaches even itself through the network. */
   readonly peers: Array<Peer<Methods>>
-  readonly disk: Disk
+  readonly disk: Storage
 }
 
 /**

@@ -21,7 +21,7 @@ import {
 import { simulate } from "../../../model-check/simulation/index.ts"
 import { reaching } from "../../support/reaching.ts"
 import { all } from "../../support/replay.ts"
-import { COMMIT, type Edit, NAMED_COMMIT, PAXOS, python } from "./subjects/programs.ts"
+import { COMMIT, type Edit, NAMED_COMMIT, PAXOS, python, SYNCING_PAXOS } from "./subjects/programs.ts"
 
 const STRICT = { atomicWrites: false, duplicates: true }
 
@@ -159,6 +159,33 @@ for event in map(json.loads, sys.stdin):
   it("persists several keys atomically", async () => {
     const { report } = await check(`[{"type": "save", "values": {"a": 1, "b": 1}}]`, { atomicWrites: false })
     expect(report).toMatch(/no violation[^]* \d+ crash/)
+  })
+})
+
+describe("write and sync", () => {
+  const check = (options: NodeKitOptions, edit?: Edit) =>
+    withProgram(python(SYNCING_PAXOS, edit), (node) => checkConsensus({ node }, { ...STRICT, ...options }))
+
+  it("pass a program that waits for its syncs", async () => {
+    expect((await check({ effort: all ? 0.2 : 0.01 })).report).toMatch(/ passed[^]*\d loss of unsynced writes/)
+  })
+
+  it("expose a program that votes before its sync, and show the lost write", async () => {
+    const early: Edit = [/self.after_sync\(\[(send\(sender, "accepted".*)\]\)/, "self.after_sync([]); yield $1"]
+    const { property, replay, report } = await check({}, early)
+    expect(property).toBe("agreement")
+    expect(report).toMatch(/; writes vote decree = [^]*crashes \(loses \d+ unsynced writes?: .*vote decree = /)
+    expect((await check({ replay: replay! }, early)).report).toBe(report)
+  })
+
+  it("are rejected outside a kit", async () => {
+    const syncing = python(`while True: input(); print('[{"type": "sync", "name": ""}]', flush=True)`)
+    const run = (node: any) =>
+      simulate((world) => {
+        world.cluster("n", 1, node)
+        world.process("p", () => {})
+      })
+    await expect(withProgram(syncing, run)).rejects.toThrow("prints the command sync, which needs a kit")
   })
 })
 

@@ -14,7 +14,7 @@ type Message = { readonly type: "1a" | "2b" } | { readonly type: "1b"; readonly 
   readonly value: string
 }
 
-interface Priest {
+export interface Priest {
   receive(from: number, ballot: number, message: Message): void
   propose(value: string): Promise<string>
 }
@@ -29,58 +29,59 @@ const BUGS = {
   "never retries": "progress",
 }
 
-const synod = (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }: NodeContext<Priest>): Priest => {
-  const needed = quorum ?? (peers.length >> 1) + 1
-  if (bug === "reuses a ballot after a restart") disk.delete("round")
-  if (bug === "forgets its promise") disk.set("promise", disk.get<Vote>("vote")?.[0])
-  if (bug === "forgets its vote") disk.delete("vote")
-  let attempt: { readonly ballot: number; awaits: "1b" | "2b"; best: Vote; readonly senders: Set<number> } | undefined
-  let decide: (value: string) => void
-  let timer: NodeJS.Timeout | undefined
+export const synod =
+  (bug?: keyof typeof BUGS, quorum?: number) => ({ disk, id, peers }: NodeContext<Priest>): Priest => {
+    const needed = quorum ?? (peers.length >> 1) + 1
+    if (bug === "reuses a ballot after a restart") disk.delete("round")
+    if (bug === "forgets its promise") disk.set("promise", disk.get<Vote>("vote")?.[0])
+    if (bug === "forgets its vote") disk.delete("vote")
+    let attempt: { readonly ballot: number; awaits: "1b" | "2b"; best: Vote; readonly senders: Set<number> } | undefined
+    let decide: (value: string) => void
+    let timer: NodeJS.Timeout | undefined
 
-  const send = (to: number, ballot: number, message: Message): void =>
-    void peers[to].receive(id, ballot, message).catch(() => {})
-  const start = (value: string): void => {
-    const round = disk.get<number>("round") ?? 0
-    disk.set("round", round + 1)
-    attempt = { ballot: round * peers.length + id, awaits: "1b", best: [-1, value], senders: new Set() }
-    for (const to of peers.keys()) send(to, attempt.ballot, { type: "1a" })
-    if (bug !== "never retries") timer = setTimeout(start, crypto.randomInt(25, 100), value)
-  }
+    const send = (to: number, ballot: number, message: Message): void =>
+      void peers[to].receive(id, ballot, message).catch(() => {})
+    const start = (value: string): void => {
+      const round = disk.get<number>("round") ?? 0
+      disk.set("round", round + 1)
+      attempt = { ballot: round * peers.length + id, awaits: "1b", best: [-1, value], senders: new Set() }
+      for (const to of peers.keys()) send(to, attempt.ballot, { type: "1a" })
+      if (bug !== "never retries") timer = setTimeout(start, crypto.randomInt(25, 100), value)
+    }
 
-  return {
-    propose: (value) =>
-      new Promise((resolve) => {
-        decide = resolve
-        start(bug === "decides a placeholder" && disk.get("round") > 1 ? "no-op" : value)
-      }),
-    receive(from, ballot, message) {
-      if (message.type === "1a" || message.type === "2a") {
-        if (ballot < (disk.get("promise") ?? 0)) return
-        disk.set("promise", ballot)
-        if (message.type === "2a") disk.set("vote", [ballot, message.value])
-        return send(from, ballot, message.type === "2a" ? { type: "2b" } : { type: "1b", vote: disk.get("vote") })
-      }
-      const ignoresBallot = message.type === "1b" && bug === "counts a stale promise"
-      if (attempt?.awaits !== message.type || (ballot !== attempt.ballot && !ignoresBallot)) return
-      if (message.type === "1b" && message.vote !== undefined) {
-        if (message.vote[0] > attempt.best[0] || bug === "adopts the last vote that arrives") {
-          attempt.best = message.vote
+    return {
+      propose: (value) =>
+        new Promise((resolve) => {
+          decide = resolve
+          start(bug === "decides a placeholder" && disk.get("round") > 1 ? "no-op" : value)
+        }),
+      receive(from, ballot, message) {
+        if (message.type === "1a" || message.type === "2a") {
+          if (ballot < (disk.get("promise") ?? 0)) return
+          disk.set("promise", ballot)
+          if (message.type === "2a") disk.set("vote", [ballot, message.value])
+          return send(from, ballot, message.type === "2a" ? { type: "2b" } : { type: "1b", vote: disk.get("vote") })
         }
-      }
-      if (attempt.senders.add(from).size < needed) return
-      const [, value] = attempt.best
-      if (message.type === "2b") {
-        attempt = undefined
-        clearTimeout(timer)
-        return decide(value)
-      }
-      attempt.awaits = "2b"
-      attempt.senders.clear()
-      for (const to of peers.keys()) send(to, attempt.ballot, { type: "2a", value })
-    },
+        const ignoresBallot = message.type === "1b" && bug === "counts a stale promise"
+        if (attempt?.awaits !== message.type || (ballot !== attempt.ballot && !ignoresBallot)) return
+        if (message.type === "1b" && message.vote !== undefined) {
+          if (message.vote[0] > attempt.best[0] || bug === "adopts the last vote that arrives") {
+            attempt.best = message.vote
+          }
+        }
+        if (attempt.senders.add(from).size < needed) return
+        const [, value] = attempt.best
+        if (message.type === "2b") {
+          attempt = undefined
+          clearTimeout(timer)
+          return decide(value)
+        }
+        attempt.awaits = "2b"
+        attempt.senders.clear()
+        for (const to of peers.keys()) send(to, attempt.ballot, { type: "2a", value })
+      },
+    }
   }
-}
 
 interface Caller {
   /** Promises a ballot, and votes if there is a value. Returns the last vote. */

@@ -17,7 +17,11 @@ export const python = (
 const guide = readFileSync(new URL("../../../../docs/conformance-clusters.md", import.meta.url), "utf8")
 
 /** The example of the guide. */
-export const PAXOS = /```python.*\n([^]*?)```/.exec(guide)![1]
+export const SYNCING_PAXOS = /```python.*\n([^]*?)```/.exec(guide)![1]
+
+/** The same with `save` in place of `write` and `sync`, as in earlier releases. */
+export const PAXOS = SYNCING_PAXOS.replaceAll(/(def |self\.|"type": ")write/g, "$1save")
+  .replaceAll("yield self.after_sync", "yield from ")
 
 /** A prepared participant polls, and a coordinator without a decision aborts on its timer. */
 export const COMMIT = `

@@ -45,7 +45,7 @@ type Bug = keyof typeof BUGS | keyof typeof BUGS_OF_FIVE | keyof typeof KNOWN_MI
 
 const BATCH = 2
 
-class Server {
+export class Server {
   readonly #context: NodeContext<Server>
   readonly #bug: Bug | undefined
   readonly #waiting = new Map<number, { readonly entry: Entry; readonly done: PromiseWithResolvers<void> }>()
