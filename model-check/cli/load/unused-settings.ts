@@ -49,22 +49,18 @@ const poison = (): ConstantValue => {
   return proxy
 }
 
-/** The changed constants of a user's model for which a short search gives the same results with any value. */
-export const ineffectiveSettings = ({ configuration, constants, set }: Reconfigured): Effect.Effect<Array<string>> => {
-  const resultsWith = Effect.fnUntraced(function*(name: string, value: ConstantValue) {
-    const model = Result.getOrUndefined(Result.try(() => configuration.model({ ...constants, [name]: value })))
-    const report = model && (yield* shortSearch(model))
-    return report &&
-      JSON.stringify([report.distinct, report.generated, report.properties.map(({ verdict }) => verdict)])
+/** The changed constants of a user's model with any value of which a short search finds the same states. */
+export const ineffectiveSettings = Effect.fnUntraced(function*({ configuration, constants, set }: Reconfigured) {
+  const changed = set.filter((name) => String(configuration.constants[name]) !== String(constants[name]))
+  if (changed.length === 0) return []
+  const { probe } = yield* Effect.promise(() => import("../../engine/transfer/probe.ts"))
+  return changed.filter((name) => {
+    const behaviourWith = (value: ConstantValue): string | undefined =>
+      Result.getOrUndefined(
+        Result.try(() => JSON.stringify(probe(configuration.model({ ...constants, [name]: value }), {}))),
+      )
+    const poisoned = behaviourWith(poison())
+    return poisoned !== undefined &&
+      [constants[name], configuration.constants[name]].every((value) => behaviourWith(value) === poisoned)
   })
-  return Effect.filter(
-    set,
-    Effect.fnUntraced(function*(name) {
-      const [own, given] = [configuration.constants[name], constants[name]]
-      if (String(own) === String(given)) return false
-      const results = yield* resultsWith(name, poison())
-      if (results === undefined) return false
-      return results === (yield* resultsWith(name, own)) && results === (yield* resultsWith(name, given))
-    }),
-  )
-}
+})
