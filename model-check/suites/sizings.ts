@@ -79,7 +79,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: "one leader and one request",
       },
       deadlock: {
-        configuration: "five-servers", largest: 5, properties: ["answers"],
+        configuration: "five-servers", largest: 8, properties: ["answers"],
         constants: (size) => ({ stops: Math.floor((size - 1) / 2) }),
         bounds: "one leader and one request; only followers crash",
       },
