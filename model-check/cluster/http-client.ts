@@ -6,7 +6,7 @@
 import { Effect, type Scope } from "effect"
 import { Agent, request } from "node:https"
 import { buffer } from "node:stream/consumers"
-import { handshakeFailure, type TlsSettings } from "../../src/runtime/tls.ts"
+import { handshakeFailure, type TlsSettings } from "../../src/runtime/transport/tls.ts"
 import { CONNECT_TIMEOUT, KEEP_ALIVE, type Transport } from "./http-server.ts"
 
 type Fetch = typeof globalThis.fetch

@@ -9,7 +9,13 @@ import { createServer, type IncomingMessage, type RequestListener, type Server, 
 import { createServer as createSecureServer } from "node:https"
 import type { AddressInfo, Socket } from "node:net"
 import { buffer } from "node:stream/consumers"
-import { exposureWarning, handshakeFailure, isLoopback, looksLikeTls, type TlsSettings } from "../../src/runtime/tls.ts"
+import {
+  exposureWarning,
+  handshakeFailure,
+  isLoopback,
+  looksLikeTls,
+  type TlsSettings,
+} from "../../src/runtime/transport/tls.ts"
 import { ClusterFailed } from "../engine/cluster/runners.ts"
 
 /** The address of a runner. */

@@ -5,7 +5,7 @@
  * @module
  */
 import { type Envelope, type Fields, type Processes, react, recovered } from "../../src/index.ts"
-import { hasChanged } from "../../src/runtime/real-step.ts"
+import { hasChanged } from "../../src/runtime/instances/real-step.ts"
 import { type AnyProcess, type Command, type Event } from "../../src/system/process/process.ts"
 
 /** The message and logging costs of one process. */

@@ -1,7 +1,7 @@
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { range } from "../../../src/index.ts"
-import { SendBuffer } from "../../../src/runtime/send-buffer.ts"
+import { SendBuffer } from "../../../src/runtime/delivery/send-buffer.ts"
 import { scoped } from "../../../src/system/process/subjects.ts"
 import { reaching } from "../../support/reaching.ts"
 import { slow } from "../../support/slow.ts"

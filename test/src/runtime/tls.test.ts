@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, expect, it, vi } from "vitest"
 import { type TcpOptions, tcpTransport, Transport } from "../../../src/runtime/index.ts"
-import { isLoopback, type SecurityOptions, tlsSettings } from "../../../src/runtime/tls.ts"
+import { isLoopback, type SecurityOptions, tlsSettings } from "../../../src/runtime/transport/tls.ts"
 import { collectedLog } from "./logged.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-secret-"))

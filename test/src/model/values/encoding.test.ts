@@ -6,7 +6,7 @@ import { snapshot } from "../../../../model-check/engine/state/snapshot.ts"
 import { encode, UnencodableValue } from "../../../../src/index.ts"
 import { isSameValue } from "../../../../src/model/values/encoding.ts"
 import { isSameInOrder } from "../../../../src/model/values/insertion-order.ts"
-import { hasChanged } from "../../../../src/runtime/real-step.ts"
+import { hasChanged } from "../../../../src/runtime/instances/real-step.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"
 

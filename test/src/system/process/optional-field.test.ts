@@ -1,7 +1,7 @@
 import { Schema } from "effect"
 import { expect, it } from "vitest"
 import { composedProcess, machine, react, recovered } from "../../../../src/index.ts"
-import { logOf } from "../../../../src/runtime/log.ts"
+import { logOf } from "../../../../src/runtime/storage/log.ts"
 
 const { input, next, process } = machine({
   durable: { floor: Schema.optionalKey(Schema.Int) },

@@ -1,0 +1,151 @@
+/**
+ * A PostgreSQL database as a participant in transactions with a payload.
+ *
+ * @module
+ */
+import { Effect, Exit, Layer, Scope } from "effect"
+import { createHash, randomBytes } from "node:crypto"
+import type { InvalidDefinition } from "../../../model/errors.ts"
+import { invalid } from "../../../model/validation/definition.ts"
+import type { Processes } from "../../../system/blueprint.ts"
+import type { RunnableSystem } from "../../options.ts"
+import { type ListenFailed, Store, type StoreFailed, type Transport } from "../../ports.ts"
+import { storedInstances } from "../../storage/journal.ts"
+import { type StoredEntries, StoreMismatch } from "../../storage/log.ts"
+import { participant, type TransactionalResource } from "../participant.ts"
+import { checkServer, commit, prepare, rollback } from "./prepared-transactions.ts"
+import { own, type PostgresFailed, type Session, sessionOf, type SessionPool } from "./sessions.ts"
+
+/** The options of a {@link participant} of the processes `L`. */
+type OptionsOf<L extends Processes> = Parameters<typeof participant<L>>[1]
+
+/**
+ * The database of a {@link postgresParticipant}, for the payload `A`. `S` is the `PoolClient` of `pg`.
+ *
+ * @category Nodes
+ */
+export interface PostgresResource<A, S extends Session> {
+  /**
+   * Creates a new `Pool` of the package `pg`, which the participant ends when it closes. It needs two: a vote may wait for
+   * the rows of a prepared transaction, so outcomes have their own connections.
+   *
+   * Set `lock_timeout`, which breaks a deadlock between two databases by a vote of no. Without it, the transactions wait
+   * for the coordinator's timeout. Keep the database and the role while any transaction is unfinished.
+   */
+  readonly pool: () => SessionPool<S>
+  /**
+   * Runs the SQL of one transaction, and returns `true` to vote yes. An error is logged, and counts as a no. The transaction
+   * has already started; do not end it, release the client, or change `application_name`.
+   */
+  readonly prepare: (client: S, payload: A, id: string) => PromiseLike<boolean>
+}
+
+/** The record of the log that holds the prefix of its prepared transactions. */
+const PREFIX = "postgres-prefix"
+
+const hasWork = (entries: StoredEntries): boolean => (entries.get("work") ?? "null") !== "null"
+
+/**
+ * All databases of a server share the names of prepared transactions, and two applications may have equal systems,
+ * participants and IDs. So each log has a random prefix, which no change of configuration can separate from its votes.
+ */
+const prefixOfLog = Effect.gen(function*() {
+  const store = yield* Store
+  const [[, stored] = []] = yield* store.read(PREFIX)
+  if (stored !== undefined) return stored
+  // Another resource has named its work differently, so a commit would not find it.
+  const [instance] = (yield* storedInstances).entries().find(([, entries]) => hasWork(entries)) ?? []
+  if (instance !== undefined) {
+    const reason = "another resource has not finished; finish all transactions with that one, and then switch"
+    return yield* new StoreMismatch({ instance, reason })
+  }
+  const prefix = `touchstone-${randomBytes(8).toString("hex")}`
+  yield* store.write(new Map([[PREFIX, prefix]]), true)
+  return prefix
+})
+
+/** An ID may be too long for PostgreSQL, or have characters that it rejects. */
+const hashOf = (id: string): string => createHash("sha256").update(id).digest("hex").slice(0, 32)
+
+/**
+ * Serves a {@link participant} whose resource is a PostgreSQL database, until the scope closes. It runs each vote in a
+ * prepared transaction, and commits or rolls back those concurrently, also after a crash of the process or the server.
+ *
+ * It needs PostgreSQL 14 or later, with `max_prepared_transactions` above 0, and otherwise fails with InvalidDefinition.
+ * It fails with PostgresFailed if it cannot reach the server at the start. Later, it votes no, and retries the outcomes.
+ *
+ * In `pg_prepared_xacts`, a transaction is named `touchstone-LOG-HASH`. `LOG` identifies the participant's log, and `HASH`
+ * is the first half of the SHA-256 of the ID. If you lose that log, finish its transactions yourself, as the coordinator
+ * has decided them. After a failover, the new primary must have every prepared transaction, so replicate synchronously.
+ *
+ * @category Nodes
+ *
+ * @example
+ * ```ts
+ * import { sampled, unordered } from "touchstone"
+ * import { twoPhaseCommitWithPayload } from "touchstone/commit"
+ * import { postgresParticipant, sqliteStore } from "touchstone/runtime"
+ * import { Effect, Schema } from "effect"
+ * import { Pool } from "pg"
+ *
+ * const payloads = sampled(Schema.String, ["book"])
+ * const shop = twoPhaseCommitWithPayload({ payloads, participants: 1, maxDecisionRequests: "unbounded", network: unordered() })
+ * const stock = postgresParticipant(shop, {
+ *   name: "p1",
+ *   milliseconds: 2_000,
+ *   store: sqliteStore("data/p1.sqlite"),
+ *   pool: () => new Pool({ database: "stock", lock_timeout: 200 }),
+ *   prepare: async (client, item) => (await client.query("delete from stock where item = $1", [item])).rowCount === 1,
+ * })
+ * Effect.isEffect(stock) // => true
+ * ```
+ */
+export const postgresParticipant = <const L extends Processes, S extends Session>(
+  system: RunnableSystem<L>,
+  options:
+    & Omit<OptionsOf<L>, keyof TransactionalResource<never>>
+    & PostgresResource<Parameters<OptionsOf<L>["prepare"]>[1], S>,
+): Effect.Effect<
+  Effect.Success<ReturnType<typeof participant<L>>>,
+  InvalidDefinition | ListenFailed | PostgresFailed | StoreFailed | StoreMismatch,
+  Transport | Scope.Scope
+> => {
+  const start = Effect.gen(function*() {
+    const { pool, prepare: work, ...others } = options
+    const { name, store } = options
+    if (typeof pool !== "function" || typeof work !== "function" || store === undefined) {
+      return yield* invalid(`${name} needs a store, and the functions pool and prepare`)
+    }
+    const [votes, outcomes] = [pool(), pool()]
+    if (votes === outcomes || typeof votes?.connect !== "function") {
+      return yield* invalid(`the function pool of ${name} must return a new Pool each time; write () => new Pool(…)`)
+    }
+    yield* Effect.andThen(own(votes), own(outcomes))
+    yield* Effect.scoped(Effect.flatMap(sessionOf(outcomes), (session) => checkServer(session, name)))
+
+    const log = yield* Layer.build(store)
+    const prefix = yield* Effect.provideContext(prefixOfLog, log)
+    const gidOf = (id: string): string => `${prefix}-${hashOf(id)}`
+    return yield* participant<L, Scope.Scope, Scope.Scope, Scope.Scope>(system, {
+      ...others,
+      name,
+      store: Layer.succeedContext(log),
+      concurrency: "unbounded",
+      prepare: (id, payload) =>
+        Effect.flatMap(sessionOf(votes), (session) => prepare(session, gidOf(id), () => work(session, payload, id))),
+      commit: Effect.fnUntraced(function*(id) {
+        if (yield* commit(yield* sessionOf(outcomes), gidOf(id))) return
+        yield* Effect.logWarning(
+          `${name} finds no prepared transaction for ${id}, and assumes that it has committed before a crash or a lost ` +
+            "connection. If there was none, check that the database has the transaction's changes",
+        )
+      }),
+      rollback: (id) => Effect.flatMap(sessionOf(outcomes), (session) => rollback(session, gidOf(id))),
+    })
+  })
+  // A start that fails must release its pools and its log, so that it can be retried.
+  return Effect.flatMap(
+    Effect.flatMap(Effect.scope, Scope.fork),
+    (scope) => start.pipe(Scope.provide(scope), Effect.onError((cause) => Scope.close(scope, Exit.failCause(cause)))),
+  )
+}

@@ -1,0 +1,75 @@
+/**
+ * PostgreSQL's prepared transactions: the statements of a vote, a commit and a rollback. Each `gid`, the name of a prepared
+ * transaction, must need no quoting, and fit the 63 bytes of `application_name`.
+ *
+ * @module
+ */
+import { Effect, Predicate } from "effect"
+import type { InvalidDefinition } from "../../../model/errors.ts"
+import { invalid } from "../../../model/validation/definition.ts"
+import { type PostgresFailed, query, request, type Session } from "./sessions.ts"
+
+/** The first version whose `pg_terminate_backend` can wait, as `server_version_num` has it. */
+const OLDEST_VERSION = 140_000
+/** The SQLSTATE for an unknown `gid`. One that is busy, or belongs to another role or database, has another code. */
+const UNDEFINED_OBJECT = "42704"
+/** In milliseconds. */
+const TERMINATION_TIMEOUT = 10_000
+
+/** Rejects a server on which every vote or every rollback would fail. */
+export const checkServer = Effect.fnUntraced(
+  function*(session: Session, name: string): Effect.fn.Return<void, InvalidDefinition | PostgresFailed> {
+    const setting = (key: string) => Effect.map(query(session, `show ${key}`), ({ rows }) => String(rows[0][key]))
+    if (Number(yield* setting("server_version_num")) < OLDEST_VERSION) {
+      return yield* invalid(
+        `${name} needs PostgreSQL 14 or later, but its server has ${yield* setting("server_version")}`,
+      )
+    }
+    if (Number(yield* setting("max_prepared_transactions")) === 0) {
+      return yield* invalid(
+        `the server of ${name} allows no prepared transactions; set max_prepared_transactions to 100, and restart it`,
+      )
+    }
+  },
+)
+
+/** Runs `work` in a transaction, and prepares that if it returns `true`. Returns whether it is prepared. */
+export const prepare = Effect.fnUntraced(function*(session: Session, gid: string, work: () => PromiseLike<boolean>) {
+  // The name lets `rollback` find this session. SET takes no snapshot, so the work can still choose its isolation level.
+  yield* query(session, `begin; set local application_name = '${gid}'`)
+  if ((yield* request(work)) !== true) return yield* Effect.as(query(session, "rollback"), false)
+  // If the transaction has failed or ended, this reports no error, but responds with ROLLBACK.
+  const { command } = yield* query(session, `prepare transaction '${gid}'`)
+  if (command === "PREPARE") return true
+  return yield* invalid(
+    "prepare has returned true after its transaction failed or ended; let errors pass, and never commit",
+  )
+})
+
+/** Returns whether the transaction was prepared. */
+const finish = (session: Session, verb: "commit" | "rollback", gid: string): Effect.Effect<boolean, PostgresFailed> =>
+  query(session, `${verb} prepared '${gid}'`).pipe(
+    Effect.as(true),
+    Effect.catchIf(
+      ({ cause }) => Predicate.hasProperty(cause, "code") && cause.code === UNDEFINED_OBJECT,
+      () => Effect.succeed(false),
+    ),
+  )
+
+/** Commits a prepared transaction. Returns `false` if there is none, as after an earlier attempt whose response was lost. */
+export const commit = (session: Session, gid: string): Effect.Effect<boolean, PostgresFailed> =>
+  finish(session, "commit", gid)
+
+/** Ensures that a transaction is not prepared, and never will be. */
+export const rollback = Effect.fnUntraced(function*(session: Session, gid: string) {
+  // The session of a vote can outlive its connection or its process, and may be about to prepare.
+  const { rows } = yield* query(
+    session,
+    `select pid, pg_terminate_backend(pid, ${TERMINATION_TIMEOUT}) as ended from pg_stat_activity ` +
+      `where application_name = '${gid}'`,
+  )
+  // A timeout is no error either. The next attempt looks again.
+  const running = rows.find(({ ended }) => ended !== true)
+  if (running !== undefined) return yield* Effect.fail(`the session ${running.pid} of the vote may not have ended yet`)
+  yield* finish(session, "rollback", gid)
+})

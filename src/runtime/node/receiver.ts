@@ -1,0 +1,59 @@
+/**
+ * Turns the frames that arrive at a node into events.
+ *
+ * @module
+ */
+import { Effect } from "effect"
+import type { Tagged } from "../../system/process/process.ts"
+import { readFrame } from "../delivery/frame.ts"
+import { MalformedMessage, type Receive } from "../ports.ts"
+import { logDropped, type StartedNode } from "./node-parts.ts"
+import type { PeerRecovery } from "./peer-recovery.ts"
+
+/** Delivers a message, or returns false at the instance limit. An ended instance can only respond. */
+const arrive = (node: StartedNode, from: string, instance: string, message: Tagged) => (id: string): boolean => {
+  const { channels, ended, instances, journal, maxInstances: limit, name, process } = node
+  const outcome = ended.outcomeOf(instance)
+  if (outcome !== undefined) {
+    const response = process.ending?.respond(outcome, message, from)
+    if (response !== undefined) channels.send(instance, { _tag: "Envelope", from: name, to: from, message: response })
+    return true
+  }
+  if (!instances.isForgetful && !instances.has(instance) && instances.size >= limit) {
+    journal.afterwards(
+      Effect.logWarning(
+        `${name} has reached its limit of ${limit} instances, and does not start ${instance} for ${from}`,
+      ),
+    )
+    channels.reportFull(from, { instance, limit })
+    return false
+  }
+  try {
+    instances.receive(instance, { from, id, message })
+  } catch (cause) {
+    logDropped(node, from, cause)
+  }
+  return true
+}
+
+/** Validates a frame, and queues its event. */
+export const receiverOf = (node: StartedNode, recovery: PeerRecovery): Receive => (from, text) =>
+  Effect.suspend(() => {
+    const { channels, fullPeers, instances, journal, queue } = node
+    const frame = readFrame(text)
+    if (typeof frame === "string") return new MalformedMessage({ from, reason: frame })
+    if (frame._tag === "Taken") {
+      if (frame.full === undefined) return queue.offer(() => channels.acknowledged(from, frame))
+      fullPeers.report(from, frame.full)
+      return Effect.void
+    }
+    if (frame._tag === "Rejected") {
+      return queue.offer(() => {
+        if (frame.run === journal.stamp.run) recovery.rejection ??= [from, frame.objection]
+      })
+    }
+    const message = instances.read(from, frame.message)
+    return typeof message === "string"
+      ? new MalformedMessage({ from, reason: message })
+      : queue.offer(() => channels.receive(from, frame, arrive(node, from, frame.instance, message)))
+  })
