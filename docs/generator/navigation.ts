@@ -123,6 +123,7 @@ export const GUIDES = {
     guide("internals/extending", "Extending Touchstone", "adding a protocol"),
     guide("internals/engine", "Engine internals", "engine", "architecture"),
     guide("internals/simulation", "Simulation internals"),
+    guide("internals/runtime", "Runtime internals"),
   ],
   [ADVANCED]: [],
 } satisfies { readonly [group: string]: ReadonlyArray<Guide> }
