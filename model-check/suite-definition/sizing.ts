@@ -27,6 +27,8 @@ export interface SizedCheck<K = any> {
   readonly constants?: (size: number) => Partial<K>
   /** The largest size to search. A larger size is fuzzed, and the search runs at this one. Default: no limit. */
   readonly largest?: number
+  /** The number of walks at a larger size. Default: 200. */
+  readonly walks?: number
   /** The other bounds of the check, in words. Default: its other constants. */
   readonly bounds?: string
 }
@@ -62,9 +64,6 @@ export interface SizedConfiguration extends Configuration, Pick<SizedCheck, "bou
 /** Whether a configuration was derived for a size. */
 export const isSized = (configuration: Configuration): configuration is SizedConfiguration => "origin" in configuration
 
-/** The number of walks at a size that is too large to search. */
-const WALKS = 200
-
 /** A walk has at least this many steps per unit of size, so that it can involve every process several times. */
 const STEPS_PER_UNIT = 40
 
@@ -83,6 +82,8 @@ const checksOf = (
     .map(({ name }) => [name, { configuration: name }])
 }
 
+const isPositive = (number: number): boolean => Number.isSafeInteger(number) && number >= 1
+
 /** Describes the first mistake in the sizing of a suite. */
 export const sizingError = (
   sizing: Sizing,
@@ -94,14 +95,20 @@ export const sizingError = (
   }
   const checks = checksOf(sizing, configurations)
   for (const [name, check] of checks) {
-    knownOptions(`size.checks.${name}`, check, ["configuration", "properties", "constants", "largest", "bounds"])
-    const { configuration, largest = 1 } = check
+    knownOptions(`size.checks.${name}`, check, [
+      "configuration",
+      "properties",
+      "constants",
+      "largest",
+      "walks",
+      "bounds",
+    ])
+    const { configuration } = check
     if (!configurations.some((one) => one.name === configuration && one.expected.verdict === "holds")) {
       return `checks ${configuration} at other sizes, but has no such configuration that is expected to hold`
     }
-    if (!Number.isSafeInteger(largest) || largest < 1) {
-      return `limits ${name} to size ${largest}; give a positive integer`
-    }
+    const limit = (["largest", "walks"] as const).find((key) => !isPositive(check[key] ?? 1))
+    if (limit !== undefined) return `sizes ${name} with ${limit}=${check[limit]}; give a positive integer`
   }
   return checks.length === 0
     ? "has a size, but nothing to check at that size; add a configuration that holds"
@@ -149,12 +156,12 @@ export const configurationsAt = (
     })
     const depth = Math.max(fuzz?.depth ?? 0, STEPS_PER_UNIT * requested)
     if (fuzz !== undefined) return [at(requested, { verdict: "holds", fuzz: { ...fuzz, depth } })]
-    const { largest = requested } = check
+    const { largest = requested, walks = 200 } = check
     const searched = at(Math.min(requested, largest), {
       ...search === undefined && { reduceAll: true },
       ...withoutCounts(own.expected),
     })
     // So few walks should all be guided.
-    const walks: Expected = { verdict: "holds", fuzz: { walks: WALKS, depth, scheduler: "swarm" } }
-    return requested > largest ? [searched, at(requested, walks, "-fuzzed")] : [searched]
+    const fuzzed: Expected = { verdict: "holds", fuzz: { walks, depth, scheduler: "swarm" } }
+    return requested > largest ? [searched, at(requested, fuzzed, "-fuzzed")] : [searched]
   })

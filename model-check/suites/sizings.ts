@@ -75,7 +75,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: "two leaders, each with one ballot; one request",
       },
       progress: {
-        configuration: "answered-in-the-end", largest: 2, properties: ["everybodyIsAnswered"],
+        configuration: "answered-in-the-end", largest: 2, walks: 20, properties: ["everybodyIsAnswered"],
         bounds: "one leader and one request",
       },
       deadlock: {
