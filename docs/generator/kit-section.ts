@@ -11,6 +11,8 @@ import type { Subject } from "./subject.ts"
 
 const GUIDES = readdirSync("docs").filter((file) => /^conformance.*\.md$/.test(file)).map((file) => `docs/${file}`)
 
+const STARTERS = "docs/generator/oracle-examples.md"
+
 /** The pages for each heading of the guides. */
 export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = {
   Lock: ["lock/pessimistic-lock", "lock/fenced-lease", "lock/redlock", "tutorials/redis-lock"],
@@ -39,6 +41,13 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
   "Transactional outbox": ["service/transactional-outbox"],
 }
 
+const PROCESS_PORT = `In <code>port.ts</code>, let <code>createPort(role)</code> return your process. Its method
+<code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers. Keep the roles that
+you have ported.`
+
+const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(names)</code> return your balancer. Its method
+<code>choose</code> returns the name of a healthy member, or <code>null</code> if there is none.`
+
 /** A kit's function, and the section of a guide that has its example. */
 export interface Kit {
   readonly name: string
@@ -64,14 +73,25 @@ export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
   return { name: kit, guide, anchor: heading.toLowerCase().replaceAll(" ", "-"), example }
 }
 
+/** The test with which a port of a protocol starts, or "". */
+export const starterOf = (protocol: string): string => {
+  const own = exampleIn(STARTERS, protocol)
+  if (!own.includes("const roles")) return own
+  const whole = exampleIn(STARTERS, "Test of a role")
+  // Only a process whose state is the service's data has an effect to compare.
+  const test = own.includes("const effect") ? whole : whole.replace("state, ", "").replace(/^.*\(effect in.*\n/m, "")
+  // The protocol's part goes after the imports.
+  return test.replace("\n\n", () => `\n${own}\n\n`)
+}
+
 /** The section on testing an implementation of the subject, if it has a kit or an example of an oracle. */
 export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
   const kit = kitOf(subject)
-  const oracle = exampleIn("docs/generator/oracle-examples.md", subject.name)
+  const oracle = starterOf(subject.name)
   const guide = `<p>This <a href="../${
     guidePath("docs/model-based-testing.md")
   }#a-reference-as-the-oracle">compares single steps</a>, including the reference's harmless choices, so a correct but
-independent implementation usually fails it.</p>`
+independent implementation usually fails it. ${subject.name.startsWith("balance/") ? BALANCER_PORT : PROCESS_PORT}</p>`
   const parts = [
     ...kit === undefined ? [] : [
       `<p><a href="../${

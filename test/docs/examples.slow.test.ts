@@ -3,6 +3,8 @@ import { registerHooks } from "node:module"
 import { join } from "node:path"
 import { fileURLToPath, pathToFileURL } from "node:url"
 import { afterAll, describe, expect, it } from "vitest"
+import { starterOf } from "../../docs/generator/kit-section.ts"
+import { PLANS } from "../fuzz/references.ts"
 import { entryPointSources } from "../package/entry-points.ts"
 import { problemsOf } from "../support/compiler.ts"
 import { examples, moduleOf, tested } from "./examples.ts"
@@ -56,13 +58,15 @@ describe("an example", () => {
   })
 })
 
-it("the compiler accepts the examples as a reader would write them", () => {
+it("the compiler accepts the examples and the starters as a reader would write them", () => {
   const { compilerOptions } = JSON.parse(readFileSync(join(root, "tsconfig.json"), "utf8")) as {
     readonly compilerOptions: object
   }
   const paths = Object.fromEntries(Array.from(entryPointSources, ([name, file]) => [name, [`./${file}`]]))
-  const codes = new Map(examples.map(({ code }, index) => [`example-${index}.ts`, code]))
+  const all = [...examples, ...Object.keys(PLANS).map((name) => ({ name, code: starterOf(name) }))]
+  const codes = new Map(all.map(({ code }, index) => [`example-${index}.ts`, code]))
+  codes.set("port.ts", "export declare const createPort: any, createBalancer: any")
   const problems = Array.from(problemsOf(root.slice(0, -1), codes, { ...compilerOptions, paths }).values())
-    .flatMap((found, index) => found.map(({ message }) => `${examples[index]?.name}: ${message}`))
+    .flatMap((found, index) => found.map(({ message }) => `${all[index]?.name}: ${message}`))
   expect(problems).toEqual([])
 })

@@ -59,7 +59,7 @@ const examplesOnPage = (page: string): ReadonlyArray<Example> =>
     .filter((code) => code.startsWith("import "))
     .map((code, index) => ({ name: `${page} ${index + 1}`, code }))
 
-/** The examples of all doc comments, of the pages on protocols and state explosion, and of the oracles. */
+/** The examples of all doc comments, and of the pages on protocols and state explosion. */
 export const examples: ReadonlyArray<Example> = [
   ...["src", "spec", "model-check"].flatMap((folder) =>
     readdirSync(join(root, folder), { recursive: true, withFileTypes: true })
@@ -68,9 +68,7 @@ export const examples: ReadonlyArray<Example> = [
       .toSorted()
       .flatMap(examplesOf)
   ),
-  ...["docs/protocols.md", "docs/state-explosion.md", "docs/generator/oracle-examples.md"].flatMap(
-    examplesOnPage,
-  ),
+  ...["docs/protocols.md", "docs/state-explosion.md"].flatMap(examplesOnPage),
 ]
 
 /** The expected value in the comment after a statement, if any. */
