@@ -6,6 +6,7 @@
 import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { ignore } from "../../system/process/process.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome } from "../decision.ts"
@@ -141,5 +142,5 @@ export const threePhaseCoordinator = (
       phase === "recovering" && decision === "none" && decisionRequests === maxDecisionRequests,
     observed: ["phase", "decision"],
   })
-  return withSubjects(rules, byTag)
+  return withSafetyParameters(withSubjects(rules, byTag), () => ({ participants: participants.join(", ") }))
 }

@@ -7,6 +7,7 @@ import { Schema } from "effect"
 import type { Budget } from "../../system/faults/budget.ts"
 import { withEnding } from "../../system/process/ending.ts"
 import { andThen, ignore } from "../../system/process/process.ts"
+import { withSafetyParameters } from "../../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { Decision, TransactionOutcome, Vote } from "../decision.ts"
@@ -232,5 +233,9 @@ export const threePhaseParticipant = (
     exhausted: (state) => state.recovering && isUndecided(state) && state.decisionRequests === maxDecisionRequests,
     observed: ["asked", "vote", "decision", "recovering"],
   })
-  return withEnding(withSubjects(rules, byTag), participantEnding)
+  // An added participant has not voted, so it would abort a committed transaction, and tell a peer that recovers.
+  return withSafetyParameters(
+    withEnding(withSubjects(rules, byTag), participantEnding),
+    () => ({ participants: participants.join(", ") }),
+  )
 }

@@ -1,6 +1,6 @@
 import { Effect, Logger, Schema } from "effect"
 import { describe, expect, it } from "vitest"
-import { paxosCommit, presumedAbort, twoPhaseCommit } from "../../../src/commit/index.ts"
+import { paxosCommit, presumedAbort, threePhaseCommit, twoPhaseCommit } from "../../../src/commit/index.ts"
 import {
   flexible,
   grid,
@@ -43,6 +43,7 @@ const lock = (nodes: number, clients = 1) =>
   redlock({ nodes, clients, lease: { term: 2, lease: 4 }, persistence: "disk", requests: 1, network, clock: {} })
 const commit = { maxDecisionRequests: 1, network }
 const twoPhase = (participants: number) => twoPhaseCommit({ ...commit, participants })
+const threePhase = (participants: number) => threePhaseCommit({ ...commit, participants })
 const faultTolerant = (F: number, participants = 1) => paxosCommit({ ...commit, F, participants, ballots: 2 })
 const composed = ({ definition }: RunnableSystem) =>
   system({
@@ -100,6 +101,8 @@ describe("a log", () => {
     ["c1", "quorums: any 1 of {n1} (now any 2 of {n1, n2, n3})", lock(1), lock(3)],
     ["coordinator", "participants: {p1} (now {p1, p2})", twoPhase(1), twoPhase(2)],
     ["p1", "peers: {} (now {p2})", twoPhase(1), twoPhase(2)],
+    ["coordinator", "participants: p1 (now p1, p2)", threePhase(1), threePhase(2)],
+    ["p1", "participants: p1 (now p1, p2)", threePhase(1), threePhase(2)],
     ["l1", "acceptors: {a1} (now {a1, a2, a3}); leaders: l1 (now l1, l2)", faultTolerant(0), faultTolerant(1)],
     ["a1", "participants: {p1} (now {p1, p2})", faultTolerant(0), faultTolerant(0, 2)],
     ["p1", "acceptors: {a1} (now {a1, a2, a3})", faultTolerant(0), faultTolerant(1)],
