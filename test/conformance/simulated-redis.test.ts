@@ -56,3 +56,12 @@ it("finds a lost update of a client behind world.remote, and none in its repairs
   expect(await outcomeOf(visits((redis) => redis.incr("visits")))).toBe("holds")
   expect(await outcomeOf(visits((redis) => redis.multi().incrBy("visits", 2).decr("visits").exec()))).toBe("holds")
 })
+
+it("lets a sweeper behind world.remote find a fresh session fresh", async () => {
+  await client.zAdd("sessions", { score: Date.now(), value: "ann" })
+  await outcomeOf((world) => {
+    const redis = world.remote("redis", client)
+    world.process("sweeper", () => redis.zRemRangeByScore("sessions", 0, Date.now() - 86_400_000))
+  })
+  expect(await client.zCard("sessions")).toBe(1)
+})

@@ -109,10 +109,11 @@ const usesClock = (command: Command): boolean =>
     : isEvalSha(command) || usesRealClock(command) ||
       (involvesTime(command) && !/^(RENAME|COPY|MOVE)/.test(nameOf(command)))
 
-/** Warns when a real Redis client behind `world.remote` uses the clock of its server. */
+/** For a real Redis client behind `world.remote`: starts the clock at the present, and warns if it uses the server's. */
 export const watchRealClock = (network: Network, name: string, value: object): void => {
   const { client, driver } = identify(value) ?? {}
   if (client === undefined || driver === undefined || owners.has(client)) return
+  network.timeline.startAt("present")
   const interception = new Interception()
   const scripts = new Scripts()
   driver.observe(client, interception, (command) => {
