@@ -35,6 +35,8 @@ export class FieldTimes {
   lateInvocation: number | undefined
   /** Whether some event has a value in this field that is no time. */
   hasOtherValues = false
+  /** Whether some response has a time. The times of invocations alone never contradict the lines. */
+  hasResponses = false
   /** The number of events that have a time. */
   count = 0
   readonly span = new TimeSpan()
@@ -60,6 +62,7 @@ export class FieldTimes {
     if (time !== undefined) {
       this.span.add(time)
       this.count++
+      this.hasResponses ||= _tag === "Ok" || _tag === "Failed"
     } else if (written !== undefined && written !== null) this.hasOtherValues = true
     if (this.#order === "lines" || this.error !== undefined) return
     if (this.#order === "time") {
