@@ -26,6 +26,7 @@ const SAGA = ["whole", "once"]
 const BREAKER = ["refusesWhileOpen", "oneProbe"]
 
 const ONE_REQUEST = "each client requests the lock once"
+const ONE_REJECTION = "the first order's last step is rejected"
 const CHANGING_BACKENDS = "backends leave, rejoin, become unhealthy and crash"
 
 /** The sizings by suite name. */
@@ -231,12 +232,15 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
     checks: {
       safety: {
         configuration: "two-orders", largest: 4, properties: SAGA,
-        bounds: "two steps per order; one is rejected, and deadlines expire at any time",
+        bounds: `two steps per order; ${ONE_REJECTION}, and deadlines expire at any time`,
       },
       progress: {
-        configuration: "crashes", largest: 3, properties: ["ends"], bounds: "two steps per order; one is rejected",
+        configuration: "crashes", largest: 3, properties: ["ends"],
+        bounds: `two steps per order; ${ONE_REJECTION}`,
       },
-      walks: { configuration: "all-faults-5", properties: SAGA, bounds: "three steps per order; one is rejected" },
+      walks: {
+        configuration: "all-faults-5", properties: SAGA, bounds: `three steps per order; ${ONE_REJECTION}`,
+      },
     },
   },
   "service/circuit-breaker": {
