@@ -4,8 +4,7 @@ import { quickSelection, quickTargets } from "../../../../model-check/cli/check/
 import { withFiles } from "../../../../model-check/cli/load/found-files.ts"
 import { suitesFor } from "../../../../model-check/cli/load/loaded-suites.ts"
 import { plan, suitesNamed } from "../../../../model-check/cli/load/selection.ts"
-import { implementationNotes } from "../../../../model-check/cli/load/suite-names.ts"
-import { familyNamed } from "../../../../model-check/cli/load/suite-names.ts"
+import { familyNamed, implementationNotes } from "../../../../model-check/cli/load/suite-names.ts"
 import { overviewText } from "../../../../model-check/report/reporters/suite-list.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 
