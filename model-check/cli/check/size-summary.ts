@@ -59,5 +59,5 @@ export const sizeSummary = (
     }]
   })
   const size = Math.max(...configurations.map((one) => one.size))
-  return Effect.promise(async () => ({ suite: name, size, unit, runs, proved: await provedIn(name) }))
+  return Effect.promise(async () => ({ suite: name, size, constant, unit, runs, proved: await provedIn(name) }))
 }

@@ -96,12 +96,11 @@ export const assumptionLines = ({ assumptions = [] }: TextReport, verbose = fals
 export const ruleLines = (report: TextReport): ReadonlyArray<string> =>
   [...describeCorrections(report), ...describeRules(report)].map((line) => `  ${line}`)
 
-/** What limits the verdicts of a configuration, apart from its bounds and the events that it never exercised. */
+/** What limits the verdicts of a configuration, apart from the events that it never exercised. */
 export const caveatLines = (outcome: TextOutcome, paint: Paint): ReadonlyArray<string> => {
-  const { assumptions = [], rules, vacuous = [] } = outcome.report
+  const { rules, vacuous = [] } = outcome.report
   const report: TextReport = {
     ...outcome.report,
-    assumptions: assumptions.filter(({ kind }) => kind !== "bound"),
     vacuous: vacuous.filter(({ callback, kind }) => kind === "property" || callback !== undefined),
   }
   return [

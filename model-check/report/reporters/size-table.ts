@@ -27,6 +27,8 @@ export interface SizedRun {
 export interface SizeSummary {
   readonly suite: string
   readonly size: number
+  /** The name of the size constant. */
+  readonly constant: string
   /** The plural noun for what the size counts. */
   readonly unit: string
   readonly runs: ReadonlyArray<SizedRun>
@@ -34,14 +36,17 @@ export interface SizeSummary {
   readonly proved: { readonly claims: ReadonlyArray<string>; readonly only: string | undefined } | undefined
 }
 
-/** Pairs the runs that have an outcome with it. After Ctrl-C, some have none. */
+/**
+ * Pairs the runs that have an outcome with it. After Ctrl-C, some have none. Only its outcome shows whether a large
+ * search has read the size constant.
+ */
 const finished = <O extends RenderedOutcome<unknown, unknown>>(
-  { runs, suite }: SizeSummary,
+  { constant, runs, suite }: SizeSummary,
   outcomes: ReadonlyArray<O>,
 ) =>
   runs.flatMap((run) => {
     const outcome = outcomes.find((one) => one.suite === suite && one.configuration === run.configuration)
-    return outcome === undefined ? [] : [{ run, outcome }]
+    return outcome === undefined ? [] : [{ run, outcome, usesSize: Object.hasOwn(outcome.constants, constant) }]
   })
 
 const sizeText = (size: number, unit: string): string => size === 1 ? `${unit}=1` : `${size} ${unit}`
@@ -51,10 +56,12 @@ const unexhausted = (
   summary: SizeSummary,
   outcomes: ReadonlyArray<RenderedOutcome<unknown, unknown>>,
 ): ReadonlyArray<string> => {
-  const decided = finished(summary, outcomes).filter(({ run }) => run.size === summary.size)
-    .flatMap(({ outcome }) => outcome.report.properties)
-    .flatMap(({ name, verdict }) => verdict === "incomplete" ? [] : [name])
-  return [...new Set(summary.runs.flatMap(({ invariants }) => invariants))].filter((name) => !decided.includes(name))
+  const decided = new Set(
+    finished(summary, outcomes).filter(({ run, usesSize }) => usesSize && run.size === summary.size)
+      .flatMap(({ outcome }) => outcome.report.properties)
+      .flatMap(({ name, verdict }) => verdict === "incomplete" ? [] : [name]),
+  )
+  return [...new Set(summary.runs.flatMap(({ invariants }) => invariants))].filter((name) => !decided.has(name))
 }
 
 /** Says which invariants lack a verdict at the requested size, if any do. */
@@ -68,12 +75,16 @@ export const unexhaustedText = (
   return `${summary.suite}: incomplete: no exhaustive search has checked ${names.join(", ")} with ${size}`
 }
 
-const evidenceText = ({ kind, verdict }: TextProperty, { report }: TextOutcome, size: number, unit: string): string => {
+/** A property of a run that has an outcome. */
+type Entry = ReturnType<typeof finished<TextOutcome>>[number] & { readonly property: TextProperty }
+
+const evidenceText = (entry: Entry, { constant, unit }: SizeSummary): string => {
+  const { outcome: { report }, property: { kind, verdict }, run: { size }, usesSize } = entry
   const { stopped, walks } = report
-  if (verdict === "incomplete" && walks !== undefined && stopped === "max-walks") {
-    return `${kind === "reachable" ? "not reached" : "no violation"} in ${counted(walks, "walk")} with ${size}`
-  }
-  return `${verdictText({ ...report, verdict })} with ${sizeText(size, unit)}`
+  const [result, scope] = verdict === "incomplete" && walks !== undefined && stopped === "max-walks"
+    ? [`${kind === "reachable" ? "not reached" : "no violation"} in ${counted(walks, "walk")}`, size]
+    : [verdictText({ ...report, verdict }), sizeText(size, unit)]
+  return usesSize ? `${result} with ${scope}` : `${result} without using ${constant}`
 }
 
 /** Formats the table of one suite. */
@@ -82,16 +93,13 @@ export const sizeTable = (summary: SizeSummary, outcomes: ReadonlyArray<TextOutc
   const runs = finished(summary, outcomes)
   const entries = runs.flatMap((one) => one.outcome.report.properties.map((property) => ({ ...one, property })))
   // A witness that was reached is no result of its own, so the notes list it.
-  const isReached = ({ property }: typeof entries[number]) =>
-    property.kind === "reachable" && property.verdict === "holds"
+  const isReached = ({ property }: Entry) => property.kind === "reachable" && property.verdict === "holds"
   const byProperty = Map.groupBy(entries.filter((entry) => !isReached(entry)), ({ property }) => property.name)
   const rows = [...byProperty].flatMap(([name, own]) =>
-    own.map(({ outcome, property, run }, index) => [
-      index === 0 ? name : "",
-      evidenceText(property, outcome, run.size, unit),
-      run.check,
-      run.faults,
-    ])
+    own.map((
+      entry,
+      index,
+    ) => [index === 0 ? name : "", evidenceText(entry, summary), entry.run.check, entry.run.faults])
   )
   const notes = [...Map.groupBy(runs, ({ run }) => run.check)].flatMap(([check, own]) => {
     const reached = new Set(

@@ -54,6 +54,12 @@ describe.concurrent("touchstone check --size", () => {
     expect(status).toBe(2)
   })
 
+  it("does not credit the size to a large search that never reads it", async () => {
+    const { status, stdout } = await touchstone("check", "test/model-check/fixtures/ignored-size.ts", "--size", "5")
+    expect(stdout).toMatch(/\nnatural +holds without using step/)
+    expect(status).toBe(2)
+  })
+
   it("states the constants instead of the written bounds if --set changes one", async () => {
     const { stdout } = await atSize("limited", 3, "--set", "chairs=3")
     expect(stdout).toContain("safety: chairs=3;")
@@ -71,6 +77,7 @@ describe.concurrent("touchstone check --size", () => {
     expect(stdout).toContain("replication/raft-cluster with 2 servers")
     expect(stdout).toMatch(/\nelectionSafety +holds with 2 servers +safety +a crash\n +no violation in 25 walks with 2/)
     expect(stdout).toContain("assumes (guard): election timers fire only when")
+    expect(stdout).toContain("assumes (bound): reliable fifo network")
     expect(stdout).toContain("membership changes) covers electionSafety: touchstone prove replication/raft-cluster")
     expect(status).toBe(0)
   })
