@@ -5,8 +5,8 @@
  * @module
  */
 import { Effect, Layer, Queue } from "effect"
+import { isAboutInstances } from "./delivery/lost-instances.ts"
 import { type AnswerPeer, MalformedMessage, type Receive, Store, Transport } from "./ports.ts"
-import { isAboutInstances } from "./storage/lost-instances.ts"
 
 /** The maximum number of messages in flight to a process. Further ones are dropped. */
 const MAX_IN_FLIGHT = 100_000

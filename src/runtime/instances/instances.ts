@@ -30,6 +30,7 @@ import {
 import { rejectClockRead } from "../../system/process/reaction-validation.ts"
 import { react } from "../../system/process/reaction.ts"
 import { messagesOf } from "../codec.ts"
+import type { RecordedEvent } from "../storage/journal.ts"
 import { type DeferredMessage, logOf, type StoredEntries, type StoredMessage } from "../storage/log.ts"
 import { Backoff } from "./backoff.ts"
 import { type Arguments, type KnownArguments, knownArguments } from "./input-arguments.ts"
@@ -45,25 +46,6 @@ export interface Alarm {
   readonly factor: number
   /** See {@link World.deadline}. */
   readonly isOverdue: (() => boolean) | undefined
-}
-
-/**
- * One step of a process, in the format that trace validation reads.
- *
- * @category Nodes
- */
-export interface RecordedEvent {
-  readonly action: string
-  readonly parameters: { readonly [name: string]: unknown }
-  readonly state?: { readonly [name: string]: unknown }
-  readonly sends?: ReadonlyArray<string>
-  readonly receives?: ReadonlyArray<string>
-  /** The time on the process's clock, if the system has one. */
-  readonly ticks?: number
-  /** Whether the message had been deferred. */
-  readonly waited?: boolean
-  /** The wall-clock time in milliseconds since 1970. Validation ignores it. */
-  readonly time: number
 }
 
 /** The effects of steps. They are buffered until the steps are durable. */

@@ -5,11 +5,11 @@
  */
 import { Effect, Option, Schema } from "effect"
 import { plan } from "../../system/faults/fault.ts"
+import { restartsAsItStarts } from "../delivery/lost-instances.ts"
 import type { NodeOptions, RunnableSystem } from "../options.ts"
 import type { AnswerPeer, Transport } from "../ports.ts"
 import { describeObjection, Objection, Stamp, succession } from "../storage/incarnation.ts"
 import type { Tolerance } from "../storage/journal.ts"
-import { restartsAsItStarts } from "../storage/lost-instances.ts"
 
 const readStamp = Schema.decodeUnknownOption(Schema.fromJsonString(Stamp))
 const isObjection = Schema.is(Objection)

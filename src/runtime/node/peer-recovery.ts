@@ -4,10 +4,10 @@
  * @module
  */
 import { Effect } from "effect"
+import { askForInstances } from "../delivery/lost-instances.ts"
 import type { Transport } from "../ports.ts"
 import { describeObjection, type Objection, REMEDY } from "../storage/incarnation.ts"
 import { StoreMismatch } from "../storage/log.ts"
-import { askForInstances } from "../storage/lost-instances.ts"
 import { failWaiters, MAIN, type StartedNode } from "./node-parts.ts"
 
 /** Reacts to peers that remember an earlier log of this node. */

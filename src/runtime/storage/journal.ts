@@ -5,10 +5,28 @@
  * @module
  */
 import { Effect, Metric } from "effect"
-import type { RecordedEvent } from "../instances/instances.ts"
 import { type Changes, Store, type StoreFailed } from "../ports.ts"
 import { newRun, REMEDY, type Stamp } from "./incarnation.ts"
 import { type StoredEntries, StoreMismatch } from "./log.ts"
+
+/**
+ * One step of a process, in the format that trace validation reads.
+ *
+ * @category Nodes
+ */
+export interface RecordedEvent {
+  readonly action: string
+  readonly parameters: { readonly [name: string]: unknown }
+  readonly state?: { readonly [name: string]: unknown }
+  readonly sends?: ReadonlyArray<string>
+  readonly receives?: ReadonlyArray<string>
+  /** The time on the process's clock, if the system has one. */
+  readonly ticks?: number
+  /** Whether the message had been deferred. */
+  readonly waited?: boolean
+  /** The wall-clock time in milliseconds since 1970. Validation ignores it. */
+  readonly time: number
+}
 
 /**
  * The version of the stored format. Version 1 stored each instance as one entry. Version 2 did not record which optional

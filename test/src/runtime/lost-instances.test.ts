@@ -2,7 +2,7 @@ import { Effect, Schema } from "effect"
 import { describe, expect, it } from "vitest"
 import { type Faults, fifo, machine, named, system, unordered } from "../../../src/index.ts"
 import { redlock, replicatedLock } from "../../../src/lock/index.ts"
-import { answerWithInstances, askForInstances } from "../../../src/runtime/storage/lost-instances.ts"
+import { answerWithInstances, askForInstances } from "../../../src/runtime/delivery/lost-instances.ts"
 import { collectedLog } from "./logged.ts"
 import { pass, running, simulated } from "./simulated.ts"
 

@@ -16,9 +16,9 @@
 import { Effect, Option, Result, Schema } from "effect"
 import { encode } from "../../model/values/encoding.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
-import { invalidName } from "../delivery/frame.ts"
 import type { AnswerPeer, Transport } from "../ports.ts"
-import { Stamp, succession } from "./incarnation.ts"
+import { Stamp, succession } from "../storage/incarnation.ts"
+import { invalidName } from "./frame.ts"
 
 /** Requests the next page of a peer's instances, in order of their names. Releases up to 0.6.0 do not respond. */
 const InstancesRequest = Schema.Struct({ stamp: Stamp, instancesAfter: Schema.String })
