@@ -9,7 +9,7 @@ import {
   twoPhaseCoordinator,
   twoPhaseParticipant,
 } from "../../../src/commit/index.ts"
-import { react, recovered, sampled, unordered } from "../../../src/index.ts"
+import { composedProcess, react, recovered, sampled, unordered } from "../../../src/index.ts"
 import type { AnyProcess, Event } from "../../../src/system/process/process.ts"
 
 const withPayload = (acknowledgements: boolean): ReadonlyArray<AnyProcess> =>
@@ -81,4 +81,9 @@ it.each(cases)("a %s ends only finished work, and then responds as after a crash
 
 it("an ended participant acknowledges no peer's response, which that peer would reject", () => {
   expect(acknowledging.ending!.respond("committed", { _tag: "Commit" }, "p2")).toBeUndefined()
+})
+
+it("a composed process cannot end while one of its roles has unfinished work", () => {
+  const { ending, start } = composedProcess({ commit: twoPhaseCoordinator(["p1"]) }) as AnyProcess
+  expect(ending?.unfinished(start.state)).toBe("has not decided yet")
 })
