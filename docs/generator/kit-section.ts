@@ -42,11 +42,12 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
 }
 
 const PROCESS_PORT = `In <code>port.ts</code>, let <code>createPort(role)</code> return your process. Its method
-<code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers. Keep the roles that
-you have ported.`
+<code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers, in the form
+of a step of <code>stepsOf</code>. In <code>roles</code>, keep only those that you have ported.`
 
-const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(names)</code> return your balancer. Its method
-<code>choose</code> returns the name of a healthy member, or <code>null</code> if there is none.`
+const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(names)</code> return your balancer. Its methods
+<code>join</code> and <code>leave</code> change the members, and <code>choose</code> returns the name of a healthy member,
+or <code>null</code> if there is none.`
 
 /** A kit's function, and the section of a guide that has its example. */
 export interface Kit {
