@@ -59,8 +59,9 @@ export const ineffectiveSettings = Effect.fnUntraced(function*({ configuration, 
       Result.getOrUndefined(
         Result.try(() => JSON.stringify(probe(configuration.model({ ...constants, [name]: value }), {}))),
       )
-    const poisoned = behaviourWith(poison())
-    return poisoned !== undefined &&
-      [constants[name], configuration.constants[name]].every((value) => behaviourWith(value) === poisoned)
+    const given = behaviourWith(constants[name])
+    // The poison comes last, because a loop that counts until it equals the constant would never end.
+    return given !== undefined &&
+      [configuration.constants[name], poison()].every((value) => behaviourWith(value) === given)
   })
 })
