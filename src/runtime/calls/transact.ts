@@ -86,6 +86,9 @@ export const transact = <A>(
       if (Schema.is(Work)(work)) return work
       throw invalid(`${show(payload)} does not fit the Schema of the payloads`)
     })
+    if (parts.ended.has(id)) {
+      return yield* invalid(`the transaction ${id} has ended; give each transaction an id of its own`)
+    }
     yield* beginWithin(parts, id, parts.maxInstances)
     const decision = coordinator.until((state) => (state.committed || state.aborted) && state, id)
     const rejection = Effect.mapError(parts.fullPeers.rejection(id), inDoubt)

@@ -31,6 +31,7 @@ import { answerPeers, askPeers, toleranceOf } from "./admission.ts"
 import { type Callbacks, callbacksOf } from "./callbacks.ts"
 import { EventQueue, NodeStopped } from "./event-queue.ts"
 import { attempt, type NodeParts, type StartedNode } from "./node-parts.ts"
+import { PARAMETERS_REQUEST, verifyPeerParameters } from "./peer-parameters.ts"
 import { PeerRecovery } from "./peer-recovery.ts"
 import { type ProcessNode, processNode } from "./process-node.ts"
 import { receiverOf } from "./receiver.ts"
@@ -115,9 +116,12 @@ export const startNode = Effect.fnUntraced(function*(
     (from, request) =>
       request === TIMING_REQUEST
         ? JSON.stringify(timing.published ?? {})
+        : request === PARAMETERS_REQUEST
+        ? JSON.stringify(runnable.safetyParameters?.() ?? {})
         : answerPeers(stamps)(from, request) ?? listInstances(from, request),
   )
   yield* verifyTiming(name, peers, timing, transport)
+  yield* verifyPeerParameters(definition, options, transport)
   for (const warning of warningsAbout(name, runnable, transport)) yield* Effect.logWarning(warning)
   const journal = yield* openJournal(header, tolerance, askPeers(name, peers, transport), parameters)
   if (tolerance.acceptsLoss && runnable.afterDataLoss === undefined) {

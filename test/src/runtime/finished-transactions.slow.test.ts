@@ -150,7 +150,8 @@ describe("end", () => {
       for (let id = 0; id < 10; id++) {
         yield* Effect.andThen(transact(node, `t${id}`, id % 3, APPLIED), node.end(`t${id}`))
       }
-      expect(yield* Effect.flip(transact(node, "t1", 1))).toMatchObject({ mayTakeEffect: true })
+      expect(yield* Effect.flip(transact(node, "t1", 1)))
+        .toMatchObject({ mayTakeEffect: true, message: expect.stringContaining("the transaction t1 has ended") })
       expect(applied).toHaveLength(20)
     })))
 })
