@@ -74,9 +74,10 @@ export const planAt = Effect.fnUntraced(function*(size: number | undefined, ...s
     sized.push(yield* resized(suite, suite.size, size, settings))
   }
   if (sized.length === 0) {
+    const given = targets.map((target) => shellWord(target)).join(" ")
     return yield* new UsageError(
-      `--size needs a suite that names its size constant, as in size: "nodes", but ${targets.join(", ")} has none; ` +
-        "change a constant with --set instead",
+      `--size needs a core protocol, or a suite that names its size constant (size: "nodes"), which ${given} is not; ` +
+        `pick a configuration from "touchstone list ${given}", and change its constants with --set`,
     )
   }
   const found = yield* plan(sized, sized.map(({ name }) => name), settings, true)

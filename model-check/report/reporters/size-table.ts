@@ -105,7 +105,7 @@ export const sizeTable = (summary: SizeSummary, outcomes: ReadonlyArray<TextOutc
     const reached = new Set(
       entries.filter((one) => one.run.check === check && isReached(one)).map((one) => one.property.name),
     )
-    const facts = [own[0].run.bounds, reached.size === 0 ? "" : `reached ${[...reached].join(", ")}`].filter(Boolean)
+    const facts = [own[0].run.bounds, reached.size === 0 ? "" : `witnessed: ${[...reached].join(", ")}`].filter(Boolean)
     const caveats = new Set(own.flatMap(({ outcome }) => caveatLines(outcome, paint)))
     return facts.length + caveats.size === 0 ? [] : [legible(`${check}: ${facts.join("; ")}`.trimEnd()), ...caveats]
   })

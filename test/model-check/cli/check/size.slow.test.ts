@@ -15,7 +15,7 @@ describe.concurrent("touchstone check --size", () => {
       "enoughChairs  holds with 5 guests  roomy",
       "allSit        holds with 5 guests  roomy",
       "",
-      "roomy: chairs=6; reached somebodySits",
+      "roomy: chairs=6; witnessed: somebodySits",
       "  assumes (fairness): weak fairness of sit",
     ])
     expect(status).toBe(0)
@@ -30,7 +30,7 @@ describe.concurrent("touchstone check --size", () => {
   it("passes if only liveness was searched at a smaller size, and fuzzes that at the requested one", async () => {
     const { status, stdout } = await atSize("limited", 4)
     expect(stdout).toMatch(/allSit +holds with 3 guests +progress\n +no violation in 200 walks with 4 +progress\n/)
-    expect(stdout).toContain("safety: six chairs; reached somebodySits")
+    expect(stdout).toContain("safety: six chairs; witnessed: somebodySits")
     expect(status).toBe(0)
   })
 
@@ -89,7 +89,7 @@ describe.concurrent("touchstone check --size", () => {
 
   it.each([
     ["guests: an integer from 2 is expected", [`${FILE}/named`, "--size", "1"]],
-    ["needs a suite that names its size constant", [`${FILE}/unsized`, "--size", "3"]],
+    ["or a suite that names its size constant", [`${FILE}/unsized`, "--size", "3"]],
     ["applies to a whole suite", [`${FILE}/named/roomy`, "--size", "3"]],
     ["applies to a whole suite, so name round-robin", ["round-robin/sick", "--size", "3"]],
     ["single-decree-paxos: its checks need a size of at least 3", ["paxos", "--size", "2"]],
