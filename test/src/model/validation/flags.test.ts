@@ -47,6 +47,8 @@ it("knows every boolean option of a shipped constructor", () => {
     .filter((name) => text.includes(`"${name}"`) && name !== "changes")
     // A deprecated option is validated under its current name.
     .filter((name) => name !== "atOnce")
+    // This is a field of a coordinator's state.
+    .filter((name) => name !== "finished")
     // `resolveSettings` validates the rules.
     .filter((name) => !Object.values(RULE_TABLE).some((rules) => name in rules))
   expect(names).toContain("mayBeDisjoint")
