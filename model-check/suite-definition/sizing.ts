@@ -7,9 +7,9 @@ import { InvalidDefinition } from "../../src/model/errors.ts"
 import type { AnyModel } from "../../src/model/model.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
 import { encode } from "../../src/model/values/encoding.ts"
+import type { Configuration } from "./configuration.ts"
 import type { ConstantsOf, ConstantValue } from "./constant.ts"
 import { type Expected, isFuzzed, withoutCounts } from "./expected.ts"
-import type { Configuration, Suite } from "./suite.ts"
 import { withoutProperties, witnessesOf } from "./witness.ts"
 
 /**
@@ -64,6 +64,12 @@ export interface SizedConfiguration extends Configuration, Pick<SizedCheck, "bou
 /** Whether a configuration was derived for a size. */
 export const isSized = (configuration: Configuration): configuration is SizedConfiguration => "origin" in configuration
 
+/** The parts of a suite that its sizing refers to. */
+interface SuiteParts {
+  readonly constants: object
+  readonly configurations: ReadonlyArray<Configuration>
+}
+
 /** A walk has at least this many steps per unit of size, so that it can involve every process several times. */
 const STEPS_PER_UNIT = 40
 
@@ -74,7 +80,7 @@ const differOnlyIn = (constant: string, one: Configuration, other: Configuration
 
 const checksOf = (
   { checks, constant }: Sizing,
-  configurations: Suite["configurations"],
+  configurations: ReadonlyArray<Configuration>,
 ): ReadonlyArray<[string, SizedCheck]> => {
   if (checks !== undefined) return Object.entries(checks)
   const holding = configurations.filter(({ expected }) => expected.verdict === "holds")
@@ -87,7 +93,7 @@ const isPositive = (number: number): boolean => Number.isSafeInteger(number) && 
 /** Describes the first mistake in the sizing of a suite. */
 export const sizingError = (
   sizing: Sizing,
-  { configurations, constants }: Pick<Suite, "configurations" | "constants">,
+  { configurations, constants }: SuiteParts,
 ): string | undefined => {
   knownOptions("size", sizing, ["constant", "valueAt", "unit", "smallest", "checks"])
   if (!Object.hasOwn(constants, sizing.constant)) {
@@ -132,7 +138,7 @@ const withOnly = (model: AnyModel, { configuration, properties }: SizedCheck, ar
 
 /** The configurations with which a suite is checked at a size. */
 export const configurationsAt = (
-  { configurations }: Suite,
+  { configurations }: SuiteParts,
   sizing: Sizing,
   requested: number,
 ): ReadonlyArray<SizedConfiguration> =>

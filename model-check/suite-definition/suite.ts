@@ -8,6 +8,7 @@ import type { AnyModel } from "../../src/model/model.ts"
 import { knownOptions } from "../../src/model/validation/options.ts"
 import { show } from "../../src/model/values/show.ts"
 import { Shown } from "../../src/system/composition/specification.ts"
+import type { Configuration } from "./configuration.ts"
 import { type Constant, constantOf, type ConstantSchemas, type ConstantsOf, validationError } from "./constant.ts"
 import { type Expected, EXPECTED_KEYS, type Fuzzing } from "./expected.ts"
 import type { Expressions } from "./expressions.ts"
@@ -16,26 +17,7 @@ import { type Sizing, sizingError } from "./sizing.ts"
 import { untracked } from "./used-constants.ts"
 import { FAULT_KINDS, namesIn, type Pairwise, witnessed } from "./witness.ts"
 
-/**
- * A model with values for its constants, and its expected result.
- *
- * @category Suites
- */
-export interface Configuration<C extends ConstantSchemas = ConstantSchemas> {
-  readonly name: string
-  readonly constants: ConstantsOf<C>
-  /** Builds the model. */
-  readonly model: (constants: ConstantsOf<C>) => AnyModel
-  readonly expected: Expected
-  /** Marks a slow configuration, which is checked only if it is named explicitly or `--all` is given. */
-  readonly long?: boolean
-  /**
-   * Combinations of features and fault kinds that occur together in one run, such as `"reads + loss + crashRecovery"`.
-   * Each becomes a `reachable` property of that name, and covers all its pairs: see {@link Pairwise}. Like pinned
-   * counts, these properties apply only to the configuration's own constants.
-   */
-  readonly covers?: ReadonlyArray<string>
-}
+export type { Configuration } from "./configuration.ts"
 
 /** A configuration as one row of a suite. `K` is the type of its constants. */
 export interface Row<K> {
