@@ -54,6 +54,7 @@ import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { withLockAfterCrash } from "../system/process/lock-after-crash.ts"
 import { ignore } from "../system/process/process.ts"
+import { setOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
@@ -331,9 +332,14 @@ export const maekawa = <N extends Network>(definition: {
   const wrong = entries.find((count) => !Number.isSafeInteger(count) || count < 0)
   if (wrong !== undefined) throw invalid(`entries has ${wrong}; say how often a node enters, or 0`)
   if (!entries.slice(0, all.length).some((count) => count > 0)) throw invalid("no node may enter; give entries to some")
+  const node = (index: number) =>
+    withSafetyParameters(
+      maekawaNode(requestSets[index], entries[index] ?? 0),
+      () => ({ "request set": setOf(requestSets[index]) }),
+    )
   return system({
     name: "Maekawa",
-    processes: all.map((name, index) => named(name, maekawaNode(requestSets[index], entries[index] ?? 0))),
+    processes: all.map((name, index) => named(name, node(index))),
     network,
     faults,
   })

@@ -48,6 +48,7 @@ import { named } from "../system/blueprint.ts"
 import type { Network } from "../system/environment/network.ts"
 import type { Faults } from "../system/faults/fault.ts"
 import { ignore } from "../system/process/process.ts"
+import { setOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { system } from "../system/system.ts"
 import { LockPhase } from "./phase.ts"
@@ -190,9 +191,11 @@ export const ricartAgrawala = <N extends Network>(definition: {
   if (!Number.isSafeInteger(entries) || entries < 1) {
     throw new InvalidDefinition({ reason: `entries is ${entries}; each node must be able to enter once` })
   }
+  const all = names("p", nodes)
   return system({
     name: "Ricart–Agrawala",
-    processes: ricartAgrawalaProcesses(names("p", nodes), entries),
+    processes: ricartAgrawalaProcesses(all, entries)
+      .map(({ name, process }) => named(name, withSafetyParameters(process, () => ({ nodes: setOf(all) })))),
     network,
     faults,
   })

@@ -10,8 +10,8 @@ import {
   type QuorumSystem,
   quorumSystem,
 } from "../../../src/consensus/index.ts"
-import { composedProcess, named, names, register, system, unordered } from "../../../src/index.ts"
-import { redlock } from "../../../src/lock/index.ts"
+import { composedProcess, fifo, named, names, register, system, unordered } from "../../../src/index.ts"
+import { maekawa, redlock, ricartAgrawala } from "../../../src/lock/index.ts"
 import { abdRegister, raftCluster, viewstampedReplication } from "../../../src/replication/index.ts"
 import { inMemoryNetwork, inMemoryStore, type RunnableSystem, serve } from "../../../src/runtime/index.ts"
 
@@ -41,6 +41,8 @@ const abd = (servers: ReadonlyArray<string>, clients = clientsOf(write)) =>
   abdRegister({ quorums: majority(servers), initial: 0, clients, network })
 const lock = (nodes: number, clients = 1) =>
   redlock({ nodes, clients, lease: { term: 2, lease: 4 }, persistence: "disk", requests: 1, network, clock: {} })
+const askingAll = (nodes: number) => ricartAgrawala({ nodes, entries: 1, network })
+const asking = (set: ReadonlyArray<string>) => maekawa({ requestSets: [set, set], entries: [1], network: fifo() })
 const commit = { maxDecisionRequests: 1, network }
 const twoPhase = (participants: number) => twoPhaseCommit({ ...commit, participants })
 const threePhase = (participants: number) => threePhaseCommit({ ...commit, participants })
@@ -98,6 +100,8 @@ describe("a log", () => {
     ["s1", "sole writer: c1 (now c2)", abd(three), abd(three, clientsOf(read, write))],
     ["s1", "sole writer: none (now c1)", abd(three, clientsOf(write, write)), abd(three)],
     ["n1", "quorums: any 1 of {n1} (now any 2 of {n1, n2, n3})", lock(1), lock(3)],
+    ["p1", "nodes: {p1, p2} (now {p1, p2, p3})", askingAll(2), askingAll(3)],
+    ["p1", "request set: {p1} (now {p2})", asking(["p1"]), asking(["p2"])],
     ["c1", "quorums: any 1 of {n1} (now any 2 of {n1, n2, n3})", lock(1), lock(3)],
     ["coordinator", "participants: {p1} (now {p1, p2})", twoPhase(1), twoPhase(2)],
     ["p1", "peers: {} (now {p2})", twoPhase(1), twoPhase(2)],
