@@ -1,7 +1,7 @@
 /**
  * How `touchstone check --size` checks the core protocols.
  *
- * Each `largest` is the last size at which that search takes at most about a minute on one core. It is fixed, so that
+ * Each `largest` is chosen so that its search takes at most about a minute on one core. It is fixed, so that
  * the answer does not depend on the machine. Each check lists the main guarantees, and a witness if its
  * configuration has one that is reachable at every size.
  *

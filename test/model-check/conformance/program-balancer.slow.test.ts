@@ -23,7 +23,7 @@ def choose():
         name = min(up, key=lambda name: active[name] / weights[name])
         active[name] += 1
         return name
-    return dice.choices(up, [weights[name] for name in up])[0]
+    return rng.choices(up, [weights[name] for name in up])[0]
 
 def pick(count): return [choose() for _ in range(count)]
 def setHealth(name, healthy): (down.discard if healthy else down.add)(name)
@@ -34,7 +34,7 @@ for event in map(json.loads, sys.stdin):
     commands = []
     if event["type"] == "start":
         weights = {backend["name"]: backend["weight"] for backend in event["backends"]}
-        names, down, active, dice = list(weights), set(), dict.fromkeys(weights, 0), random.Random(event["seed"])
+        names, down, active, rng = list(weights), set(), dict.fromkeys(weights, 0), random.Random(event["seed"])
     else:
         try: commands = [{"type": "return", "id": event["id"], "value": globals()[event["method"]](*event["args"])}]
         except LookupError as error: commands = [{"type": "fail", "id": event["id"], "error": str(error)}]
