@@ -14,7 +14,7 @@ import type { Suite } from "../../model-check/suite-definition/suite.ts"
  * - `sabotage`: a seeded bug is no longer detected;
  * - `untested`: the suite has a new coverage gap;
  * - `test`: a unit test fails;
- * - `error`: the check did not finish, because a function threw or hung;
+ * - `error`: the check did not finish, because a function threw or hung; such a mutant does not count;
  * - `count`: the state counts, or the length of a shortest counterexample, differ from the pinned ones;
  * - `unended`: the search far exceeded the pinned count without a verdict.
  */
