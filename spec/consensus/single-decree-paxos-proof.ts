@@ -7,7 +7,8 @@
  *
  * @module
  */
-import { type PaxosVote, singleDecreePaxosProcesses } from "../../src/consensus/single-decree-paxos.ts"
+import type { PaxosVote } from "../../src/consensus/single-decree-paxos.ts"
+import { singleDecreePaxosProcesses } from "../../src/consensus/single-decree-paxos/constructors.ts"
 import type { ProofLanguage, Unknowns, ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 

@@ -9,7 +9,7 @@
  *
  * @module
  */
-import { optimisticLockProcesses } from "../../src/lock/optimistic-lock.ts"
+import { optimisticLockProcesses } from "../../src/lock/optimistic-lock/constructors.ts"
 import type { ViewOf } from "../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 

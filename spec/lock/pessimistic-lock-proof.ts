@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { pessimisticLockProcesses } from "../../src/lock/pessimistic-lock.ts"
+import { pessimisticLockProcesses } from "../../src/lock/pessimistic-lock/constructors.ts"
 import { type Proof, proof } from "../../src/system/proof/proof.ts"
 import { withReleases } from "./mutual-exclusion.ts"
 import { withExtensions } from "./pessimistic-lock.ts"

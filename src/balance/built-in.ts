@@ -1,10 +1,10 @@
 /**
- * The constructor of the shipped balancers.
+ * The `balancer` of the shipped algorithms. For one of your own, import `balancer` from `touchstone/balance`.
  *
  * @module
  */
 import { markBuiltIn } from "../history/built-in.ts"
-import { balancer } from "./balancer.ts"
+import { balancer as define } from "./balancer.ts"
 
-/** Like {@link balancer}, but the check of a log skips its guards against impure code, which are slow. */
-export const builtInBalancer: typeof balancer = (algorithm) => markBuiltIn(balancer(algorithm))
+/** Creates a balancer for which the check of a log skips its guards against impure code, which are slow. */
+export const balancer: typeof define = (algorithm) => markBuiltIn(define(algorithm))

@@ -36,7 +36,7 @@ import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { knownOptions } from "../model/validation/options.ts"
 import type { Balancer } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { Connections, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 import { hashOf } from "./hash.ts"
 
@@ -114,7 +114,7 @@ export const consistentHashing = (
     members.toSorted().flatMap((backend) =>
       Array.from({ length: points }, (_, index) => ({ at: hashOf(`${backend} ${index}`), backend }))
     ).toSorted((one, other) => one.at - other.at)
-  return builtInBalancer<State>({
+  return balancer<State>({
     name: percent === undefined ? "consistent hashing" : "consistent hashing with bounded loads",
     ignoresWeights: true,
     state: ConsistentHashingState,

@@ -32,7 +32,7 @@
  */
 import { Schema } from "effect"
 import type { Backend, Balancer, RoutedRequest } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 
 /**
  * The members, their due times, and the position in the round.
@@ -121,7 +121,7 @@ const withRound = (state: State, { candidates }: RoutedRequest): State =>
  * ```
  */
 export const haproxyRounds = (scale: number): Balancer<State, null> =>
-  builtInBalancer<State>({
+  balancer<State>({
     name: "HAProxy's round robin",
     state: HaproxyRoundRobinState,
     /** Put all members in `over`, so that the first request starts a round. */

@@ -32,7 +32,7 @@
  * @module
  */
 import { InvalidBackends, type Membership } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { hashOf } from "./hash.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
@@ -82,7 +82,7 @@ export const jumpHash = (key: bigint, buckets: number): number => {
  * jumpHashing.choose(jumpHashing.start(three), { key: "k1", candidates: three }, null).backend // => "b"
  * ```
  */
-export const jumpHashing = builtInBalancer<Membership>({
+export const jumpHashing = balancer<Membership>({
   name: "jump hash",
   ignoresWeights: true,
   state: MembersOnly,

@@ -28,7 +28,7 @@
  * @module
  */
 import { type Backend, equallyLikely } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { CountingState, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 
 /**
@@ -46,7 +46,7 @@ import { CountingState, countJoin, countLeave, countRelease, countRequest, idle 
  * leastConnections.release(first.state, "a").connections // => { a: 0, b: 0 }
  * ```
  */
-export const leastConnections = builtInBalancer<CountingState, string>({
+export const leastConnections = balancer<CountingState, string>({
   name: "least connections",
   state: CountingState,
   start: idle,

@@ -39,7 +39,7 @@
 import { Schema } from "effect"
 import { InvalidDefinition } from "../model/errors.ts"
 import { type Balancer, InvalidBackends } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { hashOf } from "./hash.ts"
 
 /**
@@ -193,7 +193,7 @@ export const maglev = (size = 65_537): Balancer<State, null> => {
   if (!isPrime(size)) {
     throw new InvalidDefinition({ reason: `a Maglev table of ${size} slots; give a prime number` })
   }
-  return builtInBalancer<State>({
+  return balancer<State>({
     name: "Maglev hashing",
     ignoresWeights: true,
     state: MaglevState,

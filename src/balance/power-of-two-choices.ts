@@ -29,7 +29,7 @@
  * @module
  */
 import { equallyLikely } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { CountingState, countJoin, countLeave, countRelease, countRequest, idle } from "./connections.ts"
 
 /**
@@ -47,7 +47,7 @@ import { CountingState, countJoin, countLeave, countRelease, countRequest, idle 
  * two.choose(first.state, request, ["a", "a"]).backend // => "a"
  * ```
  */
-export const powerOfTwoChoices = builtInBalancer<CountingState, readonly [string, string]>({
+export const powerOfTwoChoices = balancer<CountingState, readonly [string, string]>({
   name: "the power of two choices",
   ignoresWeights: true,
   state: CountingState,

@@ -27,7 +27,7 @@
  * @module
  */
 import type { Membership } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { fmix32, hashOf } from "./hash.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
@@ -51,7 +51,7 @@ const score = (key: number, backend: string): number => fmix32(key ^ hashOf(back
  * home("a") // => "c"
  * ```
  */
-export const rendezvous = builtInBalancer<Membership>({
+export const rendezvous = balancer<Membership>({
   name: "rendezvous hashing",
   ignoresWeights: true,
   state: MembersOnly,

@@ -24,7 +24,7 @@
  */
 import { Schema } from "effect"
 import type { RoutedRequest } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 
 /**
  * The members in order, and the index of the next one.
@@ -59,7 +59,7 @@ const isCandidate = ({ candidates }: RoutedRequest, member: string): boolean =>
  * roundRobin.choose(second.state, request, null).backend // => "a"
  * ```
  */
-export const roundRobin = builtInBalancer<State>({
+export const roundRobin = balancer<State>({
   name: "round robin",
   ignoresWeights: true,
   state: RoundRobinState,

@@ -38,7 +38,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 
 /**
  * The members, and the current weight of each.
@@ -68,7 +68,7 @@ type State = typeof SmoothWeightedState.Type
  * smooth.choose(first.state, request, null).backend // => "b"
  * ```
  */
-export const smoothWeightedRoundRobin = builtInBalancer<State>({
+export const smoothWeightedRoundRobin = balancer<State>({
   name: "smooth weighted round robin",
   state: SmoothWeightedState,
   /** Set every `current` weight to 0. */

@@ -24,7 +24,7 @@
  */
 import { Schema } from "effect"
 import { equallyLikely, type Membership } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 
 /**
  * The state of a balancer that tracks only its members.
@@ -50,7 +50,7 @@ export const MembersOnly = Schema.Struct({
  * uniformRandom.choose(state, request, "b").backend // => "b"
  * ```
  */
-export const uniformRandom = builtInBalancer<Membership, string>({
+export const uniformRandom = balancer<Membership, string>({
   name: "uniform random",
   ignoresWeights: true,
   state: MembersOnly,

@@ -22,7 +22,7 @@
  * @module
  */
 import type { Membership } from "./balancer.ts"
-import { builtInBalancer } from "./built-in.ts"
+import { balancer } from "./built-in.ts"
 import { MembersOnly } from "./uniform-random.ts"
 
 /**
@@ -38,7 +38,7 @@ import { MembersOnly } from "./uniform-random.ts"
  * weightedRandom.chances(state, request)[0] // => { choice: "a", probability: { numerator: 2, denominator: 3 } }
  * ```
  */
-export const weightedRandom = builtInBalancer<Membership, string>({
+export const weightedRandom = balancer<Membership, string>({
   name: "weighted random",
   state: MembersOnly,
   /** Record the members. */

@@ -44,11 +44,20 @@
  * | participant: a no vote | resends the vote |
  * | participant: a yes vote, no decision | resends the vote, and queries all other processes |
  *
- * The coordinator never forgets its decision, so it can always respond. {@link presumedAbort} shows how to forget
- * safely.
+ * **No process may forget the outcome,** not even after it has applied it. The coordinator must be able to respond to a
+ * late request. So must each participant: without its log, one that has committed looks like one that has not voted,
+ * and would tell an uncertain peer to abort. {@link presumedAbort} shows how to forget safely.
  *
  * **Differences from the papers.** Decision requests can be bounded, to keep the state space finite. A recovering
  * participant resends its vote, so that the coordinator need not wait for a timeout.
+ *
+ * | here | Bernstein, Hadzilacos and Goodman |
+ * |---|---|
+ * | `Prepare`, `Yes`, `No` | VOTE-REQ, YES, NO |
+ * | `Commit`, `Abort`, `DecisionRequest` | COMMIT, ABORT, DECISION-REQ |
+ * | the durable fields | the DT log |
+ * | the coordinator's `committed` | its commit record |
+ * | a participant's `vote` and `decision` | its yes record, and its commit or abort record |
  *
  * **Not implemented**: transaction identifiers in messages, since the processes handle a single transaction; a tree of
  * coordinators; read-only participants (see {@link presumedAbort}).
@@ -62,22 +71,10 @@
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/validation/options.ts"
-import { names } from "../model/variables/domain.ts"
-import { named } from "../system/blueprint.ts"
-import type { Network } from "../system/environment/network.ts"
 import type { Budget } from "../system/faults/budget.ts"
-import type { Faults } from "../system/faults/fault.ts"
-import { withEnding } from "../system/process/ending.ts"
 import { andThen, ignore } from "../system/process/process.ts"
-import { setOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
-import { byTag, withSubjects } from "../system/process/subjects.ts"
-import { system } from "../system/system.ts"
-import { TransactionOutcome } from "./decision.ts"
-import { coordinatorEnding, participantEnding } from "./ending.ts"
-import { announcement, commitmentMessages } from "./message.ts"
-import { participantBehaviour, participantLog, participantMemory } from "./participant.ts"
+import { Decision, TransactionOutcome, Vote } from "./decision.ts"
 
 /**
  * The messages of two-phase commit.
@@ -85,37 +82,22 @@ import { participantBehaviour, participantLog, participantMemory } from "./parti
  * @category Two-phase commit
  */
 export const TwoPhaseCommitMessage = Schema.TaggedUnion({
-  ...commitmentMessages,
+  /** Requests a participant's vote. */
+  Prepare: {},
+  /** The decision is to commit. */
+  Commit: {},
+  /** The decision is to abort. */
+  Abort: {},
+  /** Requests the decision. */
+  DecisionRequest: {},
   /** The participant has prepared, and can commit. */
   Yes: {},
   /** The participant has aborted. */
   No: {},
 })
 
-/**
- * The coordinator of two-phase commit. It starts by asking all participants to vote.
- *
- * Its log holds only the commit record, `committed`. It replies `committed` or `aborted` to the client, and repeats the
- * reply after a recovery.
- *
- * @category Two-phase commit
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { twoPhaseCoordinator } from "touchstone/commit"
- *
- * const coordinator = twoPhaseCoordinator(["p1"])
- * const reaction = react(
- *   "coordinator",
- *   coordinator,
- *   coordinator.start.state,
- *   { _tag: "Message", message: { _tag: "No" } },
- *   { now: 0, from: "p1" },
- * )
- * reaction._tag === "Next" && reaction.commands.filter(({ _tag }) => _tag !== "CancelTimer").map(({ _tag }) => _tag) // => ["Send", "SendReply"]
- * ```
- */
-export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
+/** The rules of the coordinator. `twoPhaseCoordinator`, in `two-phase-commit/constructors.ts`, deploys them. */
+export const twoPhaseCoordinatorRules = (participants: ReadonlyArray<string>) => {
   const coordinator = machine({
     durable: {
       /** The commit record. The transaction commits when this is written. */
@@ -150,7 +132,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
       broadcast(participants, { _tag: "Abort" }),
       reply("aborted"),
     )
-  const rules = process({
+  return process({
     initial: { committed: false, aborted: false, awaited: participants },
     /** Send `Prepare` to all participants, and set a timer for each. */
     start: (state) =>
@@ -172,7 +154,7 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
       No: (state) => isUndecided(state) ? abort(state) : ignore,
       /** If decided, respond `Commit` or `Abort`. */
       DecisionRequest: (state, _, { from }) =>
-        isUndecided(state) ? ignore : next(state, send(from, announcement(state.committed ? "committed" : "aborted"))),
+        isUndecided(state) ? ignore : next(state, send(from, { _tag: state.committed ? "Commit" : "Abort" })),
     },
     /** When a participant's vote is overdue, abort, as for `No`. */
     timers: Object.fromEntries(participants.map((name) => [name, abort])),
@@ -182,124 +164,121 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
      */
     restart: (state) => state.committed ? commit(state) : abort(state),
   })
-  return withSafetyParameters(
-    withEnding(withSubjects(rules, byTag), coordinatorEnding),
-    () => ({ participants: setOf(participants) }),
-  )
 }
 
 /**
- * A participant of two-phase commit. After `Prepare`, the application votes through the input `vote({ yes })`.
+ * The rules of a participant. `twoPhaseParticipant`, in `two-phase-commit/constructors.ts`, deploys them.
  *
- * Its log holds its `vote` and its `decision`.
- *
- * @param peers - the names of the other participants, which it queries if the coordinator does not respond.
- * @param maxDecisionRequests - the maximum number of decision requests. Default: no limit. With `unbounded`, requests
- *   are not counted, which keeps the state space finite.
- *
- * @category Two-phase commit
- * @example
- * ```ts
- * import { react } from "touchstone"
- * import { twoPhaseParticipant } from "touchstone/commit"
- *
- * const participant = twoPhaseParticipant("coordinator", ["p2"])
- * const uncertain = { ...participant.start.state, vote: "yes" } as const
- * const reaction = react("p1", participant, uncertain, { _tag: "Timer", timer: "coordinator" }, { now: 0 })
- * reaction._tag === "Next" && reaction.commands.flatMap((command) => command._tag === "Send" ? [command.to] : []) // => ["coordinator", "p2"]
- * ```
+ * @param peers - the other participants.
+ * @param maxDecisionRequests - how often it requests the decision. Only a model needs a bound.
  */
-export const twoPhaseParticipant = (
+export const twoPhaseParticipantRules = (
   coordinator: string,
   peers: ReadonlyArray<string>,
-  maxDecisionRequests: Budget = Infinity,
+  maxDecisionRequests: Budget,
 ) => {
   const participant = machine({
-    durable: participantLog,
-    volatile: participantMemory,
+    durable: {
+      /** Its vote. After a yes, it must be able to commit, even after a crash. */
+      vote: Vote,
+      /** The outcome of the transaction. It never changes once it is set. */
+      decision: Decision,
+    },
+    volatile: {
+      /** Whether it has been asked to prepare. */
+      asked: Schema.Boolean,
+      /** The number of decision requests since the last recovery. Stays 0 if they are unbounded. */
+      decisionRequests: Schema.Int,
+    },
     messages: TwoPhaseCommitMessage,
     timers: [coordinator],
   })
-  const { broadcast, next, process, send } = participant
-  const { abort, behaviour, receive } = participantBehaviour(participant, coordinator, maxDecisionRequests, {
-    voteYes: [send(coordinator, { _tag: "Yes" })],
-    voteNo: [send(coordinator, { _tag: "No" })],
-    requestDecision: broadcast([coordinator, ...peers], { _tag: "DecisionRequest" }),
-  })
-  const rules = process({
-    ...behaviour,
+  const { broadcast, cancelTimer, due, input, next, process, send, setTimer } = participant
+  type State = MachineState<typeof participant>
+
+  /**
+   * Aborts unilaterally, which is safe because the participant has not voted yes.
+   *
+   * @term abort - Log `decision` as aborted, cancel the timer, and send `No`. This leaves `vote` as it is.
+   */
+  const abort = (state: State) =>
+    next({ ...state, decision: "aborted" }, cancelTimer(coordinator), send(coordinator, { _tag: "No" }))
+  const requestDecision = (state: State) => {
+    if (state.decisionRequests === maxDecisionRequests) return next(state)
+    const decisionRequests = maxDecisionRequests === "unbounded" ? 0 : state.decisionRequests + 1
+    return next(
+      { ...state, decisionRequests },
+      broadcast([coordinator, ...peers], { _tag: "DecisionRequest" }),
+      decisionRequests === maxDecisionRequests ? [] : setTimer(coordinator),
+    )
+  }
+  const learn = (state: State, decision: TransactionOutcome) =>
+    state.decision === "none" ? next({ ...state, decision }, cancelTimer(coordinator)) : ignore
+  return process({
+    initial: { vote: "none", decision: "none", asked: false, decisionRequests: 0 },
+    /** Set the timer, to wait for `Prepare`. */
+    start: (state) => next(state, setTimer(coordinator)),
+    inputs: {
+      /**
+       * If it is `asked`, and has neither voted nor decided, log the vote. For a yes, send `Yes`, and unless
+       * `maxDecisionRequests` is 0, set the timer to wait for the decision. For a no, *abort*.
+       */
+      vote: due(input({ yes: [true, false] }, (state, { yes }) => {
+        if (!state.asked || state.vote !== "none" || state.decision !== "none") return ignore
+        if (!yes) return abort({ ...state, vote: "no" })
+        return next(
+          { ...state, vote: "yes" },
+          send(coordinator, { _tag: "Yes" }),
+          maxDecisionRequests === 0 ? [] : setTimer(coordinator),
+        )
+      })),
+    },
     receive: {
-      ...receive,
+      /**
+       * If it is not yet `asked`, and has neither voted nor decided, set `asked` and cancel the timer. The application
+       * may now vote.
+       */
+      Prepare: (state) =>
+        state.decision === "none" && state.vote === "none" && !state.asked
+          ? next({ ...state, asked: true }, cancelTimer(coordinator))
+          : ignore,
+      /** If undecided, log `decision` as committed, and cancel the timer. */
+      Commit: (state) => learn(state, "committed"),
+      /** If undecided, log `decision` as aborted, and cancel the timer. */
+      Abort: (state) => learn(state, "aborted"),
       /**
        * If decided, respond `Commit` or `Abort`. If it has not voted, *abort*, which sends `No` to the coordinator, and
        * respond `Abort`. An uncertain participant, which voted yes and has no decision, does not respond.
        */
       DecisionRequest: (state, _, { from }) => {
-        if (state.decision !== "none") return next(state, send(from, announcement(state.decision)))
+        if (state.decision === "committed") return next(state, send(from, { _tag: "Commit" }))
+        if (state.decision === "aborted") return next(state, send(from, { _tag: "Abort" }))
         if (state.vote === "yes") return ignore
         return andThen(abort(state), (after) => next(after, send(from, { _tag: "Abort" })))
       },
     },
-  })
-  // An added peer has not voted, and would answer a request for the decision of a committed transaction with `Abort`.
-  return withSafetyParameters(
-    withEnding(withSubjects(rules, byTag), participantEnding),
-    () => ({ peers: setOf(peers) }),
-  )
-}
-
-/** The processes of `twoPhaseCommit`. Its proof uses the same function, with an unknown number of names. */
-export const twoPhaseCommitProcesses = <N extends string>(
-  participants: ReadonlyArray<N>,
-  maxDecisionRequests: Budget,
-) =>
-  [
-    named("coordinator", twoPhaseCoordinator(participants)),
-    ...participants.map((name) =>
-      named(
-        name,
-        twoPhaseParticipant("coordinator", participants.filter((other) => other !== name), maxDecisionRequests),
-      )
-    ),
-  ] as const
-
-/**
- * A system that runs two-phase commit once: a `coordinator`, and participants `p1`, `p2`, ….
- *
- * @category Two-phase commit
- * @example
- * ```ts
- * import { twoPhaseCommit } from "touchstone/commit"
- * import { unordered } from "touchstone"
- *
- * const { definition } = twoPhaseCommit({ participants: 2, maxDecisionRequests: 1, network: unordered({ loss: 1 }) })
- * definition.processes.map(({ name }) => name) // => ["coordinator", "p1", "p2"]
- * ```
- */
-export const twoPhaseCommit = (
-  definition: {
-    /** The number of participants. */
-    readonly participants: number
-    /** The maximum number of times that each participant requests the decision. */
-    readonly maxDecisionRequests: Budget
-    /** The network between the processes. */
-    readonly network: Network
-    /** The faults that may happen. Defaults to none. */
-    readonly faults?: Faults
-  },
-) => {
-  const { faults = {}, maxDecisionRequests, network, participants } = knownOptions("twoPhaseCommit", definition, [
-    "participants",
-    "maxDecisionRequests",
-    "network",
-    "faults",
-  ])
-  const all = names("p", participants)
-  return system({
-    name: "two-phase commit",
-    processes: twoPhaseCommitProcesses(all, maxDecisionRequests),
-    network,
-    faults,
-    symmetric: [all],
+    timers: {
+      /**
+       * If it has not voted, *abort*. If it voted yes, it must not decide alone. Unless `decisionRequests` has reached
+       * `maxDecisionRequests`, increment it, and send `DecisionRequest` to the coordinator and all peers. Set the
+       * timer again if a further request is allowed.
+       */
+      [coordinator]: (state: State) => state.vote === "yes" ? requestDecision(state) : abort(state),
+    },
+    /**
+     * Without a logged yes vote, *abort*, even if it has aborted before. With one but no decision, resend the vote, and
+     * request the decision as on a timeout.
+     */
+    restart: (state) => {
+      // The participant may have crashed between logging its vote and sending it.
+      if (state.vote !== "yes") return abort(state)
+      return state.decision === "none"
+        ? andThen(next(state, send(coordinator, { _tag: "Yes" })), requestDecision)
+        : ignore
+    },
+    // Only the model checker reads these two.
+    exhausted: ({ decision, decisionRequests, vote }) =>
+      vote === "yes" && decision === "none" && decisionRequests === maxDecisionRequests,
+    observed: ["asked", "vote", "decision"],
   })
 }

@@ -56,28 +56,29 @@
  * and five acceptors (seven without nacks), under a crash and a loss together. Fuzzing covers seven acceptors, three
  * proposers, six crashes and six lost messages.
  *
- * **Differences from the paper.** A preempted proposer starts its next ballot when its timer `retry` fires, not
+ * **Differences from the paper.** An acceptor promises a ballot that *equals* `promised` again, since its first promise
+ * may have been lost; the paper asks for a greater one. So two proposers that share a ballot can choose two values,
+ * even with majorities (`sabotage-ballots-shared-majority`). `Accept` also raises `promised`, which the paper leaves
+ * unsaid. Otherwise an acceptor that missed the `Prepare` could replace its vote by one of a lower ballot
+ * (`sabotage-vote-without-promise`). A preempted proposer starts its next ballot when its timer `retry` fires, not
  * immediately, so that two proposers need not preempt each other forever.
+ *
+ * | here | *Paxos made simple* | *The part-time parliament* |
+ * |---|---|---|
+ * | ballot | proposal number | ballot number |
+ * | `Prepare`, `Promise` | prepare request, and its response | *NextBallot*, *LastVote* |
+ * | `Accept`, `Accepted` | accept request, and its response | *BeginBallot*, *Voted* |
+ * | an acceptor's `promised` | the highest number of a prepare request to which it has responded | *nextBal* |
+ * | an acceptor's `vote` | the highest-numbered proposal that it has accepted | *prevVote* |
+ * | a proposer's `highest` | the highest number that it has tried (here also one from a nack) | *lastTried* |
+ * | a proposer's `decided` | the chosen value, as a learner knows it | the decree in its ledger |
  *
  * @module
  */
 import { Schema } from "effect"
-import { knownOptions } from "../model/validation/options.ts"
-import { withCurrentNames } from "../model/validation/renamed-options.ts"
-import { names } from "../model/variables/domain.ts"
-import { named } from "../system/blueprint.ts"
-import type { Network } from "../system/environment/network.ts"
-import { atMost, type Budget } from "../system/faults/budget.ts"
-import type { Faults } from "../system/faults/fault.ts"
-import { withGrowingTimers } from "../system/process/growing-timers.ts"
 import { ignore, type Next } from "../system/process/process.ts"
-import { ballotShare, quorumsOf, withSafetyParameters } from "../system/process/safety-parameters.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
-import { byTag, withSubjects } from "../system/process/subjects.ts"
-import { withSettings } from "../system/process/with-settings.ts"
-import { resolveSettings } from "../system/rules/settings.ts"
-import { system } from "../system/system.ts"
-import { hasQuorum, interchangeable, type QuorumSystem } from "./quorum-system.ts"
+import { hasQuorum, type QuorumSystem } from "./quorum-system.ts"
 
 /**
  * A vote for a value in a ballot.
@@ -117,26 +118,6 @@ export const PaxosMessage = Schema.TaggedUnion({
  */
 export const PaxosDecided = Schema.TaggedStruct("Decided", { value: Schema.String })
 
-/** A proposer's phase: idle, or phase 1 or 2 of a ballot. */
-const Phase = Schema.TaggedUnion({
-  Idle: {},
-  /**
-   * The acceptors that have promised (sorted, since the order of arrival is irrelevant), and their highest reported
-   * vote.
-   */
-  Preparing: {
-    ballot: Schema.Int,
-    promised: Schema.Array(Schema.String),
-    highest: Schema.NullOr(PaxosVote),
-  },
-  /** The proposed value, and the acceptors that have voted for it. */
-  Proposing: { ballot: Schema.Int, value: Schema.String, accepted: Schema.Array(Schema.String) },
-})
-
-/** The later one of two votes. */
-const later = (one: PaxosVote | null, other: PaxosVote | null): PaxosVote | null =>
-  one === null || (other !== null && other.ballot > one.ballot) ? other : one
-
 const acceptor = machine({
   durable: {
     /** The highest ballot that it has promised. */
@@ -147,58 +128,17 @@ const acceptor = machine({
   messages: PaxosMessage,
 })
 
-const proposer = machine({
-  durable: {
-    /** How many ballots it has started. */
-    begun: Schema.Int,
-    /**
-     * The highest ballot that it has started or seen in a nack. It starts only higher ones, because reusing a ballot
-     * could propose two values in it.
-     */
-    highest: Schema.Int,
-    /** The chosen value, once it knows it. */
-    decided: Schema.NullOr(Schema.String),
-  },
-  volatile: {
-    /** Its progress in the current ballot. */
-    phase: Phase,
-  },
-  messages: PaxosMessage,
-  timers: ["retry"],
-  replies: PaxosDecided,
-})
-
 /**
- * An acceptor of single-decree Paxos.
+ * The rules of an acceptor. `paxosAcceptor`, in `single-decree-paxos/constructors.ts`, deploys them.
  *
- * @category Single-decree Paxos
- * @example
- * ```ts
- * import { paxosAcceptor } from "touchstone/consensus"
- * import { react } from "touchstone"
- *
- * const acceptor = paxosAcceptor()
- * const prepare = { _tag: "Message", message: { _tag: "Prepare", ballot: 3 } } as const
- * const promise = react("a1", acceptor, acceptor.start.state, prepare, { now: 0, from: "p1" })
- * promise // => { _tag: "Next", state: { promised: 3, vote: null }, commands: [{ _tag: "Send", to: "p1", message: { _tag: "Promise", ballot: 3, vote: null } }] }
- * ```
+ * @param sendsNacks - whether it rejects a low ballot with `Preempted`, or ignores it.
  */
-export const paxosAcceptor = (definition: {
-  /** Whether a low ballot is rejected with `Preempted`, which carries the promised ballot. Defaults to true. */
-  readonly sendsNacks?: boolean
-  /** @deprecated Use `sendsNacks`. */
-  readonly negativeAnswers?: boolean
-} = {}) => {
-  const { sendsNacks = true } = knownOptions(
-    "paxosAcceptor",
-    withCurrentNames("paxosAcceptor", definition, { negativeAnswers: "sendsNacks" }),
-    ["sendsNacks"],
-  )
+export const paxosAcceptorRules = (sendsNacks: boolean) => {
   const { next, process, send } = acceptor
   const nack = (state: MachineState<typeof acceptor>, proposer: string) =>
     sendsNacks ? next(state, send(proposer, { _tag: "Preempted", ballot: state.promised })) : ignore
   // A repeated request gets a new response, because the first one may have been lost.
-  const accepting = process({
+  return process({
     initial: { promised: -1, vote: null },
     receive: {
       /**
@@ -222,45 +162,65 @@ export const paxosAcceptor = (definition: {
     },
     observed: ["promised"],
   })
-  return withSettings(withSubjects(accepting, byTag), resolveSettings("paxosAcceptor", { sendsNacks }))
 }
 
+/** A proposer's phase: idle, or phase 1 or 2 of a ballot. */
+const Phase = Schema.TaggedUnion({
+  Idle: {},
+  /**
+   * The acceptors that have promised (sorted, since the order of arrival is irrelevant), and their highest reported
+   * vote.
+   */
+  Preparing: {
+    ballot: Schema.Int,
+    promised: Schema.Array(Schema.String),
+    highest: Schema.NullOr(PaxosVote),
+  },
+  /** The proposed value, and the acceptors that have voted for it. */
+  Proposing: { ballot: Schema.Int, value: Schema.String, accepted: Schema.Array(Schema.String) },
+})
+
+const proposer = machine({
+  durable: {
+    /** How many ballots it has started. */
+    begun: Schema.Int,
+    /**
+     * The highest ballot that it has started or seen in a nack. It starts only higher ones, because reusing a ballot
+     * could propose two values in it.
+     */
+    highest: Schema.Int,
+    /** The chosen value, once it knows it. */
+    decided: Schema.NullOr(Schema.String),
+  },
+  volatile: {
+    /** Its progress in the current ballot. */
+    phase: Phase,
+  },
+  messages: PaxosMessage,
+  timers: ["retry"],
+  replies: PaxosDecided,
+})
+
+/** The later one of two votes. */
+const later = (one: PaxosVote | null, other: PaxosVote | null): PaxosVote | null =>
+  one === null || (other !== null && other.ballot > one.ballot) ? other : one
+
 /**
- * A proposer, which is also the learner of its ballots. It starts a ballot immediately, and a higher one after each
- * crash and whenever its timer `retry` fires, until it has decided. The timer needs a random duration, so that proposers
- * do not retry together, and must grow until a ballot can finish. It replies with {@link PaxosDecided}.
+ * The rules of a proposer. `paxosProposer`, in `single-decree-paxos/constructors.ts`, deploys them.
  *
- * @throws InvalidBudget
- *
- * @category Single-decree Paxos
- * @example
- * ```ts
- * import { majority, paxosProposer } from "touchstone/consensus"
- *
- * const proposer = paxosProposer({ value: "v2", index: 1, proposers: 2, quorums: majority(["a1", "a2", "a3"]) })
- * proposer.start.commands[0] // => { _tag: "Send", to: "a1", message: { _tag: "Prepare", ballot: 1 } }
- * ```
+ * @param own - the value that it proposes.
+ * @param index - its position among the proposers, from 0.
+ * @param proposers - the number of proposers.
+ * @param quorums - the acceptors and their quorums.
+ * @param maxRounds - the maximum number of ballots that it leads. Only a model needs less than `Infinity`.
  */
-export const paxosProposer = (definition: {
-  /** The value that it proposes. */
-  readonly value: string
-  /** Its position among the proposers, from 0. It owns the ballots `index`, `index + proposers`, and so on. */
-  readonly index: number
-  /** The number of proposers. */
-  readonly proposers: number
-  /** The acceptors and their quorums. */
-  readonly quorums: QuorumSystem
-  /** The maximum number of ballots that it leads. Unbounded by default. */
-  readonly rounds?: Budget
-}) => {
-  const { index, proposers, quorums, rounds = "unbounded", value: own } = knownOptions("paxosProposer", definition, [
-    "value",
-    "index",
-    "proposers",
-    "quorums",
-    "rounds",
-  ])
-  const maxRounds = atMost("rounds", rounds)
+export const paxosProposerRules = (
+  own: string,
+  index: number,
+  proposers: number,
+  quorums: QuorumSystem,
+  maxRounds: number,
+) => {
   const { broadcast, cancelTimer, next, process, reply, setTimer } = proposer
   type State = MachineState<typeof proposer>
 
@@ -280,7 +240,7 @@ export const paxosProposer = (definition: {
     )
   }
 
-  const rules = process({
+  return process({
     initial: { begun: 0, highest: -1, decided: null, phase: { _tag: "Idle" } },
     start: startBallot,
     receive: {
@@ -341,92 +301,8 @@ export const paxosProposer = (definition: {
       state.decided === null
         ? startBallot(state)
         : next({ ...state, phase: { _tag: "Idle" } }, reply({ _tag: "Decided", value: state.decided })),
+    // Only the model checker reads these two.
     exhausted: ({ begun, decided }) => decided === null && begun === maxRounds,
     observed: ["decided", "begun", "highest"],
-  })
-  return withSafetyParameters(
-    withGrowingTimers(withSubjects(rules, byTag), { retry: ["Promise", "Accepted"] }),
-    () => ({ quorums: quorumsOf(quorums), ballots: ballotShare(index, proposers) }),
-  )
-}
-
-/** An acceptor that records the quorums and the number of proposers too, since a changed proposer may have a new log. */
-export const acceptorOf = (quorums: QuorumSystem, proposers: ReadonlyArray<string>, sendsNacks?: boolean) =>
-  withSafetyParameters(
-    paxosAcceptor({ ...(sendsNacks !== undefined && { sendsNacks }) }),
-    () => ({ quorums: quorumsOf(quorums), proposers: String(proposers.length) }),
-  )
-
-/** The processes of `singleDecreePaxos`. Its proof uses the same function, with an unknown number of names. */
-export const singleDecreePaxosProcesses = <P extends string, A extends string>(
-  proposers: ReadonlyArray<P>,
-  proposalOf: (proposer: P, index: number) => { readonly value: string; readonly rounds: Budget },
-  quorums: Omit<QuorumSystem, "members"> & { readonly members: ReadonlyArray<A> },
-  sendsNacks?: boolean,
-) =>
-  [
-    ...proposers.map((name, index) =>
-      named(name, paxosProposer({ ...proposalOf(name, index), index, proposers: proposers.length, quorums }))
-    ),
-    ...quorums.members.map((name) => named(name, acceptorOf(quorums, proposers, sendsNacks))),
-  ] as const
-
-/**
- * A system that decides on one value with Paxos. The proposers are `p1`, `p2`, …, and the acceptors are the members of
- * the quorums.
- *
- * @category Single-decree Paxos
- * @example
- * ```ts
- * import { majority, singleDecreePaxos } from "touchstone/consensus"
- * import { names, unordered } from "touchstone"
- *
- * const { definition } = singleDecreePaxos({
- *   proposals: [{ value: "v1", rounds: 1 }, { value: "v2", rounds: 1 }],
- *   quorums: majority(names("a", 3)),
- *   network: unordered({ duplication: "unbounded" }),
- * })
- * definition.processes.map(({ name }) => name) // => ["p1", "p2", "a1", "a2", "a3"]
- * ```
- */
-export const singleDecreePaxos = (
-  definition: {
-    /** For each proposer, its value and the maximum number of ballots that it leads. */
-    readonly proposals: ReadonlyArray<{ readonly value: string; readonly rounds: Budget }>
-    /** The acceptors and their quorums. */
-    readonly quorums: QuorumSystem
-    /** Whether acceptors send nacks. Default: true. */
-    readonly sendsNacks?: boolean
-    /** @deprecated Use `sendsNacks`. */
-    readonly negativeAnswers?: boolean
-    /** The network between the processes. */
-    readonly network: Network
-    /** The faults that may happen. Defaults to none. */
-    readonly faults?: Faults
-  },
-) => {
-  const { faults = {}, sendsNacks, network, proposals, quorums } = knownOptions(
-    "singleDecreePaxos",
-    withCurrentNames("singleDecreePaxos", definition, { negativeAnswers: "sendsNacks" }),
-    [
-      "proposals",
-      "quorums",
-      "sendsNacks",
-      "network",
-      "faults",
-    ],
-  )
-  return system({
-    options: definition,
-    name: "single-decree Paxos",
-    processes: singleDecreePaxosProcesses(
-      names("p", proposals.length),
-      (_, index) => proposals[index],
-      quorums,
-      sendsNacks,
-    ),
-    network,
-    faults,
-    symmetric: interchangeable(quorums),
   })
 }

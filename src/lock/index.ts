@@ -12,17 +12,13 @@ export * from "./maekawa.ts"
 export {
   optimisticClient,
   OptimisticComparison,
-  optimisticLock,
   OptimisticLockMessage,
   OptimisticPhase,
   optimisticStore,
 } from "./optimistic-lock.ts"
-export {
-  pessimisticLock,
-  pessimisticLockClient,
-  PessimisticLockMessage,
-  pessimisticLockServer,
-} from "./pessimistic-lock.ts"
+export { optimisticLock } from "./optimistic-lock/constructors.ts"
+export { PessimisticLockMessage } from "./pessimistic-lock.ts"
+export { pessimisticLock, pessimisticLockClient, pessimisticLockServer } from "./pessimistic-lock/constructors.ts"
 export * from "./phase.ts"
 export * from "./pooled-lock.ts"
 export * from "./queue-lock.ts"

@@ -26,6 +26,9 @@
  * | `SET lock token NX EX lease` | `Acquire` |
  * | if the value is the token, `EXPIRE lock lease` | `Extend` |
  * | if the value is the token, `DEL lock` | `Release` |
+ * | the key's value, a random token | the server's `owner` and `request` |
+ * | the key's time to live | the server's timer `expire` |
+ * | the lock validity time | the client's `term` |
  *
  * | Redis documentation | result | shown by |
  * |---|---|---|
@@ -54,102 +57,217 @@
  *
  * @module
  */
-import { knownOptions } from "../model/validation/options.ts"
-import { names } from "../model/variables/domain.ts"
-import { named } from "../system/blueprint.ts"
-import type { Clock } from "../system/environment/clock.ts"
-import type { AnyNetwork } from "../system/environment/network.ts"
-import { atMost, type Budget } from "../system/faults/budget.ts"
-import { type Faults, plan } from "../system/faults/fault.ts"
-import { system } from "../system/system.ts"
-import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
-import { pessimisticLockClient } from "./pessimistic-lock/client.ts"
-import { pessimisticLockServer } from "./pessimistic-lock/server.ts"
-
-export { pessimisticLockClient } from "./pessimistic-lock/client.ts"
-export { PessimisticLockMessage } from "./pessimistic-lock/message.ts"
-export { pessimisticLockServer } from "./pessimistic-lock/server.ts"
-
-/** The processes of `pessimisticLock`. Its proof uses the same function, with an unknown number of names. */
-export const pessimisticLockProcesses = <N extends string>(
-  clients: ReadonlyArray<N>,
-  { lease, term }: Lease,
-  limits: Parameters<typeof pessimisticLockClient>[2],
-) =>
-  [
-    named("server", pessimisticLockServer(lease)),
-    ...clients.map((name) => named(name, pessimisticLockClient("server", term, limits))),
-  ] as const
+import { Schema } from "effect"
+import { ignore } from "../system/process/process.ts"
+import { machine, type MachineState } from "../system/process/shipped-machine.ts"
+import { LockPhase } from "./phase.ts"
 
 /**
- * A system that uses the pessimistic lock: a `server`, and clients `c1`, `c2`, ….
- *
- * @throws LeaseTooShort when, with these clocks, the lease can expire at the server while a client still relies on it.
+ * The messages of the pessimistic lock. `request` is the client's sequence number. Together with the client's name, it
+ * forms the unique *owner token*.
  *
  * @category Leases
- * @example
- * ```ts
- * import { unordered } from "touchstone"
- * import { minLease, pessimisticLock } from "touchstone/lock"
- *
- * const clock = { rate: { min: 9, max: 10 } }
- * const lock = pessimisticLock({
- *   clients: 2,
- *   lease: { term: 18, lease: minLease(18, clock) },
- *   requests: 2,
- *   extensions: 1,
- *   network: unordered({ loss: 1 }),
- *   clock,
- * })
- * lock.definition.processes.map(({ name }) => name) // => ["server", "c1", "c2"]
- * ```
  */
-export const pessimisticLock = <N extends AnyNetwork>(
-  definition: {
-    /** The number of clients. */
-    readonly clients: number
-    /** The lease, with the `term` for which a client relies on it. */
-    readonly lease: Lease
-    /** The maximum number of requests of each client. */
-    readonly requests: Budget
-    /** The maximum number of extensions per request. */
-    readonly extensions: Budget
-    /**
-     * Whether the input `extend` retransmits an unconfirmed extension. Defaults to true. With bounded `extensions` or a
-     * horizon, a request has no more retransmissions than `extensions`, or than messages that the `network` and the
-     * `faults` can lose.
-     */
-    readonly resendsExtend?: boolean
-    /** The network between the processes. */
-    readonly network: N
-    /** The processes' clocks. */
-    readonly clock: Clock
-    /** The faults that may happen. Defaults to none. */
-    readonly faults?: Faults
-  },
+export const PessimisticLockMessage = Schema.TaggedUnion({
+  /** A client requests the lock. */
+  Acquire: { request: Schema.Int },
+  /** The lock was free, and is granted for one lease. */
+  Granted: { request: Schema.Int },
+  /** The lock is taken. */
+  Refused: { request: Schema.Int },
+  /** The owner requests a new lease. `extension` counts these requests. */
+  Extend: { request: Schema.Int, extension: Schema.Int },
+  /** The lease has restarted. */
+  Extended: { request: Schema.Int, extension: Schema.Int },
+  /** The owner releases the lock. */
+  Release: { request: Schema.Int },
+  /** The lock is released. */
+  Released: { request: Schema.Int },
+  /** The token is not the current owner's, so the request had no effect. */
+  NotOwner: { request: Schema.Int },
+})
+
+/**
+ * The rules of the server. `pessimisticLockServer`, in `pessimistic-lock/constructors.ts`, deploys them.
+ *
+ * @param lease - the duration of the lease, in ticks of its own clock.
+ */
+export const pessimisticLockServerRules = (lease: number) => {
+  const { cancelTimer, next, process, send, setTimer } = machine({
+    durable: {
+      /** The client that holds the lease. */
+      owner: Schema.NullOr(Schema.String),
+      /** The owner's request number, which completes the owner token. */
+      request: Schema.Int,
+    },
+    messages: PessimisticLockMessage,
+    timers: ["expire"],
+  })
+  const free = { owner: null, request: 0 }
+  return process({
+    initial: free,
+    receive: {
+      /**
+       * If the lock is free, store the sender and its request, respond `Granted`, and set `expire` to `lease` ticks.
+       * Otherwise respond `Granted` to a duplicate of the owner's request, without restarting `expire`, and `Refused`
+       * to any other.
+       */
+      Acquire: (state, { request }, { from }) => {
+        if (state.owner === null) {
+          return next({ owner: from, request }, send(from, { _tag: "Granted", request }), setTimer("expire", lease))
+        }
+        // A duplicated request gets the same response, and does not restart the lease.
+        const isOwner = state.owner === from && state.request === request
+        return next(state, send(from, { _tag: isOwner ? "Granted" : "Refused", request }))
+      },
+      /** If the sender and request are the owner's, restart `expire` and respond `Extended`; otherwise `NotOwner`. */
+      Extend: (state, { extension, request }, { from }) =>
+        state.owner === from && state.request === request
+          ? next(state, send(from, { _tag: "Extended", request, extension }), setTimer("expire", lease))
+          : next(state, send(from, { _tag: "NotOwner", request })),
+      /**
+       * If the sender and request are the owner's, free the lock, cancel `expire`, and respond `Released`; otherwise
+       * `NotOwner`.
+       */
+      Release: (state, { request }, { from }) =>
+        state.owner === from && state.request === request
+          ? next(free, send(from, { _tag: "Released", request }), cancelTimer("expire"))
+          : next(state, send(from, { _tag: "NotOwner", request })),
+    },
+    timers: {
+      /** Free the lock: set `owner` to null, and `request` to 0. */
+      expire: () => next(free),
+    },
+    /** If there is an `owner`, set `expire` to a whole `lease`, since the elapsed time is unknown. */
+    restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
+    observed: ["owner"],
+  })
+}
+
+/**
+ * The rules of a client. `pessimisticLockClient`, in `pessimistic-lock/constructors.ts`, deploys them. Only a model
+ * needs a limit below `Infinity`.
+ *
+ * @param term - how long it relies on a lease, in ticks of its own clock.
+ * @param requests - the maximum number of its requests.
+ * @param extensions - the maximum number of extensions per request.
+ * @param maxResent - the maximum number of retransmissions of `Extend` per request.
+ */
+export const pessimisticLockClientRules = (
+  server: string,
+  term: number,
+  requests: number,
+  extensions: number,
+  maxResent: number,
 ) => {
-  const { clients, clock, extensions, faults = {}, lease, network, requests, resendsExtend } = knownOptions(
-    "pessimisticLock",
-    definition,
-    ["clients", "lease", "requests", "extensions", "resendsExtend", "network", "clock", "faults"],
-    { lease: LEASE_KEYS },
-  )
-  const checked = validateLease(lease, clock)
-  const all = names("c", clients)
-  // Each retransmission multiplies the states of a bounded model, and more of them than losses achieve nothing.
-  const restarts = plan(faults, ["server", ...all])
-    .filter(({ kind, of }) => kind === "crashRecovery" && of.includes("server"))
-  const losses = [network.loss, network.disconnects ?? 0, ...restarts.map(({ total }) => total)]
-    .reduce<number>((sum, budget) => sum + atMost("losses", budget), 0)
-  const isBounded = extensions !== "unbounded" || clock.horizon !== undefined
-  const limit = isBounded ? Math.min(atMost("extensions", extensions), losses) : Infinity
-  const retransmissions = limit === Infinity ? "unbounded" : limit
-  return system({
-    name: "pessimistic lock",
-    processes: pessimisticLockProcesses(all, checked, { requests, extensions, retransmissions, resendsExtend }),
-    network,
-    clock,
-    faults,
-    symmetric: [all],
+  const client = machine({
+    durable: {
+      /** The number of its requests so far. It is durable, so that no number is reused after a crash. */
+      requests: Schema.Int,
+    },
+    volatile: {
+      /** Its own view of the lock, which may be out of date. */
+      phase: LockPhase,
+      /** The extension that its current lease comes from, or 0 for the original lease. */
+      extension: Schema.Int,
+      /** The last extension that it has requested. */
+      asked: Schema.Int,
+      /** The number of its retransmissions of `Extend` under this request, if there were any. */
+      resent: Schema.optionalKey(Schema.Int),
+    },
+    messages: PessimisticLockMessage,
+    timers: ["even", "odd"],
+  })
+  const { cancelTimer, due, input, next, process, send, setTimer } = client
+  type State = MachineState<typeof client>
+
+  const timerOf = (extension: number) => extension % 2 === 0 ? "even" : "odd"
+  const cancelTimers = [cancelTimer("even"), cancelTimer("odd")]
+  const idle = (state: State): State => ({ requests: state.requests, phase: "idle", extension: 0, asked: 0 })
+  /**
+   * Releases the lock. Also used if a grant arrives after its term has ended, which happens when a paused client
+   * receives it before its timers fire.
+   */
+  const releaseLock = (state: State) =>
+    next(idle(state), cancelTimers, send(server, { _tag: "Release", request: state.requests }))
+  /** *Become idle*, and send nothing. If the term of an unconfirmed extension has ended, so has the current one. */
+  const onTermEnd = (state: State) => next(idle(state), cancelTimers)
+  return process({
+    initial: { requests: 0, phase: "idle", extension: 0, asked: 0 },
+    inputs: {
+      /**
+       * If idle, increment `requests`, enter `waiting`, send `Acquire` with that number, and set `even` to `term`
+       * ticks.
+       *
+       * @term even, odd - Each timer measures one term, from the moment at which it was requested. The original lease
+       *   and extensions 2, 4, … use `even`; extensions 1, 3, … use `odd`. Two are needed because the current term
+       *   keeps running while the next is unconfirmed. A term has *ended* if its timer is due, even if it has not fired
+       *   yet.
+       * @term become idle - Enter `idle`, set `extension` and `asked` to 0, clear `resent`, and cancel both timers.
+       */
+      acquire: input((state) => {
+        if (state.phase !== "idle" || state.requests >= requests) return ignore
+        const request = state.requests + 1
+        return next(
+          { ...state, requests: request, phase: "waiting" },
+          send(server, { _tag: "Acquire", request }),
+          setTimer("even", term),
+        )
+      }),
+      /**
+       * If holding and `asked = extension`, increment `asked`, send `Extend` for it, and set that extension's timer to
+       * `term` ticks. If holding and `asked > extension`, increment `resent` and send the same `Extend` again, without
+       * touching a timer.
+       */
+      extend: input((state) => {
+        const { asked, extension, phase, requests: request } = state
+        if (phase !== "holding") return ignore
+        if (asked > extension) {
+          const resent = state.resent ?? 0
+          // The response may be to the first copy, so the term still counts from that one.
+          return resent < maxResent
+            ? next({ ...state, resent: resent + 1 }, send(server, { _tag: "Extend", request, extension: asked }))
+            : ignore
+        }
+        if (asked >= extensions) return ignore
+        return next(
+          { ...state, asked: asked + 1 },
+          send(server, { _tag: "Extend", request, extension: asked + 1 }),
+          setTimer(timerOf(asked + 1), term),
+        )
+      }),
+      /** If holding, *become idle*, and send `Release` with the number in `requests`. */
+      release: due(input((state) => state.phase === "holding" ? releaseLock(state) : ignore)),
+    },
+    receive: {
+      /**
+       * If waiting and `request = requests`, enter `holding`. If the term has already ended, act as on `release`
+       * instead.
+       */
+      Granted: (state, { request }, { isDue }) => {
+        if (state.phase !== "waiting" || request !== state.requests) return ignore
+        return isDue?.("even") ? releaseLock(state) : next({ ...state, phase: "holding" })
+      },
+      /** If waiting and `request = requests`, *become idle*. */
+      Refused: (state, { request }) =>
+        state.phase === "waiting" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
+      /**
+       * If holding, `request = requests`, and `extension` is above its own, cancel the timer of its own, and adopt the
+       * new one. If the new term has already ended, act as on `release` instead.
+       */
+      Extended: (state, { extension, request }, { isDue }) => {
+        if (state.phase !== "holding" || request !== state.requests || extension <= state.extension) return ignore
+        return isDue?.(timerOf(extension))
+          ? releaseLock(state)
+          : next({ ...state, extension }, cancelTimer(timerOf(state.extension)))
+      },
+      /** If holding and `request = requests`, *become idle*. */
+      NotOwner: (state, { request }) =>
+        state.phase === "holding" && request === state.requests ? next(idle(state), cancelTimers) : ignore,
+      /** Do nothing. */
+      Released: () => ignore,
+    },
+    timers: { even: onTermEnd, odd: onTermEnd },
+    observed: ["phase"],
   })
 }

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { afterAll, describe, expect, it } from "vitest"
 import { Checker } from "./checker.ts"
 
-const file = "src/commit/message.ts"
+const file = "src/commit/two-phase-commit.ts"
 const original = readFileSync(file, "utf8")
 
 describe("a process that checks mutants", () => {

@@ -162,7 +162,7 @@ describe("the packed package", () => {
 
   it("maps a declaration to its source for go to definition", () => {
     const pathOf = (file: string) => join(folder, "node_modules/touchstone", file)
-    const declaration = pathOf("dist/src/commit/two-phase-commit.d.ts")
+    const declaration = pathOf("dist/src/commit/two-phase-commit/constructors.d.ts")
     const service = ts.createLanguageService({
       ...ts.sys,
       useCaseSensitiveFileNames: () => true,
@@ -177,7 +177,7 @@ describe("the packed package", () => {
     const mapper = Reflect.get(service, "getSourceMapper")()
     const pos = readFileSync(declaration, "utf8").indexOf("const twoPhaseCommit:") + "const ".length
     const found = mapper.tryGetSourcePosition({ fileName: declaration, pos })
-    expect(found.fileName).toBe(pathOf("src/commit/two-phase-commit.ts"))
+    expect(found.fileName).toBe(pathOf("src/commit/two-phase-commit/constructors.ts"))
     expect(readFileSync(found.fileName, "utf8").slice(found.pos)).toMatch(/^twoPhaseCommit = /)
   })
 

@@ -63,6 +63,10 @@ export interface Role {
 const isTopLevel = (node: ts.Node): node is ts.VariableDeclaration =>
   ts.isVariableDeclaration(node) && ts.isSourceFile(node.parent.parent.parent)
 
+const topLevelConstants = ({ files }: Sources): ReadonlyArray<ts.VariableDeclaration> =>
+  files.flatMap(({ statements }) => statements.filter(ts.isVariableStatement))
+    .flatMap(({ declarationList }) => declarationList.declarations)
+
 const placeOf = (node: ts.Node): string => {
   const file = node.getSourceFile()
   return `${file.fileName}:${file.getLineAndCharacterOfPosition(node.getStart()).line + 1}`
@@ -152,6 +156,12 @@ const parametersOf = (sources: Sources, owner: ts.VariableDeclaration): Readonly
   return [...tags, ...fields].filter(({ meaning }) => meaning !== "").map((one) => ({ ...one, type: "", parts: [] }))
 }
 
+/** The constant that builds a process. For `paxosAcceptorRules`, that is the public constructor `paxosAcceptor`. */
+const ownerOf = (sources: Sources, call: ts.CallExpression): ts.VariableDeclaration => {
+  const own = ts.findAncestor(call, isTopLevel)!
+  return topLevelConstants(sources).find(({ name }) => `${name.getText()}Rules` === own.name.getText()) ?? own
+}
+
 const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   const behaviour = sources.membersOf(call.arguments[0])
   const opaque = behaviour.find(({ name }) => name === undefined)
@@ -161,7 +171,7 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   const all = calleeOf(call) === "process" ? [...behaviour, ...declaredBy(sources, call)] : behaviour
   const at = (key: string): ReadonlyArray<ts.Node> => all.filter(({ name }) => name === key).map(({ value }) => value)
   const membersAt = (key: string): ReadonlyArray<Member> => at(key).flatMap((value) => sources.membersOf(value))
-  const owner = ts.findAncestor(call, isTopLevel)!
+  const owner = ownerOf(sources, call)
   const { extensions = [] } = EXTENSIONS[owner.name.getText()] ?? {}
   const schemas = new Schemas(sources, extensions)
   const initial = new Map(membersAt("initial").map(({ name, value }) => [name, value.getText()]))
@@ -178,7 +188,7 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
   const received = new Set(handlers.filter(({ key }) => key === "receive").map(({ name }) => name))
   return {
     name: owner.name.getText(),
-    path: call.getSourceFile().fileName,
+    path: owner.getSourceFile().fileName,
     about: commentOf(owner).split("\n\n")[0],
     parameters: parametersOf(sources, owner),
     state: Object.entries(fields).flatMap(([storage, members]) =>
@@ -212,7 +222,7 @@ const withBorrowedCode = (role: Role, roles: ReadonlyArray<Role>): Role => {
  */
 export const rolesIn = (sources: Sources): ReadonlyArray<Role> =>
   sources.files.flatMap(descendants).filter(ts.isCallExpression)
-    .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "builtInBalancer")
+    .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "balancer")
     .map((call) => roleOf(sources, call))
     .map((role, _, roles) => withBorrowedCode(role, roles))
 
@@ -223,8 +233,7 @@ export const rolesUsedBy = (
   isSelected: (path: string, name: string) => boolean,
 ): ReadonlyArray<Role> => {
   const keyOf = (node: ts.VariableDeclaration) => [node.getSourceFile().fileName, node.name.getText()] as const
-  const selected = sources.files.flatMap(({ statements }) => statements.filter(ts.isVariableStatement))
-    .flatMap(({ declarationList }) => declarationList.declarations).filter((node) => isSelected(...keyOf(node)))
+  const selected = topLevelConstants(sources).filter((node) => isSelected(...keyOf(node)))
   return [...selected, ...sources.constantsUsedBy(selected, isTopLevel)].map(keyOf)
     .flatMap(([path, name]) => roles.filter((role) => role.path === path && role.name === name))
 }

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { twoPhaseCommitProcesses } from "../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommitProcesses } from "../../../src/commit/two-phase-commit/constructors.ts"
 import { type AnyProcess, type Event, type Next, recovered, type Tagged } from "../../../src/system/process/process.ts"
 import { react } from "../../../src/system/process/reaction.ts"
 

@@ -6,7 +6,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { optimisticLockProcesses } from "../../../src/lock/optimistic-lock.ts"
+import { optimisticLockProcesses } from "../../../src/lock/optimistic-lock/constructors.ts"
 import { ghost, type GhostStep } from "../../../src/system/process/ghost.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 

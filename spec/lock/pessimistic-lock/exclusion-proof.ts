@@ -10,7 +10,7 @@
  * @module
  */
 import { Schema } from "effect"
-import { pessimisticLockProcesses } from "../../../src/lock/pessimistic-lock.ts"
+import { pessimisticLockProcesses } from "../../../src/lock/pessimistic-lock/constructors.ts"
 import type { ViewOf } from "../../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { allTimed, type Time } from "../../timed.ts"

@@ -1,6 +1,6 @@
 import { Effect } from "effect"
 import * as fc from "fast-check"
-import { globSync } from "node:fs"
+import { existsSync, globSync } from "node:fs"
 import { fileURLToPath } from "node:url"
 import { describe, expect, it } from "vitest"
 import { exploreInstance } from "../../../model-check/proof/checking/small-instances.ts"
@@ -151,9 +151,10 @@ describe("a seeded bug in the source", () => {
   const seeded = (name: string, path: string, right: string, wrong: string, others: ReadonlyArray<string> = []) => {
     expect(sourceOf(path)).toContain(right)
     const shipped = proofs.find((proof) => proof.name === name)!
+    const protocol = [`src/${suiteOf(shipped)}.ts`, `src/${suiteOf(shipped)}/constructors.ts`]
     return withText(
       shipped,
-      [`src/${suiteOf(shipped)}.ts`, path, ...SETUPS, ...others],
+      [...protocol.filter((file) => existsSync(new URL(file, ROOT))), path, ...SETUPS, ...others],
       path,
       sourceOf(path).replace(right, wrong),
     )
@@ -185,8 +186,8 @@ describe("a seeded bug in the source", () => {
 
   // dprint-ignore
   it.each([
-      ["lock/pessimistic-lock/exclusion", "a retransmission restarts the term", "/client", "extension: asked }))", "extension: asked }), setTimer(timerOf(asked), term))"],
-      ["lock/pessimistic-lock/exclusion", "a client ignores its timers", "/client", "{ even: onTermEnd, odd: onTermEnd }", "{ even: () => ignore, odd: () => ignore }"],
+      ["lock/pessimistic-lock/exclusion", "a retransmission restarts the term", "", "extension: asked }))", "extension: asked }), setTimer(timerOf(asked), term))"],
+      ["lock/pessimistic-lock/exclusion", "a client ignores its timers", "", "{ even: onTermEnd, odd: onTermEnd }", "{ even: () => ignore, odd: () => ignore }"],
       ["balance/round-robin/windows", "the cursor advances by one", "", "(members.indexOf(backend) + 1)", "(next + 1)"],
       ["balance/round-robin/turn", "a leave moves no cursor", "", "next ? next - 1 : next", "next ? next : next"],
       ["balance/uniform-random/chances", "the first candidate is always taken", "", "backend: choice })", "backend: _.candidates[0].name })"],
@@ -196,7 +197,7 @@ describe("a seeded bug in the source", () => {
     ["service/circuit-breaker/threshold", "it ignores reported failures", "", "Failed: end,", "Failed: () => ignore,"],
     ["service/circuit-breaker/threshold", "it opens 1,000 failures late", "", "+ 1 === threshold", "+ 1 === threshold + 1_000"],
     ["service/circuit-breaker/probe", "it closes without a probe", "", `next(transition("half-open", state))`, `next(transition("closed", state))`],
-    ["lock/pessimistic-lock/exclusion", "the server is given the term", "", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
+    ["lock/pessimistic-lock/exclusion", "the server is given the term", "/constructors", "pessimisticLockServer(lease)", "pessimisticLockServer(term)"],
     ["balance/round-robin/windows", "the order of the candidates decides", "", "inTurn.find((member) => isCandidate(request, member))", "(request.candidates.find(({ name }) => members.indexOf(name) >= next) ?? request.candidates[0]).name"],
     ["lock/optimistic-lock/outcome", "a client that gives up reports success", "", `phase: "givenUp", refusals`, `phase: "updated", refusals`],
     ["service/retry-budget/attempts", "attempts are unlimited", "", " || tried.attempt === attempts", ""],
@@ -284,9 +285,7 @@ describe("a seeded bug in the source", () => {
   })
 })
 
-const SHARED = new Map([["commit/two-phase-commit", ["src/commit/participant.ts"]], ["lock/fenced-lease", [
-  "src/lock/resource.ts",
-]]])
+const SHARED = new Map([["lock/fenced-lease", ["src/lock/resource.ts"]]])
 
 /** Whether the model checker finds a violation of a claim. A mutant that throws does not count. */
 const isRejected = (proof: Proof): boolean => {

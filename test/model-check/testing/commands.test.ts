@@ -2,7 +2,7 @@ import { Effect } from "effect"
 import * as fc from "fast-check"
 import { describe, expect, it } from "vitest"
 import { commandsOf } from "../../../model-check/testing/testing.ts"
-import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommit } from "../../../src/commit/two-phase-commit/constructors.ts"
 import { append, list, range, tail, unordered, variables } from "../../../src/index.ts"
 import { slow } from "../../support/slow.ts"
 

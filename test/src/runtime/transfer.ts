@@ -1,4 +1,4 @@
-import { twoPhaseCommit } from "../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommit } from "../../../src/commit/two-phase-commit/constructors.ts"
 import { unordered } from "../../../src/index.ts"
 
 /** Two-phase commit as deployed, with unbounded loss, duplication and crashes. */

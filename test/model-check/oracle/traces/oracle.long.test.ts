@@ -4,7 +4,7 @@ import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit/constructors.ts"
 import { names, range, record, unordered, variables } from "../../../../src/index.ts"
 import { all as long } from "../../../support/replay.ts"
 

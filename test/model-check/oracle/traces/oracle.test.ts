@@ -8,7 +8,7 @@ import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-eve
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
 import type { OracleOptions, TraceVerdict } from "../../../../model-check/oracle/traces/trace-verdict.ts"
 import { TwoPhase } from "../../../../spec/tla/two-phase.ts"
-import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit/constructors.ts"
 import {
   type AnyModel,
   append,

@@ -4,7 +4,7 @@ import { CompiledModel } from "../../../../model-check/engine/step/compiled-mode
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { ParikhBounds } from "../../../../model-check/oracle/traces/parikh-bounds.ts"
 import type { TraceEvent } from "../../../../model-check/oracle/traces/trace-event.ts"
-import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit.ts"
+import { twoPhaseCommit } from "../../../../src/commit/two-phase-commit/constructors.ts"
 import { fifo, unordered } from "../../../../src/index.ts"
 import { reaching } from "../../../support/reaching.ts"
 import { slow } from "../../../support/slow.ts"

@@ -1,0 +1,114 @@
+import { Effect } from "effect"
+import { readFileSync } from "node:fs"
+import { join } from "node:path"
+import { pathToFileURL } from "node:url"
+import { describe, expect, it } from "vitest"
+import { type AnyModel, check, named, names, type System, system, unordered } from "../../model-check/touchstone.ts"
+import { loadBalancing } from "../../spec/balance/load-balancing.ts"
+import { backends, type Balancer, roundRobin, uniformRandom } from "../../src/balance/index.ts"
+import { twoPhaseCommit } from "../../src/commit/index.ts"
+import { majority, singleDecreePaxos } from "../../src/consensus/index.ts"
+import { optimisticLock, pessimisticLock } from "../../src/lock/index.ts"
+import type { AnyProcess } from "../../src/system/process/process.ts"
+import { entryPointSources } from "../package/entry-points.ts"
+import { scratchFolder } from "../support/scratch-folder.ts"
+
+const ROOT = new URL("../../", import.meta.url)
+const read = (path: string): string => readFileSync(new URL(path, ROOT), "utf8")
+
+/** The names that an entry point exports. Unlike the module, this list has the types too. */
+const exportsOf = (entryPoint: string): ReadonlyArray<string> =>
+  read("test/package/entry-points.txt").split(/^(?=\S)/m).map((block) => block.trim().split(/\s+/))
+    .find(([first]) => first === entryPoint)!.slice(1)
+
+/** Copies a protocol's main file into a project that has only `touchstone` and `effect`, and imports it there. */
+const copied = (protocol: string): Promise<any> => {
+  const [family] = protocol.split("/")
+  const own = `touchstone/${family}`
+  const text = read(`src/${protocol}.ts`).replaceAll(
+    /(?<= from ")\.[^"]*/g,
+    (path) => path.startsWith("./") ? own : "touchstone",
+  )
+  for (const [, imported, from] of text.matchAll(/^import ([^"]*) from "(touchstone.*)"/gm)) {
+    const names = imported.match(/\b(?!type )\w+/g)!
+    expect(names.filter((name) => !exportsOf(from).includes(name)), `private names in ${protocol}`).toEqual([])
+  }
+  const standingFor = (entryPoint: string) =>
+    `export * from "${new URL(entryPointSources.get(entryPoint)!, ROOT).href}"`
+  const project = scratchFolder({
+    "rules.mts": text,
+    "node_modules/effect/package.json": JSON.stringify({ exports: "./index.mjs" }),
+    "node_modules/effect/index.mjs": `export * from "${import.meta.resolve("effect")}"`,
+    "node_modules/touchstone/package.json": JSON.stringify({ exports: { ".": "./index.mjs", "./*": "./*.mjs" } }),
+    "node_modules/touchstone/index.mjs": standingFor("touchstone"),
+    [`node_modules/${own}.mjs`]: standingFor(own),
+  })
+  return import(pathToFileURL(join(project, "rules.mts")).href)
+}
+
+const expectSameCounts = (copy: AnyModel, shipped: AnyModel): void => {
+  const [actual, { distinct, generated }] = [copy, shipped].map((model) => Effect.runSync(check(model)))
+  expect(distinct).toBeGreaterThan(100)
+  expect(actual).toMatchObject({ verdict: "holds", distinct, generated })
+}
+
+/** Compares a shipped system with one that has the copy's processes. */
+const expectSameSystem = (shipped: System<any, any, any, any, any>, processOf: (name: string) => AnyProcess): void => {
+  const { definition } = shipped
+  const processes = definition.processes.map(({ name }: { readonly name: string }) => named(name, processOf(name)))
+  expectSameCounts(system({ ...definition, processes }).model(), shipped.model())
+}
+
+describe("a copy of a core protocol's main file, with its imports pointed at the package, has the shipped count", () => {
+  const [network, faults] = [unordered(), { crashRecovery: 1 }]
+
+  it("for two-phase commit", async () => {
+    const copy = await copied("commit/two-phase-commit")
+    expectSameSystem(
+      twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network, faults }),
+      (name) =>
+        name === "p1" ? copy.twoPhaseParticipantRules("coordinator", [], 1) : copy.twoPhaseCoordinatorRules(["p1"]),
+    )
+  })
+
+  it("for Paxos", async () => {
+    const copy = await copied("consensus/single-decree-paxos")
+    const quorums = majority(["a1"])
+    const proposals = [{ value: "p1", rounds: 2 }, { value: "p2", rounds: 2 }]
+    expectSameSystem(
+      singleDecreePaxos({ proposals, quorums, network, faults }),
+      (name) =>
+        name === "a1"
+          ? copy.paxosAcceptorRules(true)
+          : copy.paxosProposerRules(name, names("p", 2).findIndex((one) => one === name), 2, quorums, 2),
+    )
+  })
+
+  it("for the optimistic lock", async () => {
+    const copy = await copied("lock/optimistic-lock")
+    expectSameSystem(
+      optimisticLock({ updates: [1, 1], maxAttempts: 2, network, faults }),
+      (name) => name === "store" ? copy.optimisticStore("version") : copy.optimisticClient("store", 1, 2),
+    )
+  })
+
+  it("for the pessimistic lock", async () => {
+    const copy = await copied("lock/pessimistic-lock")
+    const lease = { term: 1, lease: 2 }
+    expectSameSystem(
+      pessimisticLock({ clients: 1, lease, requests: 1, extensions: 1, network, clock: {}, faults }),
+      (name) =>
+        name === "server" ? copy.pessimisticLockServerRules(2) : copy.pessimisticLockClientRules("server", 1, 1, 1, 1),
+    )
+  })
+
+  it.each<readonly [string, string, Balancer<any, any>]>([
+    ["round-robin", "roundRobin", roundRobin],
+    ["uniform-random", "uniformRandom", uniformRandom],
+  ])("for the balancer %s", async (file, name, shipped) => {
+    const modelOf = (balancer: Balancer<any, any>) =>
+      loadBalancing({ balancer, backends: backends({ a: 1, b: 1, c: 1 }), inFlight: 1, events: ["fail", "join"] })
+        .model()
+    expectSameCounts(modelOf((await copied(`balance/${file}`))[name]), modelOf(shipped))
+  })
+})
