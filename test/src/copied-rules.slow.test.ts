@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs"
 import { join } from "node:path"
 import { pathToFileURL } from "node:url"
 import { describe, expect, it } from "vitest"
-import { type AnyModel, check, named, names, type System, system, unordered } from "../../model-check/touchstone.ts"
+import { type AnyModel, check, named, type System, system, unordered } from "../../model-check/touchstone.ts"
 import { loadBalancing } from "../../spec/balance/load-balancing.ts"
 import { backends, type Balancer, roundRobin, uniformRandom } from "../../src/balance/index.ts"
 import { twoPhaseCommit } from "../../src/commit/index.ts"
@@ -46,60 +46,57 @@ const copied = (protocol: string): Promise<any> => {
   return import(pathToFileURL(join(project, "rules.mts")).href)
 }
 
-const expectSameCounts = (copy: AnyModel, shipped: AnyModel): void => {
-  const [actual, { distinct, generated }] = [copy, shipped].map((model) => Effect.runSync(check(model)))
-  expect(distinct).toBeGreaterThan(100)
-  expect(actual).toMatchObject({ verdict: "holds", distinct, generated })
+const countsOf = (model: AnyModel) => {
+  const { distinct, generated, verdict } = Effect.runSync(check(model))
+  expect({ verdict, isTrivial: distinct < 100 }).toEqual({ verdict: "holds", isTrivial: false })
+  return { distinct, generated }
 }
 
-/** Compares a shipped system with one that has the copy's processes. */
-const expectSameSystem = (shipped: System<any, any, any, any, any>, processOf: (name: string) => AnyProcess): void => {
-  const { definition } = shipped
-  const processes = definition.processes.map(({ name }: { readonly name: string }) => named(name, processOf(name)))
-  expectSameCounts(system({ ...definition, processes }).model(), shipped.model())
-}
+/** The model of a shipped system in which other processes have taken the place of its own. */
+const modelWith = ({ definition }: System<any, any, any, any, any>, processOf: (name: string) => AnyProcess) =>
+  system({
+    ...definition,
+    processes: definition.processes.map(({ name }: { readonly name: string }) => named(name, processOf(name))),
+  }).model()
 
 describe("a copy of a core protocol's main file, with its imports pointed at the package, has the shipped count", () => {
   const [network, faults] = [unordered(), { crashRecovery: 1 }]
 
   it("for two-phase commit", async () => {
-    const copy = await copied("commit/two-phase-commit")
-    expectSameSystem(
-      twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network, faults }),
-      (name) =>
-        name === "p1" ? copy.twoPhaseParticipantRules("coordinator", [], 1) : copy.twoPhaseCoordinatorRules(["p1"]),
-    )
+    const { twoPhaseCoordinatorRules, twoPhaseParticipantRules } = await copied("commit/two-phase-commit")
+    const shipped = twoPhaseCommit({ participants: 1, maxDecisionRequests: 1, network, faults })
+    const processOf = (name: string) =>
+      name === "p1" ? twoPhaseParticipantRules("coordinator", [], 1) : twoPhaseCoordinatorRules(["p1"])
+    expect(countsOf(modelWith(shipped, processOf))).toEqual(countsOf(shipped.model()))
   })
 
   it("for Paxos", async () => {
-    const copy = await copied("consensus/single-decree-paxos")
+    const { paxosAcceptorRules, paxosProposerRules } = await copied("consensus/single-decree-paxos")
     const quorums = majority(["a1"])
-    const proposals = [{ value: "p1", rounds: 2 }, { value: "p2", rounds: 2 }]
-    expectSameSystem(
-      singleDecreePaxos({ proposals, quorums, network, faults }),
-      (name) =>
-        name === "a1"
-          ? copy.paxosAcceptorRules(true)
-          : copy.paxosProposerRules(name, names("p", 2).findIndex((one) => one === name), 2, quorums, 2),
-    )
+    const proposals = [{ value: "v1", rounds: 2 }, { value: "v2", rounds: 1 }]
+    const shipped = singleDecreePaxos({ proposals, quorums, network, faults })
+    const processes: { readonly [name: string]: AnyProcess } = {
+      p1: paxosProposerRules("v1", 0, 2, quorums, 2),
+      p2: paxosProposerRules("v2", 1, 2, quorums, 1),
+      a1: paxosAcceptorRules(true),
+    }
+    expect(countsOf(modelWith(shipped, (name) => processes[name]))).toEqual(countsOf(shipped.model()))
   })
 
   it("for the optimistic lock", async () => {
-    const copy = await copied("lock/optimistic-lock")
-    expectSameSystem(
-      optimisticLock({ updates: [1, 1], maxAttempts: 2, network, faults }),
-      (name) => name === "store" ? copy.optimisticStore("version") : copy.optimisticClient("store", 1, 2),
-    )
+    const { optimisticClient, optimisticStore } = await copied("lock/optimistic-lock")
+    const shipped = optimisticLock({ updates: [1, 1], maxAttempts: 2, network, faults })
+    const processOf = (name: string) => name === "store" ? optimisticStore("version") : optimisticClient("store", 1, 2)
+    expect(countsOf(modelWith(shipped, processOf))).toEqual(countsOf(shipped.model()))
   })
 
   it("for the pessimistic lock", async () => {
-    const copy = await copied("lock/pessimistic-lock")
+    const { pessimisticLockClientRules, pessimisticLockServerRules } = await copied("lock/pessimistic-lock")
     const lease = { term: 1, lease: 2 }
-    expectSameSystem(
-      pessimisticLock({ clients: 1, lease, requests: 1, extensions: 1, network, clock: {}, faults }),
-      (name) =>
-        name === "server" ? copy.pessimisticLockServerRules(2) : copy.pessimisticLockClientRules("server", 1, 1, 1, 1),
-    )
+    const shipped = pessimisticLock({ clients: 1, lease, requests: 1, extensions: 1, network, clock: {}, faults })
+    const processOf = (name: string) =>
+      name === "server" ? pessimisticLockServerRules(2) : pessimisticLockClientRules("server", 1, 1, 1, 1)
+    expect(countsOf(modelWith(shipped, processOf))).toEqual(countsOf(shipped.model()))
   })
 
   it.each<readonly [string, string, Balancer<any, any>]>([
@@ -109,6 +106,6 @@ describe("a copy of a core protocol's main file, with its imports pointed at the
     const modelOf = (balancer: Balancer<any, any>) =>
       loadBalancing({ balancer, backends: backends({ a: 1, b: 1, c: 1 }), inFlight: 1, events: ["fail", "join"] })
         .model()
-    expectSameCounts(modelOf((await copied(`balance/${file}`))[name]), modelOf(shipped))
+    expect(countsOf(modelOf((await copied(`balance/${file}`))[name]))).toEqual(countsOf(modelOf(shipped)))
   })
 })

@@ -72,8 +72,7 @@ export const paxosCommitParticipant = (
   /**
    * Aborts unilaterally, which is safe because the participant has not voted yes.
    *
-   * @term abort - Log `decision` as aborted, cancel the timer, and *propose* `aborted`. This leaves `vote` as it
-   *   is.
+   * @term abort - Log `decision` as aborted, cancel the timer, and *propose* `aborted`. This leaves `vote` as it is.
    */
   const abort = (state: State) => next({ ...state, decision: "aborted" }, cancelTimer(first), propose("aborted"))
   const requestDecision = (state: State) => {

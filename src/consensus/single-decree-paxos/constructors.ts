@@ -53,7 +53,7 @@ export const paxosAcceptor = (definition: {
 /**
  * A proposer, which is also the learner of its ballots. It starts a ballot immediately, and a higher one after each
  * crash and whenever its timer `retry` fires, until it has decided. The timer needs a random duration, so that proposers
- * do not retry together, and must grow until a ballot can finish. It replies with {@link touchstone/consensus!PaxosDecided | PaxosDecided}.
+ * do not retry together, and must grow until a ballot can finish. It replies with {@link PaxosDecided}.
  *
  * @throws InvalidBudget
  *
