@@ -45,5 +45,5 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: npm ci
+      - run: npm ci && npm run tools
       - run: bash .ci/newest-effect

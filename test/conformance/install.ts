@@ -21,6 +21,7 @@ const packagesIn = (file: string): string => {
 for (const name of ["packages", "applications"]) {
   const cwd = join(import.meta.dirname, name)
   if (packagesIn(join(cwd, "node_modules/.package-lock.json")) === packagesIn(join(cwd, "package-lock.json"))) continue
+  console.log(`Installing the packages that test/conformance/${name}/package.json lists.`)
   const { status } = spawnSync("npm", ["ci", "--ignore-scripts", "--loglevel=error"], { cwd, stdio: "inherit" })
   if (status !== 0) process.exitCode = 1
 }

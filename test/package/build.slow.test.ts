@@ -5,12 +5,17 @@ import { expect, it } from "vitest"
 import { root } from "../model-check/touchstone.ts"
 import { scratchFolder } from "../support/scratch-folder.ts"
 
-it("builds again only if an input or an output has changed", () => {
+/** A small project with our build script, and a function that runs the script and says whether it compiled. */
+const project = () => {
   const cwd = scratchFolder({
     "build.ts": readFileSync(join(root, "build.ts"), "utf8"),
-    "package.json": JSON.stringify({ type: "module", bin: { touchstone: "dist/model-check/main.js" }, exports: {} }),
+    "package.json": JSON.stringify({
+      type: "module",
+      bin: { touchstone: "dist/model-check/main.js" },
+      exports: { ".": { types: "./dist/model-check/main.d.ts" } },
+    }),
     "tsconfig.build.json": JSON.stringify({
-      compilerOptions: { declaration: true, lib: ["es5"], outDir: "dist", rootDir: "." },
+      compilerOptions: { declaration: true, declarationMap: true, lib: ["es5"], outDir: "dist", rootDir: "." },
       include: ["src", "spec", "model-check"],
     }),
     "model-check/main.ts": "export const status = 0",
@@ -20,11 +25,16 @@ it("builds again only if an input or an output has changed", () => {
   })
   const env = { ...process.env, PATH: [join(root, "node_modules/.bin"), process.env["PATH"]].join(delimiter) }
   const main = join(cwd, "dist/model-check/main.js")
-  const compiles = (): boolean => {
+  const compiles = (command = "run", ...flags: Array<string>): boolean => {
     if (existsSync(main)) utimesSync(main, 0, 0)
-    execFileSync(process.execPath, ["build.ts"], { cwd, env })
+    execFileSync(process.execPath, ["build.ts", ...flags], { cwd, env: { ...env, npm_command: command } })
     return statSync(main).mtimeMs > 0
   }
+  return { compiles, cwd }
+}
+
+it("builds again only if an input or an output has changed", () => {
+  const { compiles, cwd } = project()
   expect([compiles(), compiles()]).toEqual([true, false])
   expect(existsSync(join(cwd, "dist/spec/lock.js")), "a module without code is omitted").toBe(false)
   writeFileSync(join(cwd, "src/lock.ts"), "export const holders = 1")
@@ -35,4 +45,13 @@ it("builds again only if an input or an output has changed", () => {
     rmSync(join(cwd, output))
     expect(compiles()).toBe(true)
   }
+})
+
+it.each(["ci", "run --without-types"])("emits no declarations for %s, until a build needs them", (command) => {
+  const { compiles, cwd } = project()
+  const words = command.split(" ")
+  const hasTypes = (): boolean => existsSync(join(cwd, "dist/model-check/main.d.ts"))
+  expect([compiles(...words), compiles(...words), hasTypes()]).toEqual([true, false, false])
+  expect([compiles("install"), hasTypes()]).toEqual([true, true])
+  expect([compiles(...words), hasTypes()], "a current build keeps its declarations").toEqual([false, true])
 })
