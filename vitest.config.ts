@@ -54,7 +54,8 @@ const all = globSync("test/**/*.test.ts", { cwd: import.meta.dirname, exclude: [
 
 /** These fail without Chromium, so they have a tier of their own. */
 const needsBrowser = (name: string): boolean => name.includes(".browser.")
-const files = all.filter((name) => !needsBrowser(name))
+const mocks = (name: string): boolean => name.includes(".mocked.")
+const files = all.filter((name) => !needsBrowser(name) && !mocks(name))
 
 /** The quick tier leaves these out, and runs a slice of the other files. The slow tier runs every file in full. */
 const isSlow = (name: string): boolean => /\.(slow|long)\.test\.ts$/.test(name)
@@ -65,12 +66,14 @@ const slowFiles = process.env["TOUCHSTONE_AFTER_QUICK"] === "true"
   : files
 
 /** Node 22 cannot parse a `using` declaration, which Vite compiles away. */
-const hasNewerSyntax = (name: string): boolean =>
+const needsVite = (name: string): boolean =>
   process.version.startsWith("v22.") && /\busing \w+ =/.test(readFileSync(source(name), "utf8"))
 
-/** Node runs the tests as they are, in a third less time than Vite does. Only Vite can replace a module. */
-const needsVite = (name: string): boolean => name.includes(".mocked.") || hasNewerSyntax(name)
+/** Node runs the tests as they are, in a third less time than Vite does. */
 const NATIVE = { experimental: { viteModuleRunner: false, nodeLoader: false } }
+
+/** Node cannot replace a module that it has already loaded, so each file that mocks one has a process of its own. */
+const MOCKING = { experimental: { viteModuleRunner: false, nodeLoader: true }, isolate: true }
 
 /**
  * The compiler, the solver and the site's generator stay in the heap of a worker, and every major garbage collection
@@ -93,6 +96,7 @@ export default defineConfig({
       ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
       ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
       ...tier("slow-tools", slowFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      { extends: true, test: { name: "slow-mocked", include: all.filter(mocks), ...MOCKING } },
       { extends: true, test: { name: "browser", include: all.filter(needsBrowser), ...NATIVE } },
       { extends: true, test: { name: "package", include: PACKAGE } },
       { extends: true, test: { name: "conformance", include: [CONFORMANCE], ...NATIVE } },

@@ -16,7 +16,6 @@ import { long } from "../../support/slow.ts"
 import * as references from "./references.ts"
 import { balancerOf, bugOf, seeded, unchanged } from "./seeded-references.ts"
 
-vi.hoisted(() => vi.resetModules())
 vi.mock("../../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../../spec/balance/load-balancing.ts", { spy: true })
 

@@ -11,7 +11,6 @@ import * as references from "./references.ts"
 import { balancerOf, bugOf, unchanged } from "./seeded-references.ts"
 import { outbox, saga } from "./service-references.ts"
 
-vi.hoisted(() => vi.resetModules())
 vi.mock("../../../model-check/suites/sabotage.ts", { spy: true })
 vi.mock("../../../spec/balance/load-balancing.ts", { spy: true })
 

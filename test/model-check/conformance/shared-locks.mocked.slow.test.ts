@@ -11,7 +11,6 @@ import type { Reference } from "./references.ts"
 import { bugOf, seeded, unchanged } from "./seeded-references.ts"
 import { leaderElection, readerWriterLock, semaphore } from "./shared-lock-references.ts"
 
-vi.hoisted(() => vi.resetModules())
 vi.mock("../../../model-check/suites/sabotage.ts", { spy: true })
 
 describe.each<[string, Reference, Record<string, string>]>([

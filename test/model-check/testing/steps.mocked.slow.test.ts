@@ -19,7 +19,6 @@ import { PLANS } from "../../fuzz/references.ts"
 import { naiveProcess } from "../../support/naive-process.ts"
 import { all, models, replay } from "../../support/replay.ts"
 
-vi.hoisted(() => vi.resetModules())
 // A row exposes only its model, so its systems are recorded as it builds them.
 vi.mock("../../../src/system/system.ts", { spy: true })
 
