@@ -5,6 +5,7 @@
  */
 import * as fc from "fast-check"
 import type { AnyModel } from "../../../src/model/model.ts"
+import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { TraceStep } from "../../../src/model/trace.ts"
 import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
@@ -235,8 +236,9 @@ export const stepsOf = <const L extends Processes, N extends L[number]["name"]>(
   if (!names.includes(role)) throw invalid(`there is no process ${role}; expected one of: ${names.join(", ")}`)
   withKnownKeys("the options of stepsOf(…)", options, ["depth", "mustReach"])
   const { clock, network, processes } = definition
-  const logged = withIntactDisk(loggedModel(system.model()).model, role)
-  const model = clock === undefined ? logged : withTimeSkip(logged, clock, network)
+  const given = system.model()
+  const logged = withIntactDisk(loggedModel(given).model, role)
+  const model = asIndependentAs(given, clock === undefined ? logged : withTimeSkip(logged, clock, network))
   const scope = scopeOf(logged, role, processes[names.indexOf(role)].process)
   const walkOf = roleWalks(model, role, clock)
   return new BehaviourArbitrary(model, options, { stutters: true, walkOf, scope }).mapCovering(({ steps: trace }) => {

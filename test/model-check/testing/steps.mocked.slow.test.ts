@@ -13,6 +13,7 @@ import { expect, it, vi } from "vitest"
 import type { Suite } from "../../../model-check/suite-definition/suite.ts"
 import { suites } from "../../../model-check/suites/index.ts"
 import { type RoleStep, stepsOf } from "../../../model-check/testing/fast-check/index.ts"
+import { orderIndependent } from "../../../src/model/reduction/order-independent.ts"
 import type { Processes } from "../../../src/system/blueprint.ts"
 import { system } from "../../../src/system/system.ts"
 import { PLANS } from "../../fuzz/references.ts"
@@ -115,11 +116,13 @@ it.each(PROTOCOLS)("each role of $name passes against itself, through JSON", (su
 /** The kinds of difference that 100 runs find in a seeded bug. */
 const searchFor = (suite: Suite, row: Row) => {
   const [reference, broken] = pairOf(suite, row)
+  // The audits take half of the time, and the tests above run them on the same systems.
+  const unaudited = { ...reference, model: () => orderIndependent(reference.model()) }
   const found = new Set<string | undefined>()
   for (const role of broken) {
     if (found.has("output")) break
     const agrees = (steps: ReadonlyArray<RoleStep>) => !found.add(differenceOf(reference, role, steps)).has("output")
-    fc.check(fc.property(stepsOf(reference, role.name), agrees), { seed: replay.seed, endOnFailure: true })
+    fc.check(fc.property(stepsOf(unaudited, role.name), agrees), { seed: replay.seed, endOnFailure: true })
   }
   return { name: `${suite.name}/${row.name}${broken.length === 0 ? " (add it to TWINS)" : ""}`, found }
 }
