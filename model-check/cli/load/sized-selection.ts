@@ -9,7 +9,7 @@ import { configurationsAt, type SizedConfiguration, type Sizing } from "../../su
 import type { Suite } from "../../suite-definition/suite.ts"
 import { UsageError } from "../usage-error.ts"
 import { fileIn } from "./argument.ts"
-import { reasonOf } from "./model-file.ts"
+import { reasonOf } from "./reason.ts"
 import { plan, type Planned, suitesNamed } from "./selection.ts"
 import { suiteNamed } from "./suite-names.ts"
 

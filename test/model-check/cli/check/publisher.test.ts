@@ -1,7 +1,8 @@
 import { Effect } from "effect"
 import { afterEach, expect, it, vi } from "vitest"
 import { check } from "../../../../model-check/check/check.ts"
-import { console, Publisher } from "../../../../model-check/cli/check/publisher.ts"
+import { Publisher } from "../../../../model-check/cli/check/publisher.ts"
+import { console } from "../../../../model-check/cli/check/worker-port.ts"
 import { textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
 import { range, variables } from "../../../../src/index.ts"
 
