@@ -35,6 +35,7 @@ export type EdnValue =
 /** Matches a bare token. Clojure prints objects that have no EDN form as `#<…>`. */
 const WORD = /#<[^>]*>|\\(?:[^\s,;"()[\]{}]+|[^])|#_|[^\s,;"()[\]{}]+/y
 
+const SHORT_INTEGER = /^(?:0|[1-9]\d{0,14})$/
 const INTEGER = /^[-+]?(?:0|[1-9]\d*)N?$/
 const DECIMAL = /^[-+]?(?:0|[1-9]\d*)(?:\.\d*)?(?:[eE][-+]?\d+)?M?$/
 const ESCAPE = /\\(?:u([\da-fA-F]{4})|([^]))/g
@@ -48,7 +49,6 @@ const ESCAPED: { readonly [letter: string]: string } = {
   "\"": "\"",
 }
 const LITERALS: { readonly [word: string]: EdnValue } = {
-  nil: null,
   true: true,
   false: false,
   "##Inf": Infinity,
@@ -81,9 +81,11 @@ const ENDS: { readonly [sign: string]: string } = { "(": ")", "[": "]", "{": "}"
 type Fail = (at: number, reason: string) => never
 
 /** The value of a bare token. */
-const atomOf = (token: string): EdnValue => {
-  // Most tokens of a history are keywords, which need none of the tests below.
+export const atomOf = (token: string): EdnValue => {
+  // Most tokens of a history are of the first three kinds, which need none of the later tests.
   if (token[0] === ":") return ednWord(token)
+  if (token === "nil") return null
+  if (SHORT_INTEGER.test(token)) return Number(token)
   if (Object.hasOwn(LITERALS, token)) return LITERALS[token]
   if (!INTEGER.test(token)) return DECIMAL.test(token) ? Number.parseFloat(token) : ednWord(token)
   const exact = BigInt(token.replace(/^\+|N$/g, ""))

@@ -6,14 +6,8 @@
 import { type RecordableName, recordableObjects } from "../histories/recordable-object.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { OrderOptions } from "./event-times.ts"
-import {
-  dequeues,
-  jepsenEvents,
-  jepsenLogLine,
-  jepsenMap,
-  type JepsenOperation,
-  type JepsenSettings,
-} from "./jepsen.ts"
+import { jepsenMaps } from "./jepsen-layouts.ts"
+import { dequeues, jepsenEvents, jepsenLogLine, type JepsenOperation, type JepsenSettings } from "./jepsen.ts"
 import { jsonLine } from "./json-lines.ts"
 import { RecordingReader } from "./recording-reader.ts"
 import { TextLines, TextValues, type WrittenValue } from "./text-values.ts"
@@ -34,11 +28,11 @@ export type HistoryFormat = "json-lines" | "jepsen" | "jepsen-log"
 export const valuesOf = (format: HistoryFormat): TextValues | TextLines =>
   format === "jepsen-log" ? new TextLines() : new TextValues(format === "jepsen" ? "edn" : "json")
 
-/** The parser of one Jepsen operation in a format. */
+/** Creates the parser of one file's Jepsen operations. */
 export const jepsenReader = (
   format: HistoryFormat,
 ): (written: WrittenValue, mayBeAnonymous?: boolean) => JepsenOperation | undefined =>
-  format === "jepsen" ? jepsenMap : jepsenLogLine
+  format === "jepsen" ? jepsenMaps() : jepsenLogLine
 
 /**
  * The options of a {@link HistoryReader}.

@@ -1,7 +1,10 @@
 import { Schema } from "effect"
 import * as fc from "fast-check"
 import { expect, it } from "vitest"
+import { atomOf } from "../../../../model-check/oracle/formats/edn.ts"
 import { flatStruct } from "../../../../model-check/oracle/formats/flat-struct.ts"
+import { jepsenMaps, layoutOf } from "../../../../model-check/oracle/formats/jepsen-layouts.ts"
+import { jepsenMap } from "../../../../model-check/oracle/formats/jepsen.ts"
 import { TextValues } from "../../../../model-check/oracle/formats/text-values.ts"
 import { isCounted } from "../../../../model-check/oracle/histories/recorded-operation.ts"
 import { HistoryReader, UnreadableHistory } from "../../../../model-check/oracle/index.ts"
@@ -31,6 +34,69 @@ it("splits a text the same way whole (fast path) and character by character", ()
     }),
     { numRuns: models(1_500), ...replay },
   )
+})
+
+/** The result of a function, or the message of its parse error. */
+const attempt = <A>(read: () => A): A | string => {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof UnreadableHistory)) throw error
+    return error.message
+  }
+}
+
+it("parses Jepsen's maps the same way by their layout (fast path) and as EDN", () => {
+  const numbers = ["0", "7", "07", "-0", "1.5", "1e3", "2N", "9007199254740993"]
+  const words = ["nil", "true", "x", ":k", ":a/b", "::ok", ":nemesis", "#_", "#t 1", "\\a", ";", ""]
+  const strings = [`""`, `"7"`, `"a, :f :b}"`, `"a\\nb"`, `"a\\"`, `"`]
+  const value = fc.constantFrom(...numbers, ...words, ...strings, "[1 nil]", "[:a 2]", "[]", "[1 2 3]", "[[1] 2]", "[1")
+  const usually = (...usual: ReadonlyArray<string>) =>
+    fc.oneof({ arbitrary: fc.constantFrom(...usual), weight: 6 }, value)
+  const other = usually("1", "nil", `"x"`, ":k", "[1 2]")
+  const fields = fc.record({
+    process: usually("0", "12"),
+    type: usually(":invoke", ":ok", ":fail", ":info"),
+    f: usually(":read", ":compare-and-set"),
+    ...Object.fromEntries(["key", "value", "time", "index", "_other"].map((name) => [name, other])),
+  })
+  const optional = fc.constantFrom("key", "value", "time", "index", "_other", "process", "f")
+  const names = fc.array(optional, { maxLength: 4 }).chain((some) =>
+    fc.shuffledSubarray(["process", "type", "f", ...some], { minLength: some.length + 3 })
+  )
+  const seen = { fast: 0, general: 0, rejected: 0 }
+  fc.assert(
+    fc.property(names, fc.array(fields, { minLength: 6, maxLength: 6 }), (names, maps) => {
+      const lines = maps.map((map: { readonly [name: string]: string }, line) => ({
+        text: `{${names.map((name) => `:${name} ${map[name]}`).join(", ")}}`,
+        line,
+        column: 3,
+      }))
+      const [parse, layout] = [jepsenMaps(), layoutOf(lines[0])]
+      for (const written of lines) {
+        const [actual, expected] = [parse, jepsenMap].map((read) =>
+          attempt(() => {
+            const operation = read(written)
+            return operation && { ...operation, reject: attempt(() => operation.reject("value", "wrong")) }
+          })
+        )
+        expect(actual).toEqual(expected)
+        if (layout !== undefined) seen[layout(written) ? "fast" : typeof actual === "string" ? "rejected" : "general"]++
+      }
+    }),
+    reaching(400, { fast: 400, general: 50, rejected: 50 }, () => seen),
+  )
+})
+
+it("compiles no layout for a map that is too large for a regular expression", () => {
+  const written = { text: `{:process 0, :type :ok, :f :read, :${"k".repeat(40_000)} 1}`, line: 1, column: 1 }
+  expect(jepsenMaps()(written)?.f).toBe("read")
+})
+
+it("reads an integer the same way without a suffix (fast path) and with one", () => {
+  for (const digits of ["0", "7", "9".repeat(15), "9007199254740991", "9007199254740993"]) {
+    expect(atomOf(digits)).toBe(atomOf(`${digits}N`))
+  }
 })
 
 it("recognises only values that the Schema accepts", () => {
