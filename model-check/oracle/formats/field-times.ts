@@ -5,6 +5,9 @@
  * invocation before it sends the request, so the response is later than every event above that invocation. Otherwise
  * several logs were joined, or their clocks differ, and only the user knows which order is real.
  *
+ * If responses have no times, the next invocation of a process stands in for its response. A process with only one
+ * invocation has no such time, so nothing tells a delay from a joined log if that invocation is out of order.
+ *
  * @module
  */
 import type { HistoryEvent } from "../histories/recorded-operation.ts"
@@ -19,6 +22,9 @@ export type Order = typeof ORDERS[number] | undefined
 
 /** The parts of an event that its time is checked against. */
 export type TimedEvent = Pick<HistoryEvent, "_tag" | "process">
+
+const CHOOSE_ORDER = "pass --order time; if the lines are in real-time order, pass --order lines. " +
+  `In code, pass { order: "time" } or { order: "lines" }`
 
 interface Stamp {
   readonly time: ExactTime
@@ -35,7 +41,7 @@ export class FieldTimes {
   lateInvocation: number | undefined
   /** Whether some event has a value in this field that is no time. */
   hasOtherValues = false
-  /** Whether some response has a time. The times of invocations alone never contradict the lines. */
+  /** Whether some response has a time. */
   hasResponses = false
   /** The number of events that have a time. */
   count = 0
@@ -48,6 +54,10 @@ export class FieldTimes {
   #latest: Stamp | undefined
   /** By process: the latest event above its pending invocation. */
   readonly #before = new Map<string, Stamp | undefined>()
+  /** The latest event above the last response that has no time. */
+  #beforeUntimed: Stamp | undefined
+  /** By process: the error for its first invocation, unless a second one shows that it was merely delayed. */
+  readonly #unconfirmed = new Map<string, () => void>()
 
   /** @param parse - accepts one notation only, since another may have a different unit. */
   constructor(field: string, parse: (written: unknown) => ExactTime | undefined, order: Order) {
@@ -69,7 +79,10 @@ export class FieldTimes {
       if (time !== undefined || _tag === "Unknown") return void this.times.push(time ?? 0)
       return this.#fail(line, `to be ordered by time, each event needs a number or a date in the field ${this.field}`)
     }
-    if (_tag === "Invoked" && this.#latest !== undefined) this.#before.set(process, this.#latest)
+    if (_tag === "Invoked") {
+      if (time !== undefined && !this.hasResponses) this.#checkInvocation(process, { time, written, line })
+      this.#before.set(process, this.#latest)
+    } else if (_tag === "Ok" && time === undefined) this.#beforeUntimed = this.#latest
     // An unknown outcome is no response, and orders nothing.
     if (time === undefined || _tag === "Unknown") return
     const before = _tag === "Invoked" ? undefined : this.#before.get(process)
@@ -77,14 +90,33 @@ export class FieldTimes {
       return this.#fail(
         line,
         `this response has the time ${written} in the field ${this.field}, but line ${before.line}, above its ` +
-          `invocation, has the later time ${before.written}. If you joined logs that share a clock, pass --order ` +
-          "time; if the lines are in real-time order, pass --order lines. " +
-          `In code, pass { order: "time" } or { order: "lines" }`,
+          `invocation, has the later time ${before.written}. If you joined logs that share a clock, ${CHOOSE_ORDER}`,
       )
     }
     if (_tag === "Invoked" && time < this.#responded) this.lateInvocation ??= line
     if (_tag === "Ok" && time > this.#responded) this.#responded = time
     if (this.#latest === undefined || time > this.#latest.time) this.#latest = { time, written, line }
+  }
+
+  /** Ends the input, which may set {@link error}. */
+  end(): void {
+    if (this.error === undefined && !this.hasResponses) this.#unconfirmed.values().next().value?.()
+  }
+
+  #checkInvocation(process: string, { line, time, written }: Stamp): void {
+    if (this.#beforeUntimed === undefined) return
+    const isFirst = !this.#before.has(process)
+    const before = isFirst ? this.#beforeUntimed : this.#before.get(process)
+    if (before === undefined || time >= before.time) return void this.#unconfirmed.delete(process)
+    const fail = (): void =>
+      this.#fail(
+        line,
+        `this invocation has the time ${written} in the field ${this.field}, but line ${before.line} has the later ` +
+          `time ${before.written}. If you joined logs that share a clock, give each response its time in that ` +
+          `field too, and ${CHOOSE_ORDER}`,
+      )
+    if (isFirst) this.#unconfirmed.set(process, fail)
+    else fail()
   }
 
   #fail(line: number, reason: string): void {

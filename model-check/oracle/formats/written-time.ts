@@ -26,7 +26,7 @@ export type TimedOperation = Omit<RecordedOperation, "invoked" | "outcome"> & {
 export const isTime: Validator = (value) =>
   Number.isFinite(value) || typeof value === "bigint" || (typeof value === "string" && /^-?\d+(\.\d+)?$/.test(value))
     ? undefined
-    : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch" }
+    : { path: [], message: "a time must be a number, such as seconds or nanoseconds since some epoch, or an ISO date" }
 
 /** Converts a timestamp to a number, or to a bigint if it is an unsafe integer. */
 const exact = (time: WrittenTime): ExactTime => {
@@ -59,6 +59,9 @@ export const dateIn = (value: unknown): number | undefined => {
   const time = Date.parse(`${day}T${clock}${hours}:${minutes}`) + 1_000 * Number(`0.${fraction}`)
   return Number.isNaN(time) ? undefined : time
 }
+
+/** The error for times that cannot be compared, since the unit of the numbers is unknown. */
+export const MIXED_TIMES = "dates and numbers cannot be mixed as times; write all times of a file in one way"
 
 /** The interval from the earliest to the latest of some times. It is empty at first. */
 export class TimeSpan {

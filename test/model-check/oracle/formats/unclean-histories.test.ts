@@ -102,8 +102,8 @@ describe("JSON Lines histories", () => {
     ],
     ["a misspelt field", timed[0]?.replace("invoked", "invokd") ?? "", "unknown field invokd; did you mean invoked?"],
     [
-      "a date as a time",
-      timed[0]?.replace("1797813596485950789", `"2026-12-21T03:46:00Z"`) ?? "",
+      "a time in an unknown notation",
+      timed[0]?.replace("1797813596485950789", `"Dec 21 03:46:00"`) ?? "",
       "line 1, column 65: a time must be a number",
     ],
     ...slowRows<[string, string, string]>([
