@@ -5,7 +5,7 @@
  *
  * | test | a failure gives |
  * |---|---|
- * | The real code is model-checked at sizes 1, 2 and 3, which share `--max-states` (10,000), to a depth of 250. | `not-inductive`, with a trace; or a warning, for an error that the proof does not cover |
+ * | Before the solver starts, the real code is model-checked at sizes 1, 2 and 3, which share `--max-states` (10,000), to a depth of 250. | `not-inductive`, with a trace; or a warning, for an error that the proof does not cover |
  * | Random walks at sizes 2 and 3 must match the formulas step by step. | an error, and no verdict |
  * | The real handlers run from up to 750 mutated states that satisfy the invariants, with integers near the literals of your source. This sample misses many mistakes, and with a focus it ignores exceptions. | `not-inductive`, with the step |
  *

@@ -75,7 +75,8 @@ export interface Reachability {
 
 /**
  * A counterexample to induction: a state that satisfies every invariant, and a step from it that breaks a statement. The
- * state need not be reachable. One that the model checker has found has only the trace in `reachability`, and no step.
+ * state need not be reachable. If the model checker has found it, it is the last step of the trace in `reachability`;
+ * a tick of the clock there gives only the trace.
  *
  * @category Results
  */

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs"
 import { expect, it } from "vitest"
 import { type ProofResult, proofText } from "../../model-check/proof/index.ts"
 import { proofsOf } from "../model-check/proof/modules.ts"
-import { resultOf } from "../model-check/proof/solver.ts"
+import { resultOf, usersResultOf } from "../model-check/proof/solver.ts"
 
 const textOf = (name: string): string => readFileSync(new URL(`0.4.0/${name}`, import.meta.url), "utf8")
 const stored: ReadonlyArray<ProofResult> = JSON.parse(textOf("proof-results.json")).proofs
@@ -21,9 +21,9 @@ const VARYING = new Set(["scope", "trusted", "notCovered", "reason", "queries", 
 const comparable = (result: ProofResult): object =>
   JSON.parse(JSON.stringify(result, (key, value) => VARYING.has(key) ? typeof value : value))
 
-it("proofs of 0.4.0 have the same results, with every field", async () => {
+it.each([usersResultOf, resultOf])("proofs of 0.4.0 have the same results, with every field: %#", async (run) => {
   const proofs = await proofsOf(textOf("proofs.mjs").replaceAll(/^import .*/gm, ""))
   for (const [index, result] of stored.entries()) {
-    expect(comparable(await resultOf(proofs[index]))).toMatchObject(comparable(result))
+    expect(comparable(await run(proofs[index]))).toMatchObject(comparable(result))
   }
 })

@@ -5,13 +5,15 @@
  */
 import { Effect } from "effect"
 import { InvalidGhost, InvalidReaction } from "../../../src/model/errors.ts"
+import type { Trace } from "../../../src/model/trace.ts"
 import { encode } from "../../../src/model/values/encoding.ts"
-import { type InstanceValues, instantiate } from "../../../src/system/proof/instance.ts"
+import { type InstanceValues, instantiate, type ProofInstance } from "../../../src/system/proof/instance.ts"
 import { instanceModel } from "../../../src/system/proof/model.ts"
 import type { Proof } from "../../../src/system/proof/proof.ts"
 import { check } from "../../check/check.ts"
 import { CheckFailed } from "../../report/outcome/check-failed.ts"
-import type { Reachability } from "../result.ts"
+import type { Counterexample, Reachability } from "../result.ts"
+import { occurrenceOf, snapshotOf } from "./engine-states.ts"
 
 /** The sizes that are checked before the verdict `proved`. Three is the first at which a majority leaves a name out. */
 const SIZES = [1, 2, 3]
@@ -23,6 +25,16 @@ const MAX_DEPTH = 250
 export interface Exploration {
   readonly reachability: Reachability
   readonly violated?: string
+  /** The end of the violation's trace. */
+  readonly lastStep?: Pick<Counterexample, "before" | "step" | "after">
+}
+
+const lastStepOf = (instance: ProofInstance, { steps }: Trace): NonNullable<Exploration["lastStep"]> => {
+  const [previous, last] = [steps.at(-2), steps.at(-1)!]
+  const after = snapshotOf(instance, last.state)
+  if (previous === undefined) return { after }
+  const step = occurrenceOf(instance, last)
+  return step === undefined ? {} : { before: snapshotOf(instance, previous.state), step, after }
 }
 
 /**
@@ -41,10 +53,12 @@ export const exploreInstance = async (
   const model = only === undefined ? whole : whole.withProperties!({ [only]: whole.properties[only] })
   const report = await Effect.runPromise(check(model, limits))
   const found = { verdict: report.verdict, values: instance.values, states: report.distinct }
-  const violated = report.properties.find(({ verdict }) => verdict === "violated")
+  // Before the last step of the shortest violation all invariants hold, so that step is a counterexample to induction.
+  const [violated] = report.properties.filter(({ verdict }) => verdict === "violated")
+    .toSorted((one, other) => one.trace!.steps.length - other.trace!.steps.length)
   if (violated === undefined) return { reachability: found }
   const trace = violated.trace!.steps.slice(1).map(({ action, parameters }) => ({ action: action!, parameters }))
-  return { reachability: { ...found, trace }, violated: violated.name }
+  return { reachability: { ...found, trace }, violated: violated.name, lastStep: lastStepOf(instance, violated.trace!) }
 }
 
 /**

@@ -4,43 +4,17 @@
  *
  * @module
  */
-import type { PlainState } from "../../../src/model/trace.ts"
-import type { Timer } from "../../../src/system/environment/clock.ts"
-import { type Envelope, unordered } from "../../../src/system/environment/network.ts"
+import { unordered } from "../../../src/system/environment/network.ts"
 import type { ProofInstance } from "../../../src/system/proof/instance.ts"
 import { definitionOf } from "../../../src/system/proof/model.ts"
 import { SystemModels } from "../../../src/system/system-models.ts"
 import { CompiledModel, type CompiledState, type CompiledStep } from "../../engine/step/compiled-model.ts"
 import type { Occurrence, Snapshot } from "../result.ts"
+import { occurrenceOf, snapshotOf } from "./engine-states.ts"
 import { Mismatch } from "./interpretation.ts"
-import { asSet } from "./snapshot.ts"
 
 const WALKS = 4
 const LENGTH = 30
-
-/** The variables of a system's model that a snapshot needs. */
-interface EngineState {
-  readonly state: Snapshot["state"]
-  readonly network: ReadonlyArray<Envelope>
-  readonly timers: ReadonlyArray<Timer>
-  readonly clock?: number
-  readonly [ghost: string]: unknown
-}
-
-const snapshotOf = ({ system: { ghosts = {}, processes } }: ProofInstance, plain: PlainState): Snapshot => {
-  const { clock, network, state, timers } = plain as EngineState
-  const ghostsOf = (process: string) =>
-    Object.entries(ghosts).filter(([, { of }]) => of.includes(process)).map((
-      [ghost],
-    ) => [ghost, Reflect.get(plain[ghost] as object, process)])
-  return {
-    state,
-    ghosts: Object.fromEntries(processes.map(({ name }) => [name, Object.fromEntries(ghostsOf(name))])),
-    messages: asSet(network),
-    timers: timers.map(({ at, process, timer }) => ({ process, timer, isDue: at !== null && at <= (clock ?? 0) })),
-    clocks: clock === undefined ? {} : Object.fromEntries(processes.map(({ name }) => [name, clock])),
-  }
-}
 
 /** One step of the proof. The occurrence is absent when time passes, or a message goes missing. */
 interface Move {
@@ -121,25 +95,10 @@ export class Walker {
       const [restart = step] = this.#model.enabled(step.state, (action) => action === "restart")
       return { state: restart.state }
     }
-    return step.action === "crash"
-      ? this.#recover(state, step)
-      : { state: step.state, occurrence: this.#occurrence(step) }
-  }
-
-  #occurrence({ action, parameters }: CompiledStep): Occurrence {
-    if (action === "deliver") {
-      const { from, message, to } = parameters["envelope"] as Envelope
-      return { process: to, event: { _tag: "Message", message }, from }
-    }
-    if (action === "timeout") {
-      const { process, timer } = parameters["timer"] as Timer
-      return { process, event: { _tag: "Timer", timer } }
-    }
-    for (const { name, process } of this.#instance.system.processes) {
-      const input = Object.keys(process.inputs).find((input) => action === `${name}.${input}`)
-      if (input !== undefined) return { process: name, event: { _tag: "Input", input, args: parameters } }
-    }
-    throw new Mismatch(`the engine takes the step ${action}, which the proof does not know`)
+    if (step.action === "crash") return this.#recover(state, step)
+    const occurrence = occurrenceOf(this.#instance, step)
+    if (occurrence !== undefined) return { state: step.state, occurrence }
+    throw new Mismatch(`the engine takes the step ${step.action}, which the proof does not know`)
   }
 
   /** A crash, perhaps with the loss of unforced writes, and the restart. */

@@ -23,7 +23,7 @@ import { holdsDespiteRepeats } from "./repeated-messages.ts"
 import { type ConcreteState, statementHolds, viewsOf } from "./view.ts"
 
 /** The input that stands for a crash and the restart after it. */
-const CRASH = "crashAndRestart"
+export const CRASH = "crashAndRestart"
 
 /** Time must end for the instance to be finite; until then, a timer may be arbitrarily late. */
 const CLOCK = { horizon: 4, late: 4 }

@@ -12,7 +12,7 @@ import { reaching } from "../../support/reaching.ts"
 import { all, replay } from "../../support/replay.ts"
 import { long } from "../../support/slow.ts"
 import { IMPORTS, proofsAt, relocated, ROOT, sourceOf, written } from "./modules.ts"
-import { isPreserved, outcomeOfHandler, plainResultOf, resultOf } from "./solver.ts"
+import { isPreserved, outcomeOfHandler, plainResultOf, resultOf, usersResultOf } from "./solver.ts"
 
 /** The protocols in which the solver must refute at least one seeded bug. */
 const CORE = /two-phase-commit|single-decree-paxos|fenced-lease|optimistic-lock/
@@ -279,7 +279,7 @@ describe("a seeded bug in the source", () => {
   long("in a lemma of Multi-Paxos gets a trace", async () => {
     const path = `spec/${MULTI_PAXOS}-proof.ts`
     const proof = await seeded(MULTI_PAXOS, path, "ballot <= s.state(voter)", "ballot < s.state(voter)")
-    expect(await plainResultOf(proof)).toMatchObject({
+    expect(await usersResultOf(proof)).toMatchObject({
       counterexample: { statement: "votesArePromised", reachability: { verdict: "violated" } },
     })
   })

@@ -20,9 +20,13 @@ export const solver = (): Promise<Solver> =>
   // Z3 defines a global `Worker` for the threads of its timers. Without it, a query that depends on time fails.
   started ??= startSolver().finally(() => Reflect.deleteProperty(globalThis, "Worker"))
 
-/** The result, whichever part of the prover has found a counterexample. */
+/** The result as users get it: the model checker may find a violation before the solver starts. */
+export const usersResultOf = async (proof: Proof, own?: Solver): Promise<ProofResult> =>
+  decide(proof, own ?? await solver(), withDefaults({ maxStates: 300 }))
+
+/** The result if the solver goes first, whichever part of the prover then finds a counterexample. */
 export const plainResultOf = async (proof: Proof, options: ProveOptions = {}, own?: Solver): Promise<ProofResult> =>
-  decide(proof, own ?? await solver(), withDefaults({ maxStates: 300, ...options }))
+  decide(proof, own ?? await solver(), withDefaults({ maxStates: 300, ...options }), false)
 
 /** Whether the solver accepts the formulas if each statement has hints that name all invariants. */
 export const isAcceptedWithHints = async (proof: Proof): Promise<boolean> => {

@@ -9,7 +9,7 @@ import { check } from "../../../model-check/touchstone.ts"
 import { optimisticLockProof } from "../../../spec/lock/optimistic-lock-proof.ts"
 import { fencedLeaseProcesses } from "../../../src/lock/fenced-lease.ts"
 import { nodeProof, proofsOf, translationOf } from "./modules.ts"
-import { isAcceptedWithHints, plainResultOf, resultOf, solver } from "./solver.ts"
+import { isAcceptedWithHints, plainResultOf, resultOf, solver, usersResultOf } from "./solver.ts"
 
 const resultFor = async (text: string): Promise<ProofResult> => resultOf((await proofsOf(text))[0])
 
@@ -272,6 +272,37 @@ describe("the model check before the verdict proved", () => {
       ],
     })
     expect(proofText(result)).toContain("all 27 states (v: 2, c: 2)")
+  })
+
+  const unused: Solver = { ask: () => expect.unreachable("the solver was asked") }
+  const searched = async (text: string): Promise<ProofResult> => usersResultOf((await proofsOf(text))[0], unused)
+  const losing = `initial: { set: false, seen: false }, inputs: { set: input(() => next({ set: true, seen: true })) }`
+
+  it.each([
+    ["the start", single(counter, "initial: { n: 0 }", "s.n > 0"), /claim is false in the initial state.*a: n = 0/s],
+    [
+      "an input",
+      single(counter, counting("({ n }) => next({ n: n + 1 })"), "s.n < 3"),
+      /after "a input up".*a: n = 2.*a: n = 3.*violates it in 3 steps/s,
+    ],
+    [
+      "a crash",
+      single("durable: { seen: Schema.Boolean }, unforced: { set: Schema.Boolean }", losing, "s.set || !s.seen"),
+      /after "a restarts".*a crashes, loses set, and restarts.*in 2 steps/s,
+    ],
+    [
+      "a tick",
+      single(counter, "initial: { n: 0 }", "v.now('a') < 2", "clock: true"),
+      /claim is false in a small instance.*in 2 steps/s,
+    ],
+    // The claim comes first, but is violated only later, from a state in which the lemma is false.
+    [
+      "a message",
+      election({ threshold: "true", claim: "candidates.every((c) => s.state(c).votes.length < 2)" }),
+      /majority is false after "c receives Vote".*c\d receives Vote from v\d.*in 2 steps/s,
+    ],
+  ])("runs before the solver, and reports the last step of the shortest violation: %s", async (_, text, report) => {
+    expect(proofText(await searched(text))).toMatch(report)
   })
 
   const bounded = "durable: { n: Schema.Int.check(Schema.isLessThan(200)) }"
@@ -587,7 +618,7 @@ describe("hints", () => {
     [chained("{ exceptions: [{ handler: 'a input up', changes: 'n', uses: ['bound'] }] }"), /proved {2}claim/],
     [chained("{ uses: ['bound'], exceptions: [{ handler: 'a input up' }] }"), /unknown.*claim after "a input up"/s],
     [chained("{}"), /unknown.*claim after "a input up".*an invariant that they do not name/s],
-    [chained("{}", "s.state('a').m < 3"), /bound is false in a small instance.*violates it in 3 steps/s],
+    [chained("{}", "s.state('a').m < 3"), /bound is false after "a input up".*violates it in 3 steps/s],
     [chained("{ uses: ['bound'] }", "s.state('a').m >= -1"), /claim is false after "a input up".*m = -1/s],
   ])("select the lemmas, and a false or weak one still gets its counterexample: %#", async (text, report) => {
     expect(proofText(await plainResultFor(text))).toMatch(report)
