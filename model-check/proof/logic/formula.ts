@@ -48,7 +48,8 @@ export const partsOf = (junction: Junction, formula: Formula): ReadonlyArray<For
 }
 
 const join = (junction: Junction, formulas: ReadonlyArray<Formula>): Formula => {
-  const parts = new Map(formulas.flatMap((formula) => partsOf(junction, formula)).map((part) => [part.text, part]))
+  const parts = new Map<string, Formula>()
+  for (const formula of formulas) for (const part of partsOf(junction, formula)) parts.set(part.text, part)
   const absorbing = truth(junction === "or")
   if (parts.has(absorbing.text)) return absorbing
   return parts.size > 1 ? apply(junction, ...parts.values()) : parts.values().next().value ?? truth(junction === "and")

@@ -69,7 +69,8 @@ const joinObjects = (one: object, other: object, widens: boolean): unknown => {
   const changes: { [field: string]: unknown } = {}
   for (const name of new Set([...Object.keys(one), ...Object.keys(other)])) {
     // Both are the same unread field of the state. Reading it would fork the path.
-    if (originOf(one, name) !== undefined && originOf(one, name) === originOf(other, name)) continue
+    const origin = originOf(one, name)
+    if (origin !== undefined && origin === originOf(other, name)) continue
     const own = Reflect.get(one, name)
     const both = Object.hasOwn(one, name) && Object.hasOwn(other, name)
       ? join(own, Reflect.get(other, name), widens)

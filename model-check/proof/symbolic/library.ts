@@ -37,6 +37,17 @@ interface Library {
 /** The stack at which each state was passed to `next`. */
 const stacks = new WeakMap<object, Error>()
 
+/** Capturing takes time for each frame. These reach the caller of `next`, even through one function of the library. */
+const CALLER_FRAMES = 14
+
+const shortStack = (): Error => {
+  const { stackTraceLimit } = Error
+  Error.stackTraceLimit = CALLER_FRAMES
+  const stack = new Error()
+  Error.stackTraceLimit = stackTraceLimit
+  return stack
+}
+
 /** Runs code that stores a reaction. The handler has returned by then, so an error gets the line of its `next`. */
 export const atReaction = <A>(reaction: unknown, body: () => A): A => {
   try {
@@ -82,7 +93,7 @@ const grouped = (items?: unknown, keyOf?: unknown): object => {
 /** Registers the translations. */
 export const replaceLibrary = ({ andThen, majority, returnedJson, untyped: { next } }: Library): void => {
   replacements.set(next, (state, ...commands) => {
-    if (isPlainObject(state)) stacks.set(state, new Error())
+    if (isPlainObject(state)) stacks.set(state, shortStack())
     const all = argumentList(commands)
     return next(...unspread([state]), ...Array.isArray(all) ? all : [list(flat(partsOf(all)))])
   })
