@@ -6,7 +6,16 @@
  *
  * @module
  */
-import type { Always, DeadlockFree, Language, Properties, Reachable, State, StateOf } from "../../src/index.ts"
+import type {
+  Always,
+  DeadlockFree,
+  Language,
+  Processes,
+  Properties,
+  Reachable,
+  State,
+  StateOf,
+} from "../../src/index.ts"
 import type { failoverManager, failoverServer } from "../../src/replication/index.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
 import { leads, type PrimaryBackupVariables } from "./primary-backup.ts"
@@ -23,27 +32,35 @@ const lastView = ({ state }: State<PrimaryBackupVariables>, views = "manager") =
  * | property | meaning | formula |
  * |---|---|---|
  * | `isSuccessor` | the promoted server is a member of every active view that is newer than its own | `∀ s : leads(s) ∧ view[s] > view[primary] ⇒ primary ∈ view[s].members` |
- * | `leadsWithState` | a primary has the initial state or a later one, never an empty one | `∀ s : leads(s) ⇒ object[s] ≠ null` |
+ * | `leadsWithState` | a primary has the initial state or a later one, never an empty one | `∀ s : leads(s) ∧ applied[s] = ∅ ∧ object[s] = null ⇒ initial = null` |
  *
- * @param language - the property constructors of the system.
+ * @param language - the system, or only its property constructors if its object does not start as `null`.
  *
  * @category Failover
  */
 export const failoverProperties = (
-  { always }: Pick<Language<PrimaryBackupVariables>, "always">,
+  { always, definition }: Pick<Language<PrimaryBackupVariables>, "always"> & {
+    readonly definition?: { readonly processes: Processes }
+  },
   servers: ReadonlyArray<string>,
-): Properties => ({
-  isSuccessor: always({ server: servers }, (s, { server }) => {
-    const leading = lastView(s).members[0]
-    const { view } = s.state[server] as Server
-    return !leads(s, server) || view.number <= (s.state[leading] as Server).view.number ||
-      view.members.includes(leading)
-  }),
-  leadsWithState: always(
-    { server: servers },
-    (s, { server }) => !leads(s, server) || (s.state[server] as Server).sessions?.object !== null,
-  ),
-})
+): Properties => {
+  const startsAsNull = definition?.processes.some(({ process }) => process.start.state.sessions?.object === null)
+  /** `null` is also a valid state of the object, at the start or after a request. */
+  const isEmpty = ({ sessions }: Server): boolean =>
+    !startsAsNull && sessions?.object === null && Object.keys(sessions.answers).length === 0
+  return {
+    isSuccessor: always({ server: servers }, (s, { server }) => {
+      const leading = lastView(s).members[0]
+      const { view } = s.state[server] as Server
+      return !leads(s, server) || view.number <= (s.state[leading] as Server).view.number ||
+        view.members.includes(leading)
+    }),
+    leadsWithState: always(
+      { server: servers },
+      (s, { server }) => !leads(s, server) || !isEmpty(s.state[server] as Server),
+    ),
+  }
+}
 
 /**
  * Every server that may be promoted has applied every acknowledged request, so no wrong suspicion can lose one.
