@@ -9,20 +9,25 @@
  * @module
  */
 import { threePhaseCommitProcesses } from "../../src/commit/three-phase-commit.ts"
-import { type Proof, proof } from "../../src/system/proof/proof.ts"
+import type { Proof } from "../../src/system/proof/proof.ts"
+import { extendedProof } from "../rule-claims.ts"
+import { voteClaims, voteGhosts } from "./input-rules.ts"
 
 /**
- * The proof that three-phase commit never commits without every yes, for any number of participants.
+ * The proof that three-phase commit never commits without every yes, for any number of participants. Its `model()`
+ * lacks `voteIsGiven`.
  *
  * @category Proofs
  */
-export const threePhaseCommitProof: Proof = proof(
+export const threePhaseCommitProof: Proof = extendedProof(
   { name: "commit/three-phase-commit", module: import.meta.url },
-  (any) => {
+  (isExtended) => (any) => {
     const participants = any.names("p", "participants")
-    const { always, lemma, step } = any.system({
+    const language = any.system({
       processes: threePhaseCommitProcesses(participants, any.budget("maxDecisionRequests")),
+      ghosts: { ...isExtended && voteGhosts(participants) },
     })
+    const { always, lemma, step } = language
     return {
       validity: always(
         "A participant commits only if all have voted yes.",
@@ -35,6 +40,7 @@ export const threePhaseCommitProof: Proof = proof(
         (s, t) =>
           participants.every((p) => s.state(p).decision === "none" || t.state(p).decision === s.state(p).decision),
       ),
+      ...isExtended && voteClaims(language, participants),
       votedOrAwaited: lemma(
         "A yes that was sent is logged, and the coordinator awaits all other participants or none.",
         (s) => {

@@ -8,8 +8,8 @@
  */
 import type { GhostStep, StateOf } from "../../src/index.ts"
 import type { RaftLimits, RaftMessage, raftServer, ServiceMessage } from "../../src/replication/index.ts"
+import { receivedIn, type Rules, sentIn } from "../step-rules.ts"
 import { lastIndex, learnersOf, membersOf, termAt } from "./raft-cluster.ts"
-import { receivedIn, type Rules, sentIn } from "./step-rules.ts"
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type Message = typeof RaftMessage.Type | typeof ServiceMessage.Type

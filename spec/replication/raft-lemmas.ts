@@ -28,6 +28,7 @@ import type {
   raftServer,
   ServiceMessage,
 } from "../../src/replication/index.ts"
+import { argumentsOf, receivedIn, type Rules, sentIn, timersSetIn } from "../step-rules.ts"
 import {
   entryAt,
   isMajorityOf,
@@ -39,7 +40,6 @@ import {
   type RaftClusterVariables,
   termAt,
 } from "./raft-cluster.ts"
-import { receivedIn, type Rules, sentIn, timersSetIn } from "./step-rules.ts"
 
 type Server = StateOf<ReturnType<typeof raftServer>>
 type ChannelVariables = { readonly channels: RecordOf<string, Schema.Schema<ReadonlyArray<unknown>>> }
@@ -420,3 +420,15 @@ export const extensionRules = (
       (event.input === "addServer")
   },
 })
+
+/** The input `change` adds or removes the given server, and no other member. */
+export const changeRules: Rules<Server> = {
+  changeIsGiven: (step) => {
+    const given = argumentsOf(step, "change")?.["server"]
+    if (typeof given !== "string") return true
+    const { before, reaction: { state } } = step
+    const others = (server: Server) => encode(membersOf(server).filter((name) => name !== given))
+    return others(state) === others(before) &&
+      [...membersOf(state), ...learnersOf(state)].includes(given) !== membersOf(before).includes(given)
+  },
+}

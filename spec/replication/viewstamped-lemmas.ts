@@ -14,8 +14,8 @@ import {
   type viewstampedReplica,
   viewstampedView,
 } from "../../src/replication/index.ts"
+import { receivedIn, type Rules, sentIn } from "../step-rules.ts"
 import type { TimerVariables } from "../timer-discipline.ts"
-import { receivedIn, type Rules, sentIn } from "./step-rules.ts"
 
 type Replica = StateOf<ReturnType<typeof viewstampedReplica>>
 type Message = typeof ViewstampedMessage.Type | typeof ServiceMessage.Type

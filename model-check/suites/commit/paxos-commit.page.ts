@@ -72,6 +72,7 @@ export const paxosCommitPage: ProtocolPage = {
     asSpecified: "the processes refine the TLA+ specification of Paxos Commit",
     acceptsProposals: "an acceptor accepts every proposal at or above its promise",
     countsCurrentBallot: "counted promises and votes belong to the current ballot",
+    voteIsGiven: "a participant logs only the vote that it is given",
   },
   configurations: {
     "leader-stops-2-F0": {

@@ -42,6 +42,7 @@ import {
   three,
   two,
 } from "./transaction.ts"
+import { voteRows } from "./votes.ts"
 
 /** The network, faults and bounds of a configuration. Fault-free by default. */
 interface Scenario extends Timing, Omit<Parameters<typeof threePhaseCommit>[0], "participants" | "network"> {
@@ -368,5 +369,6 @@ export const threePhaseCommitSuite: Suite = suite({
       constants: two, scenario: stops(0), violates: "abortsForCause", steps: 4,
       target: "coordinator", bug: { receive: { Yes: (original, state) => original(state, { _tag: "No" }) } },
     }),
+    ...voteRows(one, (constants) => systemOf(constants, fails(1))),
   ],
 })

@@ -24,6 +24,7 @@ import { ignore } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { becomes } from "../progress.ts"
+import { defaultsOperation } from "../replication/falsy-values.ts"
 import { holds, violated } from "../rows.ts"
 import { suite } from "../shipped-suite.ts"
 import { multiPaxosPage } from "./multi-paxos.page.ts"
@@ -58,6 +59,7 @@ import {
   rivals,
   serve,
   stable,
+  swapping,
   twice,
   unannounced,
   withNacks,
@@ -71,6 +73,8 @@ const answeredAndLearnt = serve(majority, slotVotes, answering, leaderProgress)
 const nacked = serve(majority, slotVotes, acceptorsRespond)
 
 const deployedOnFifo = { negativeAnswers: true, acknowledgedHeartbeats: true, network: "fifo" } as const
+/** The second server takes over the entries of the first. */
+const twoInTurn = { ...changing, servers: 2 }
 
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
@@ -214,6 +218,13 @@ export const multiPaxosSuite: Suite = suite({
     violated("sabotage-heartbeat-forgotten", "A leader never retransmits", {
       constants: { ...base, servers: 2 }, violates: "everybodyIsAnswered", steps: 4,
       model: lossy({ target: "s", change: { timers: { heartbeat: () => ignore } } }),
+    }),
+    holds("falsy-values", "Another server takes over; an operation, the state and a result may be null", {
+      constants: twoInTurn, model: swapping(), ignores: ["decrements"],
+    }),
+    violated("sabotage-falsy-operation-replaced", "A client replaces a falsy operation with a default", {
+      constants: twoInTurn, model: swapping(defaultsOperation), violates: "validity", steps: 7,
+      ignores: ["decrements"],
     }),
     ...earlyTimeouts,
     ...flowControl,

@@ -113,6 +113,7 @@ export const failoverPage: ProtocolPage = {
     keepsReachableServers: "the view ends up with the servers that the primary can reach",
     nobodyWaits: "no client is waiting in a terminal state",
     answers: "every request eventually completes",
+    primaryIsGiven: "a switchover promotes the server that the operator named",
   },
   configurations: {
     "moved-behind-its-back": {

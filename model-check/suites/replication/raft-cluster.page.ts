@@ -151,6 +151,7 @@ export const raftClusterPage: ProtocolPage = {
     splitVotesEnd: "split votes end before the terms are used up",
     messagesAreBounded: "every message is within the size limits",
     catchUp: "under a stable leader, every running member catches up",
+    changeIsGiven: "a membership change affects only the named server",
   },
   configurations: {
     "sabotage-vote-forgotten": {

@@ -12,7 +12,7 @@ import {
   replicatedService,
 } from "../../../spec/replication/index.ts"
 import { leaseRules, raftLemmas, raftRules, readLemmas } from "../../../spec/replication/raft-lemmas.ts"
-import { ruleInvariants, ruleViolations } from "../../../spec/replication/step-rules.ts"
+import { ruleInvariants, ruleViolations } from "../../../spec/step-rules.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
   type AnyModel,

@@ -17,11 +17,14 @@ import {
 } from "../../../src/index.ts"
 import { withChunkedTransfer } from "../../../src/replication/chunked-transfer.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
+import { swap, SWAPS } from "./falsy-values.ts"
 
 /** The object and the requests of a configuration. */
 export interface Workload extends SessionLimit {
   /** Whether writers increment a counter. Unlike a write to a register, a second increment changes the result. */
   readonly counts?: boolean
+  /** Whether writers run the operations of {@link swap}, one of which is falsy. It excludes readers. */
+  readonly swaps?: boolean
   /** The number of requests of each writer. Defaults to 1. */
   readonly writes?: number
   /** The length above which a state transfer is split. By default, no model reaches it. */
@@ -49,17 +52,18 @@ const counter: SequentialObject<number, { readonly _tag: string }, Schema.Json> 
 const value = register("v0")
 
 /** The replicated object. */
-export const objectOf = ({ counts = false }: Workload): SequentialObject<any, any, any> => counts ? counter : value
+export const objectOf = ({ counts = false, swaps = false }: Workload): SequentialObject<any, any, any> =>
+  swaps ? swap : counts ? counter : value
 
 /** The names of the clients: first the writers, then the readers. */
 export const clientsOf = ({ readers, writers }: Clients): ReadonlyArray<string> => names("c", writers + readers)
 
 const requestsOf = (
   { readers, reads = 1, writers }: Clients,
-  { counts = false, writes = 1 }: Workload,
+  { counts = false, swaps = false, writes = 1 }: Workload,
 ): ReadonlyArray<ServiceRequests> => [
   ...range(1, writers).map((writer) => ({
-    operations: [counts ? { _tag: "Increment" } : { _tag: "Write", value: `v${writer}` }],
+    operations: swaps ? SWAPS : [counts ? { _tag: "Increment" } : { _tag: "Write", value: `v${writer}` }],
     requests: writes,
   })),
   ...range(1, readers).map(() => ({ operations: [READ], requests: reads })),

@@ -10,6 +10,7 @@ import { Schema } from "effect"
 import { twoPhaseCommitWithPayloadProcesses } from "../../../src/commit/two-phase-commit-with-payload.ts"
 import type { ProofLanguage, ViewOf } from "../../../src/system/proof/language.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
+import { payloadClaims, payloadGhosts } from "../input-rules.ts"
 import { repliesOf } from "../replies-ghost.ts"
 import { payloadStatements } from "./payload-proof.ts"
 
@@ -22,9 +23,11 @@ export const twoPhaseCommitWithAcknowledgementsProof: Proof = proof(
   { name: "commit/two-phase-commit/acknowledgements", module: import.meta.url },
   (any) => {
     const participants = any.names("p", "participants")
-    const [requests, payloads] = [any.budget("maxDecisionRequests"), any.names("v", "payloads")]
+    const [requests, payloads] = [any.budget("maxDecisionRequests"), ["", ...any.names("v", "payloads")]]
     const processes = twoPhaseCommitWithPayloadProcesses(participants, requests, payloads, Schema.String, true)
-    const language = any.system({ processes, ghosts: { replied: repliesOf(processes[0].process) } })
+    const all = ["coordinator", ...participants]
+    const ghosts = { replied: repliesOf(processes[0].process), ...payloadGhosts(all) }
+    const language = any.system({ processes, ghosts })
     const { always, lemma } = language
     const hasApplied = (s: ViewOf<typeof always>, p: `p${number}`) =>
       s.state(p).decision !== "none" && s.state(p).work === null
@@ -33,7 +36,8 @@ export const twoPhaseCommitWithAcknowledgementsProof: Proof = proof(
       s.sent("Ack", { from: p }).length > 0
 
     return {
-      ...payloadStatements(language, participants),
+      ...payloadStatements(language as ProofLanguage<any, any>, participants),
+      ...payloadClaims(language, all),
       finishedIsApplied: always(
         "The coordinator finishes only after every participant has applied the coordinator's outcome.",
         (s) => {

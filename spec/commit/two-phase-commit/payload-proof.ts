@@ -2,35 +2,41 @@
  * # Proof of two-phase commit with a payload
  *
  * The statements of two-phase commit, and those about the payload. No handler inspects a payload, so names stand for the
- * values of any Schema.
+ * values of any Schema, and the empty string for the falsy ones.
  *
  * @module
  */
 import { Schema } from "effect"
 import { twoPhaseCommitWithPayloadProcesses } from "../../../src/commit/two-phase-commit-with-payload.ts"
 import type { ProofLanguage, ViewOf } from "../../../src/system/proof/language.ts"
-import { type Proof, proof } from "../../../src/system/proof/proof.ts"
+import type { Proof } from "../../../src/system/proof/proof.ts"
+import { extendedProof } from "../../rule-claims.ts"
+import { payloadClaims, payloadGhosts } from "../input-rules.ts"
 import { repliesOf } from "../replies-ghost.ts"
 import { twoPhaseCommitStatements } from "../two-phase-commit-proof.ts"
 
 /**
- * The proof that two-phase commit is safe with a payload, and that all participants have the same one.
+ * The proof that two-phase commit is safe with a payload, and that all participants have the same one. Its
+ * `model()` lacks the falsy payload, `payloadIsGiven` and `onlyAppliedErases`.
  *
  * @category Proofs
  */
-export const twoPhaseCommitWithPayloadProof: Proof = proof(
+export const twoPhaseCommitWithPayloadProof: Proof = extendedProof(
   { name: "commit/two-phase-commit/payload", module: import.meta.url },
-  (any) => {
+  (isExtended) => (any) => {
     const participants = any.names("p", "participants")
-    const [requests, payloads] = [any.budget("maxDecisionRequests"), any.names("v", "payloads")]
+    const requests = any.budget("maxDecisionRequests")
+    const payloads = [...isExtended ? [""] : [], ...any.names("v", "payloads")]
     const processes = twoPhaseCommitWithPayloadProcesses(participants, requests, payloads, Schema.String)
-    const language = any.system({ processes, ghosts: { replied: repliesOf(processes[0].process) } })
-    return payloadStatements(language, participants)
+    const all = ["coordinator", ...participants]
+    const watching = isExtended && payloadGhosts(all)
+    const language = any.system({ processes, ghosts: { replied: repliesOf(processes[0].process), ...watching } })
+    return { ...payloadStatements(language, participants), ...isExtended && payloadClaims(language, all) }
   },
 )
 
 type Language = ProofLanguage<
-  ReturnType<typeof twoPhaseCommitWithPayloadProcesses<`p${number}`, `v${number}`>>,
+  ReturnType<typeof twoPhaseCommitWithPayloadProcesses<`p${number}`, string>>,
   { readonly replied: ReturnType<typeof repliesOf> }
 >
 

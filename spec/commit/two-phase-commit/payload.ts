@@ -4,16 +4,20 @@
  * @module
  */
 import type { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
-import type { Liveness, Properties } from "../../../src/index.ts"
+import { encode, type Liveness, type Properties } from "../../../src/index.ts"
 import { participantsOf } from "../atomic-commitment.ts"
 
-type PayloadSystem = ReturnType<typeof twoPhaseCommitWithPayload<string>>
+type PayloadSystem = ReturnType<typeof twoPhaseCommitWithPayload<any>>
 
 interface Observed {
-  readonly state: { readonly [process: string]: { readonly work: { readonly payload: string } | null } }
+  readonly state: { readonly [process: string]: { readonly work: { readonly payload: unknown } | null } }
 }
 
-const payloadOf = ({ state }: Observed, process: string): string | null => state[process].work?.payload ?? null
+/** The payload as a text, since it may itself be `null`. */
+const payloadOf = ({ state }: Observed, process: string): string | null => {
+  const { work } = state[process]
+  return work === null ? null : encode(work.payload)
+}
 
 /**
  * All participants vote on the coordinator's first payload, and still have it when they apply the outcome.

@@ -42,6 +42,7 @@ export const paxosWithValuesProof: Proof = proof(
       processes: paxosWithValuesProcesses(proposers, quorums, any.budget("rounds"), values, Schema.String),
       ghosts: { misreported: misreportedBy(proposers) },
     })
+    const { firstValueStays, leadsOnlyInBetween } = proposerStatements(language, proposers)
     return {
       ...singleDecreeStatements(
         any,
@@ -49,26 +50,35 @@ export const paxosWithValuesProof: Proof = proof(
         { proposers, acceptors, quorums },
         (s, p) => s.state(p).own,
       ),
-      firstValueStays: language.step(
-        "A proposer keeps the first value that it is given, and its decision.",
-        (s, t) =>
-          proposers.every((p) =>
-            (s.state(p).own === null || t.state(p).own === s.state(p).own) &&
-            (s.state(p).decided === null || t.state(p).decided === s.state(p).decided)
-          ),
-      ),
+      firstValueStays,
       truthful: language.always(
         "A proposer replies only with the value that it has decided.",
         (s) => proposers.every((p) => !s.ghost(p, "misreported")),
       ),
-      leadsOnlyInBetween: language.lemma(
-        "Before it has a value, and after it has decided, a proposer is idle and has no timer set.",
-        (s) =>
-          proposers.every((p) => {
-            const { decided, own, phase } = s.state(p)
-            return (own !== null && decided === null) || (phase._tag === "Idle" && !s.armed(p, "retry"))
-          }),
-      ),
+      leadsOnlyInBetween,
     }
   },
 )
+
+/** The statements that concern each proposer alone. */
+export const proposerStatements = (
+  language: ProofLanguage<ReturnType<typeof paxosWithValuesProcesses<`p${number}`, `a${number}`, string>>, any>,
+  proposers: ReadonlyArray<`p${number}`>,
+) => ({
+  firstValueStays: language.step(
+    "A proposer keeps the first value that it is given, and its decision.",
+    (s, t) =>
+      proposers.every((p) =>
+        (s.state(p).own === null || t.state(p).own === s.state(p).own) &&
+        (s.state(p).decided === null || t.state(p).decided === s.state(p).decided)
+      ),
+  ),
+  leadsOnlyInBetween: language.lemma(
+    "Before it has a value, and after it has decided, a proposer is idle and has no timer set.",
+    (s) =>
+      proposers.every((p) => {
+        const { decided, own, phase } = s.state(p)
+        return (own !== null && decided === null) || (phase._tag === "Idle" && !s.armed(p, "retry"))
+      }),
+  ),
+})

@@ -3,7 +3,9 @@
  *
  * @module
  */
-import type { CommonVariables, Language, Liveness, Processes, Properties, State } from "../../../src/index.ts"
+import type { PaxosMessage, paxosProposer } from "../../../src/consensus/index.ts"
+import type { CommonVariables, Language, Liveness, Processes, Properties, State, StateOf } from "../../../src/index.ts"
+import { argumentsOf, receivedIn, type Rules, sentIn } from "../../step-rules.ts"
 import type { DecreeVariables } from "../agreement.ts"
 
 type Variables = Pick<CommonVariables<Processes>, "state"> & Pick<DecreeVariables, "decided">
@@ -36,6 +38,26 @@ export const givenValues = (
     mayDecideOther: reachable((s) => proposers.some((p) => s.decided[p] !== null && s.decided[p] !== ownOf(s, p))),
   },
 })
+
+type Proposer = StateOf<ReturnType<typeof paxosProposer>> & { readonly own: string | null }
+type Message = typeof PaxosMessage.Type
+
+/** The step rules that tie `own`, from which the other properties start, to `propose` and to `Accept`. */
+export const valueRules: Rules<Proposer> = {
+  valueIsGiven: (step) => step.reaction.state.own === (argumentsOf(step, "propose")?.["value"] ?? step.before.own),
+  adoptsVote: (step) => {
+    const { own, phase } = step.before
+    const message = receivedIn<Message>(step)
+    return sentIn<Message>(step).every((sent) => {
+      if (sent._tag !== "Accept") return true
+      if (message?._tag !== "Promise" || phase._tag !== "Preparing") return false
+      const votes = [phase.highest, message.vote]
+      return votes.every((vote) => vote === null)
+        ? sent.value === own
+        : votes.some((vote) => vote?.value === sent.value)
+    })
+  },
+}
 
 /**
  * A proposer that has been given a value eventually decides.

@@ -40,7 +40,7 @@ const WITH_SUITE_BUGS = proofs.filter(({ name }) =>
 
 describe.each(proofs.filter((proof) => seedsOf(proof).length > 0))("$name", (proof) => {
   it.each(seedsOf(proof))("is proved with the solver seed %i", async (seed) => {
-    const scope = suiteOf(proof) === "consensus/single-decree-paxos"
+    const scope = claimsOf(proof).includes("decidedIsChosen")
       ? "may falsify decidedIsChosen, which is proved only without a crash between writing and sending"
       : proof.summary().scope
     expect(await resultOf(proof, { seed })).toMatchObject({ verdict: "proved", scope: expect.stringContaining(scope) })

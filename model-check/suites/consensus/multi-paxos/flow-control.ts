@@ -4,13 +4,7 @@
  * @module
  */
 import { slotVotes, withSlotVotes } from "../../../../spec/consensus/slot-votes.ts"
-import {
-  receivedIn,
-  ruleInvariants,
-  type Rules,
-  ruleViolations,
-  sentIn,
-} from "../../../../spec/replication/step-rules.ts"
+import { receivedIn, ruleInvariants, type Rules, ruleViolations, sentIn } from "../../../../spec/step-rules.ts"
 import { type LogMessage, majority, multiPaxos, type multiPaxosServer } from "../../../../src/consensus/index.ts"
 import { type StateOf, system } from "../../../../src/index.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"

@@ -46,6 +46,7 @@ import type { Configuration } from "../../../suite-definition/suite.ts"
 import { overriding } from "../../../suite-definition/used-constants.ts"
 import { atLeast } from "../../constants.ts"
 import { countingOnRepeats } from "../../repeats.ts"
+import { swap, SWAPS } from "../../replication/falsy-values.ts"
 import { restricted } from "../../restriction.ts"
 import { violated, type Violation } from "../../rows.ts"
 import { type Change, type Sabotage, sabotage } from "../../sabotage.ts"
@@ -130,7 +131,9 @@ export const definitionOf = (
 
 type ServerState = StateOf<ReturnType<typeof multiPaxosServer>>
 type ClientState = StateOf<ReturnType<typeof multiPaxosClient>>
-type Definition = ReturnType<typeof definitionOf>
+type Definition =
+  & Omit<ReturnType<typeof definitionOf>, "object" | "operations">
+  & Pick<Parameters<typeof multiPaxos>[0], "object" | "operations">
 type Service = ReturnType<typeof withSlotVotes<typeof clientHistoryRecording>>
 type PropertySet = (service: Service, definition: Definition) => Properties
 
@@ -245,6 +248,18 @@ export const broken = (
     return timed(constants, model, definition)
   }
   return violated(name, description, { ...row, model })
+}
+
+/** Builds the model of a service with falsy values, optionally with a bug in the clients. */
+export const swapping = (bug?: Change) => (constants: Constants): AnyModel => {
+  const definition = definitionOf(constants, majority)
+  const swapped = { ...definition, object: swap, operations: SWAPS }
+  const service = serviceOf(constants, swapped)
+  const all = (made: Service) => propertiesOf(constants, made, swapped, [answering])
+  const model = bug === undefined
+    ? service.model(all(service))
+    : sabotage(service, { target: "c", change: bug, property: "validity" }, all)
+  return timed(constants, model, definition)
 }
 
 /** All servers must vote, so any single server can take over. */

@@ -22,7 +22,7 @@ import { lastIndex, membersOf } from "../../../../spec/replication/raft-cluster.
 import { payloadOf } from "../../../../spec/replication/raft-flow-rules.ts"
 import { clientRules, raftLemmas, raftRules, settles, sizeRules } from "../../../../spec/replication/raft-lemmas.ts"
 import { noPendingOperations } from "../../../../spec/replication/replicated-service.ts"
-import { ruleInvariants, type Rules, ruleViolations } from "../../../../spec/replication/step-rules.ts"
+import { ruleInvariants, type Rules, ruleViolations } from "../../../../spec/step-rules.ts"
 import { lasts } from "../../../../spec/timer-discipline.ts"
 import {
   type AnyModel,
@@ -53,6 +53,7 @@ import { withTiming } from "../../consensus/timers.ts"
 import { atLeast } from "../../constants.ts"
 import { guardedActions, stepsWhen } from "../../restriction.ts"
 import { type SeededChange, withBug } from "../../sabotage.ts"
+import { swap, SWAPS } from "../falsy-values.ts"
 import { type InitialDisks, withInitialDisks } from "./initial-disks.ts"
 import { withMembershipInputs } from "./membership-inputs.ts"
 
@@ -107,6 +108,8 @@ export interface Scenario extends Timing {
   readonly options?: Partial<RaftOptions>
   /** The operations of clients, if `options` has another object than the counter. */
   readonly operations?: ReadonlyArray<Schema.Json>
+  /** Whether the object is {@link swap}, with a falsy operation. */
+  readonly swaps?: boolean
   /** The limits that `messagesAreBounded` checks. */
   readonly bounds?: RaftLimits
   /** Whether processes declare obsolete messages. */
@@ -140,7 +143,8 @@ const clusters = (
     changes = 0,
     isIdempotent = false,
     options = {},
-    operations = options.reads === undefined ? ["increment"] : ["increment", "read"],
+    swaps = false,
+    operations = swaps ? SWAPS : options.reads === undefined ? ["increment"] : ["increment", "read"],
     bounds,
     rules,
     obsolete = false,
@@ -150,7 +154,7 @@ const clusters = (
   const { clients, requests } = constants
   const servers = serversOf(constants)
   const { definition } = raftCluster({
-    object,
+    object: swaps ? swap : object,
     servers,
     terms: termsOf(constants),
     clients: range(1, clients).map(() => ({ operations, requests })),
@@ -184,17 +188,17 @@ const clusters = (
 type PropertySet = PropertySource<ReturnType<typeof clusters>, Constants, Scenario>
 
 /** Linearizability. */
-export const linearizability: PropertySet = (system, { clients, requests }) =>
-  replicatedService(system, { object, requests: clients * requests })
+export const linearizability: PropertySet = (system, { clients, requests }, { swaps }) =>
+  replicatedService(system, { object: swaps ? swap : object, requests: clients * requests })
 
 /** The invariants of clients that find the leader themselves. */
 export const leaderDiscovery: PropertySet = (system, { clients, requests }) =>
   seekingClients(system, { clients: names("c", clients), requests })
 
 /** The safety properties, which hold on any network. */
-export const safe: PropertySet = (system, constants) => ({
-  ...linearizability(system, constants, {}),
-  ...raftClusterProperties(system, { object, terms: termsOf(constants) }),
+export const safe: PropertySet = (system, constants, scenario) => ({
+  ...linearizability(system, constants, scenario),
+  ...raftClusterProperties(system, { object: scenario.swaps ? swap : object, terms: termsOf(constants) }),
 })
 
 /** The lemmas and step rules. Requires `isWatched`. */

@@ -14,8 +14,8 @@ import {
   viewstampedLearns,
   viewstampedProperties,
 } from "../../../../spec/replication/index.ts"
-import { ruleInvariants, ruleViolations } from "../../../../spec/replication/step-rules.ts"
 import { viewstampedLemmas, viewstampedRules } from "../../../../spec/replication/viewstamped-lemmas.ts"
+import { ruleInvariants, ruleViolations } from "../../../../spec/step-rules.ts"
 import {
   type AnyModel,
   type CommonVariables,

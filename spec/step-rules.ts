@@ -1,11 +1,11 @@
 /**
- * Step rules: obligations that relate the event of a step to the messages sent in it. No state shows these, so a ghost
+ * Step rules: obligations that relate the event of a step to its effects. No state shows these, so a ghost
  * variable records the rules that each process has broken. While none is broken, the ghost adds no states.
  *
  * @module
  */
 import { Schema } from "effect"
-import { ghost, type GhostStep, type Language, type Properties, type RecordOf } from "../../src/index.ts"
+import { ghost, type GhostStep, type Language, type Properties, type RecordOf } from "../src/index.ts"
 
 /** Named predicates on the steps of a process with state `S`. */
 export type Rules<S> = { readonly [rule: string]: (step: GhostStep<S>) => boolean }
@@ -39,6 +39,10 @@ export const ruleInvariants = <S>(
       always(({ conduct }) => Object.values(conduct).every((broken) => !broken.includes(rule))),
     ]),
   )
+
+/** The arguments of the input that a step handles, if it has this name. */
+export const argumentsOf = ({ event }: GhostStep<unknown>, input: string) =>
+  event._tag === "Input" && event.input === input ? event.args : undefined
 
 /** The message that a step handles, if any. */
 export const receivedIn = <M>({ event }: GhostStep<unknown>): M | undefined =>

@@ -1,0 +1,46 @@
+/**
+ * The configurations in which the arguments of Raft's inputs matter: falsy operations, and the server of a change.
+ *
+ * @module
+ */
+import { changeRules } from "../../../../spec/replication/raft-lemmas.ts"
+import { holds } from "../../rows.ts"
+import { defaultsOperation } from "../falsy-values.ts"
+import { base, extended, stableLeaders, withoutClients, withoutLearners } from "./scenarios.ts"
+import {
+  broken,
+  changes,
+  crashing,
+  furtherRules,
+  modelWith,
+  reaching,
+  safe,
+  type Scenario,
+  watched,
+} from "./service.ts"
+
+const twoSwaps = { ...base, terms: [1, 0], requests: 2, crashes: 1 }
+const swapping = crashing({ swaps: true, takesSnapshots: true, options: extended, timers: stableLeaders, of: ["s2"] })
+const mayCompactNull = ({ snapshot }: any): boolean => snapshot?.sessions?.object === null
+
+const idle = { ...withoutClients, terms: [1, 0, 0] }
+const changing: Scenario = { ...watched, ...withoutLearners, changes: 1, rules: changeRules }
+
+/** The rows. */
+// dprint-ignore
+export const withGivenInputs = [
+  holds("falsy-values", "A follower restarts from its snapshot; an operation, the state and a result may be null", {
+    constants: twoSwaps, model: modelWith(swapping, safe, reaching({ mayCompactNull })),
+  }),
+  broken("sabotage-falsy-operation-replaced", "A client replaces a falsy operation with a default", {
+    constants: { ...twoSwaps, terms: [1], crashes: 0 }, scenario: crashing({ swaps: true }),
+    violates: "linearizable", steps: 8, target: "c", bug: defaultsOperation,
+  }),
+  holds("leaves-as-given", "Any one of three servers leaves", {
+    constants: idle, model: modelWith(changing, furtherRules, changes),
+  }),
+  broken("sabotage-other-removed", "The leader removes a fixed server instead of the given one", {
+    constants: idle, scenario: changing, violates: "changeIsGiven", steps: 6,
+    target: "s", bug: { inputs: { change: (original, state) => original(state, { server: "s3" }) } },
+  }),
+]
