@@ -35,12 +35,12 @@ export interface Appends {
 const isAnswered = (answer: KeyedAnswer | null | undefined): boolean => answer != null && answer._tag !== "InProgress"
 
 /**
- * The number of occurrences of a value in a service's log.
+ * The number of occurrences of a primitive value in a service's log.
  *
  * @category Idempotency keys
  */
-export const timesDone = (log: Schema.Json | undefined, value: string): number =>
-  (log as ReadonlyArray<string>).filter((entry) => entry === value).length
+export const timesDone = (log: Schema.Json | undefined, value: Schema.Json): number =>
+  (log as ReadonlyArray<Schema.Json>).filter((entry) => entry === value).length
 
 /**
  * The properties of requests with idempotency keys.

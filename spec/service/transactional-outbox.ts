@@ -55,7 +55,7 @@ export type OutboxVariables = {
  */
 export const eventsOfOrders = (
   { always, reachable }: Pick<Language<EventVariables>, "always" | "reachable">,
-  orders: ReadonlyArray<string>,
+  orders: ReadonlyArray<Schema.Json>,
 ): Properties => ({
   onlyCommitted: always(
     { order: orders },
@@ -95,7 +95,7 @@ export const numberedOnce = (
  */
 export const outboxLiveness = (
   { infinitelyOften, leadsTo }: Pick<Language<EventVariables & OutboxVariables>, "infinitelyOften" | "leadsTo">,
-  orders: ReadonlyArray<string>,
+  orders: ReadonlyArray<Schema.Json>,
 ): Properties => ({
   inTheEnd: leadsTo(
     { order: orders },

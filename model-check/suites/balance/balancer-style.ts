@@ -44,6 +44,7 @@ export const balancerStyle = {
   },
   claims: {
     onlyHealthy: "unhealthy servers receive no requests",
+    drained: "a server with weight 0 receives no requests",
     served: "each request is served",
     nobodyStarves: "every server receives requests infinitely often",
     evenly: "request counts differ by at most one",

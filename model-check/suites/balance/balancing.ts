@@ -4,8 +4,14 @@
  * @module
  */
 import { type BalancedSystem, type LoadBalancing, loadBalancing } from "../../../spec/balance/load-balancing.ts"
-import { type Backend, backends, type Balancer, type Membership } from "../../../src/balance/index.ts"
-import { names } from "../../../src/index.ts"
+import {
+  type Backend,
+  backends,
+  type Balancer,
+  type Membership,
+  type RoutedRequest,
+} from "../../../src/balance/index.ts"
+import { type Always, names } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Pairwise } from "../../suite-definition/witness.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
@@ -59,6 +65,30 @@ export const offByOne = <S extends Membership, C>({ chances, choose }: Balancer<
   choose: (state, request, choice) =>
     choose(state, { ...request, candidates: request.candidates.slice(0, -1) }, choice),
 })
+
+/** This number of equal backends and a further one with weight 0, for requests with an empty key. */
+export const draining = ({ backends: count }: { readonly backends: number }) => ({
+  backends: weighted([...Array.from({ length: count }, () => 1), 0]),
+  keys: [""],
+})
+
+/** A backend with weight 0 receives no request. */
+export const drained = ({ always, backends }: BalancedSystem): Always =>
+  always((s) => backends.every(({ name, weight }) => weight > 0 || s.load[name] === 0))
+
+/** A seeded bug: the balancer replaces the weight 0 by the default, 1. */
+export const zeroIsDefault = <S extends Membership, C>(
+  { chances, choose }: Balancer<S, C>,
+): Partial<Balancer<S, C>> => {
+  const withDefaults = ({ candidates, key }: RoutedRequest): RoutedRequest => ({
+    key,
+    candidates: candidates.map(({ name, weight }) => ({ name, weight: weight || 1 })),
+  })
+  return {
+    chances: (state, request) => chances(state, withDefaults(request)),
+    choose: (state, request, choice) => choose(state, withDefaults(request), choice),
+  }
+}
 
 const someBackendIs = (status: string) => (s: AnyState): boolean => Object.values(s.status).includes(status)
 

@@ -10,7 +10,7 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { fuzzed, holds } from "../rows.ts"
-import { backendEvents, balancing, weighted } from "./balancing.ts"
+import { backendEvents, balancing, drained, draining, weighted, zeroIsDefault } from "./balancing.ts"
 import { roundRobinPage } from "./round-robin.page.ts"
 
 type State = typeof RoundRobinState.Type
@@ -26,7 +26,7 @@ const { modelWith, violating } = balancing(
     inFlight,
     window: "itself",
   }),
-  [balancerProperties, { evenly, nobodyStarves: noBackendStarves }],
+  [balancerProperties, { drained, evenly, nobodyStarves: noBackendStarves }],
 )
 
 const fair = (...events: ReadonlyArray<"fail" | "die">) =>
@@ -60,6 +60,14 @@ export const roundRobinSuite: Suite = suite({
     fuzzed("anything-10", "Ten servers leave, rejoin, become unhealthy and crash", {
       constants: { backends: 10, inFlight: 2 }, model: joining([], "fail", "die", "join"),
       fuzz: { walks: 200, depth: 30 }, covers: ["unhealthy + removed"],
+    }),
+    holds("drained", "A further server has weight 0; servers become unhealthy", {
+      constants: { ...base, backends: 2 },
+      model: modelWith(
+        (constants) => ({ ...draining(constants), events: ["fail"] }),
+        balancerProperties,
+        { drained, evenly, nobodyStarves: noBackendStarves },
+      ),
     }),
     // A rejoining backend is appended, which puts it before the first if that one is next. Two backends that rejoin
     // repeatedly thus starve a third. Requests are not counted here, since the counts would be unbounded.
@@ -135,6 +143,10 @@ export const roundRobinSuite: Suite = suite({
           },
         }),
       },
+    }),
+    violating("sabotage-zero-is-default", "A weight of 0 is taken for a missing one, and replaced by 1", {
+      constants: { ...base, backends: 1 }, scenario: (constants) => ({ ...draining(constants), change: zeroIsDefault }),
+      violates: "drained", steps: 3,
     }),
   ],
 })

@@ -11,7 +11,7 @@ import type { Suite } from "../../suite-definition/suite.ts"
 import { atLeast } from "../constants.ts"
 import { suite } from "../measured-suite.ts"
 import { fuzzed, holds } from "../rows.ts"
-import { backendEvents, balancing, offByOne, weighted } from "./balancing.ts"
+import { backendEvents, balancing, drained, draining, offByOne, weighted, zeroIsDefault } from "./balancing.ts"
 import { uniformRandomPage } from "./uniform-random.page.ts"
 
 const constants = { backends: atLeast(1, "backends") }
@@ -25,7 +25,12 @@ const { modelWith, violating } = balancing(
     inFlight: 2,
     events: ["fail"],
   }),
-  [balancerProperties, { asLikelyAsWeighted: probabilityMatchesWeight, evenly, nobodyStarves: noBackendStarves }],
+  [balancerProperties, {
+    asLikelyAsWeighted: probabilityMatchesWeight,
+    drained,
+    evenly,
+    nobodyStarves: noBackendStarves,
+  }],
 )
 
 /** Backends join, leave, become unhealthy and crash. */
@@ -57,6 +62,14 @@ export const uniformRandomSuite: Suite = suite({
     holds("fair-dice", "No faults; the random choice is fair", {
       constants: { backends: 3 },
       model: modelWith({ ...livenessScenario, fairRandom: true }, { nobodyStarves: noBackendStarves }),
+    }),
+    holds("drained", "A further server has weight 0; servers leave, rejoin and become unhealthy", {
+      constants: { backends: 2 },
+      model: modelWith(
+        (constants) => ({ ...draining(constants), events: ["fail", "join"] }),
+        balancerProperties,
+        { asLikelyAsWeighted: probabilityMatchesWeight, drained },
+      ),
     }),
     // The guarantee of round robin: request counts differ by at most one.
     violating("uneven", "The same server is picked twice", {
@@ -113,6 +126,10 @@ export const uniformRandomSuite: Suite = suite({
     violating("sabotage-off-by-one", "The last backend is never considered", {
       constants: { backends: 2 }, scenario: { ...livenessScenario, fairRandom: true, change: offByOne },
       violates: "nobodyStarves", steps: 2,
+    }),
+    violating("sabotage-zero-is-default", "A weight of 0 is taken for a missing one, and replaced by 1", {
+      constants: { backends: 1 }, scenario: (constants) => ({ ...draining(constants), change: zeroIsDefault }),
+      violates: "drained", steps: 1,
     }),
   ],
 })

@@ -222,6 +222,14 @@ export const optimisticLockSuite: Suite = suite({
       constants: two, scenario: { faults: { crashRecovery: { total: 1, of: ["store"] } } },
       violates: "noLostUpdate", steps: 5, target: "store", bug: { forgets: ["value", "version"] },
     }),
+    broken("sabotage-zero-not-written", "The store takes a value of 0 for a missing one, and keeps the old value", {
+      constants: { ...two, updates: [1, -1] }, violates: "noLostUpdate", steps: 7, target: "store",
+      bug: {
+        receive: {
+          CompareAndSet: (original, record, write) => original(record, { ...write, value: write.value || record.value }),
+        },
+      },
+    }),
     broken("sabotage-refusing", "The store rejects valid writes", {
       constants: two, violates: "refusedForCause", steps: 4, target: "store",
       bug: {

@@ -7,6 +7,7 @@ import { failStop } from "../../../spec/commit/fail-stop.ts"
 import { orchestratorsWait, sagaEnds, sagaProperties } from "../../../spec/service/index.ts"
 import { lasts } from "../../../spec/timer-discipline.ts"
 import {
+  andThen,
   type AnyNetwork,
   type Clock,
   defer,
@@ -22,7 +23,7 @@ import { saga } from "../../../src/service/index.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
 import { configurationRows, type PropertySource, type Timing } from "../configuration-rows.ts"
 import { fuzzed, holds } from "../rows.ts"
-import { afterPredecessorSent, withBug } from "../sabotage.ts"
+import { afterPredecessorSent, next, withBug } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import {
   accepted,
@@ -38,6 +39,7 @@ import {
   type ShopVariant,
 } from "./order.ts"
 import { sagaPage } from "./saga.page.ts"
+import { falsy, falsyProperties } from "./saga/falsy.ts"
 
 /** The network and faults of a configuration. By default, messages are duplicated and delayed. */
 interface Scenario extends Timing, ShopVariant {
@@ -252,6 +254,17 @@ export const sagaSuite: Suite = suite({
     ),
     again("sabotage-asks-once-untimed", "The orchestrator sends a request only once, and then waits without a timer", {
       repeats: "sabotage-asks-once", violates: "orchestratorsWait", steps: 2,
+    }),
+    holds("falsy-data", "Steps and compensations return 0 or null, the last step is rejected, and messages are duplicated", {
+      constants: refused, model: falsy.modelWith({}, falsyProperties),
+    }),
+    falsy.broken("sabotage-falsy-data-lost", "A service keeps its old data if a step returns 0", {
+      constants: refused, violates: "dataAsReturned", steps: 2, target: "payment",
+      bug: {
+        receive: {
+          DoStep: (original, { kept }) => andThen(original(), (after) => next({ ...after, kept: after.kept || kept })),
+        },
+      },
     }),
   ],
 })
