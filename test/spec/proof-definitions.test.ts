@@ -52,7 +52,7 @@ const agreement = <Args extends ReadonlyArray<unknown>>(
   return fc.property(all, (args) => void expect(defined(args)).toEqual(real(...args)))
 }
 
-const backends = few(fc.record({ name: client, weight: fc.constantFrom(1, 1, -1) }), 2)
+const backends = few(fc.record({ name: client, weight: fc.constantFrom(1, 0, -1) }), 2)
 
 it.each(Object.entries({
   withVotes: agreement(withVotes, simpleWithVotes, fc.tuple(votes, votes)),

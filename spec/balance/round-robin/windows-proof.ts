@@ -33,7 +33,7 @@ export const roundRobinWindowsProof: Proof = proof(
         throw new RangeError("a request has changed the members")
       }
       return { backend, state: state.next }
-    }, start)
+    }, { start, mayDrain: false })
     return {
       evenly: always(
         "In every window of requests, the loads of two backends that stay healthy in it differ by at most one.",

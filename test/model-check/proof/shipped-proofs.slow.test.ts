@@ -210,6 +210,21 @@ describe("a seeded bug in the source", () => {
     expect(result).not.toHaveProperty("counterexample.contradictsSolver")
   })
 
+  const [CALL, PAYLOADS] = ["src/service/call.ts", ["spec/service/call-payloads.ts"]]
+  // dprint-ignore
+  it.each([
+    { name: "lock/optimistic-lock/once", bug: "a restarted client updates again", handler: "c restarts", goal: "readsOnce", right: `next({ ...state, phase: "unknown" })`, wrong: `next(state, send(store, { _tag: "Read" }))` },
+    { name: "balance/uniform-random", bug: "a backend of weight 0 is a candidate", handler: "router input route", goal: "onlyHealthy", path: "src/balance/balancer.ts", users: ["src/balance/built-in.ts"], right: "({ weight }) => weight > 0) }", wrong: "({ weight }) => weight >= 0) }" },
+    { name: "service/transactional-outbox/orders", bug: "a sample is opened instead of the order", handler: "service input begin", goal: "asGiven", right: "{ id, order }] }", wrong: "{ id, order: orders[0] }] }" },
+    { name: "service/circuit-breaker/cool-down", bug: "it cools down for its timeout", handler: "breaker receives Failed", goal: "coolDownLasts", right: `setTimer("rest", coolDown)`, wrong: `setTimer("rest", timeout)` },
+    { name: "service/circuit-breaker/payload", bug: "a caller sends a sample instead of its request", handler: "c input call", goal: "ownRequest", path: CALL, users: PAYLOADS, right: "caller: self, id, request }", wrong: "caller: self, id, request: requests[0] }" },
+    { name: "service/retry-budget/payload", bug: "a falsy request is forwarded as null", handler: "retrier receives Call", goal: "ownRequest", right: "send(service, call),", wrong: "send(service, { ...call, request: call.request || null })," },
+  ])("fails the proof $name, if $bug", async ({ goal, handler, name, path, right, users, wrong }) => {
+    const proof = await seeded(name, path ?? `src/${suiteOf({ name })}.ts`, right, wrong, users)
+    const outcome = await outcomeOfHandler(proof, handler)
+    expect(outcome).toMatchObject({ counterexample: { obligation: { goal: { name: goal } } } })
+  })
+
   it.each([
     ["the allowance is a tick too small", "max + 1", "max", "c1 input call"],
     ["a service subtracts no allowance", "until - now - allowance)", "until - now)", "s input work"],
