@@ -105,7 +105,7 @@ describe("a copy of a core protocol's main file, with its imports pointed at the
   ])("for the balancer %s", async (file, name, shipped) => {
     const modelOf = (balancer: Balancer<any, any>) =>
       loadBalancing({ balancer, backends: backends({ a: 1, b: 1, c: 1 }), inFlight: 1, events: ["fail", "join"] })
-        .model()
+        .model({})
     expect(countsOf(modelOf((await copied(`balance/${file}`))[name]))).toEqual(countsOf(modelOf(shipped)))
   })
 })
