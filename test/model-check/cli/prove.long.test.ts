@@ -11,7 +11,7 @@ it("Ctrl-C ends prove with the results so far and status 2", async () => {
   let output = ""
   child.stdout.on("data", (text) => output += text).once("data", () => child.kill("SIGINT"))
   expect(await once(child, "close")).toEqual([2, null])
-  expect(output).toMatch(/proved {2}noUpdateOverwritten.*1 of 4 proved; interrupted/s)
+  expect(output).toMatch(/proved {2}noUpdateOverwritten.*1 of 6 proved; interrupted/s)
 })
 
 it("an error in one proof does not end the others, and gives status 2", () => {
