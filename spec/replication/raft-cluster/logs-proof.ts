@@ -254,13 +254,21 @@ export const raftClusterLogsProof: Proof = proof({ name, module: import.meta.url
         )
       ),
       {
-        uses: ["reignShape", "oneLeader", ...election, "logsHaveAuthors", "reignsHaveAuthors"],
-        usesLocally: ["basics", "roles", "leadersAreRecorded"],
-        exceptions: [{
-          handler: BATCH,
-          uses: ["batchShape", "reignShape", "reignsFollow", "batchesAreTrue"],
-          usesLocally: ["basics"],
-        }],
+        // A winner's reign is its log, which matches all others. Deriving that from the reigns takes the solver longer.
+        uses: ["logMatching", ...election, "logsHaveAuthors", "reignsHaveAuthors"],
+        usesLocally: ["basics", "roles"],
+        exceptions: [
+          {
+            handler: "s receives Request",
+            uses: ["reignShape", "oneLeader", ...election, "logsHaveAuthors", "reignsHaveAuthors"],
+            usesLocally: ["basics", "roles", "leadersAreRecorded"],
+          },
+          {
+            handler: BATCH,
+            uses: ["batchShape", "reignShape", "reignsFollow", "batchesAreTrue"],
+            usesLocally: ["basics"],
+          },
+        ],
       },
     ),
     reignsFollow: lemma(
