@@ -6,8 +6,8 @@
 import { escaped } from "../../model-check/report/text/markup.ts"
 import type { ApiExport, ApiMember, ApiModule } from "./api-model.ts"
 import type { SearchEntry } from "./browser/search.ts"
-import { ADVANCED, ADVANCED_CATEGORIES, groupOfEntryPoint } from "./entry-points.ts"
-import { codeMarkup, inline, proseMarkup, textOf } from "./markup.ts"
+import { ADVANCED, ADVANCED_CATEGORIES, groupOfEntryPoint, UNEXPORTED } from "./entry-points.ts"
+import { codeMarkup, inline, namesIn, proseMarkup, textOf } from "./markup.ts"
 
 /** The interfaces whose members get entries of their own: the function that returns them, and their default category. */
 const CONSTRUCTORS: { readonly [name: string]: readonly [from: string, category: string] } = {
@@ -38,27 +38,39 @@ const urlOf = (entry: Entry): string => `${categoryPath(entry)}#${entry.anchor}`
 const isAdvanced = ({ category, module }: Pick<Entry, "category" | "module">): boolean =>
   groupOfEntryPoint(module) === ADVANCED || ADVANCED_CATEGORIES.includes(category)
 
+const isExported = ({ category }: { readonly category: string | undefined }): boolean => category !== UNEXPORTED
+
+/** Unexported declarations of different files may share a name, so the later ones have numbered anchors. */
+const unexportedOf = ({ exports, name: module }: ApiModule): ReadonlyArray<Entry> =>
+  [...Map.groupBy(exports.filter((one) => !isExported(one)), ({ name }) => name)].flatMap(([name, same]) =>
+    Array.from(Map.groupBy(same, ({ id }) => id).values(), (declarations, index) => (
+      { name, anchor: index === 0 ? name : `${name}-${index + 1}`, module, category: UNEXPORTED, declarations }
+    ))
+  )
+
 const entriesOf = ({ exports, name: module }: ApiModule): ReadonlyArray<Entry> =>
-  [...Map.groupBy(exports, ({ name }) => name)].flatMap(([name, declarations]): ReadonlyArray<Entry> => {
-    const category = declarations.find(({ category }) => category !== undefined)?.category ?? "Other"
-    const own = { name, anchor: name, module, category, declarations }
-    if (module !== "touchstone" || !Object.hasOwn(CONSTRUCTORS, name)) return [own]
-    const [from, defaultCategory] = CONSTRUCTORS[name]
-    const members = declarations.flatMap(({ members }) => members).map((member): Entry => ({
-      name: member.name,
-      anchor: `${from}.${member.name}`,
-      module,
-      category: member.category ?? defaultCategory,
-      from,
-      declarations: [{
-        ...member,
-        signature: member.signature.replace(/^readonly /, ""),
-        kind: "function",
-        members: [],
-      }],
-    }))
-    return [own, ...members]
-  })
+  [...Map.groupBy(exports.filter(isExported), ({ name }) => name)].flatMap(
+    ([name, declarations]): ReadonlyArray<Entry> => {
+      const category = declarations.find(({ category }) => category !== undefined)?.category ?? "Other"
+      const own = { name, anchor: name, module, category, declarations }
+      if (module !== "touchstone" || !Object.hasOwn(CONSTRUCTORS, name)) return [own]
+      const [from, defaultCategory] = CONSTRUCTORS[name]
+      const members = declarations.flatMap(({ members }) => members).map((member): Entry => ({
+        name: member.name,
+        anchor: `${from}.${member.name}`,
+        module,
+        category: member.category ?? defaultCategory,
+        from,
+        declarations: [{
+          ...member,
+          signature: member.signature.replace(/^readonly /, ""),
+          kind: "function",
+          members: [],
+        }],
+      }))
+      return [own, ...members]
+    },
+  )
 
 /** The first sentence of a doc comment. */
 const summaryOf = (markdown: string): string =>
@@ -77,9 +89,9 @@ export class ApiEntries {
   readonly #urls: ReadonlyMap<number, string>
 
   constructor(modules: ReadonlyArray<ApiModule>) {
-    this.all = modules.flatMap(entriesOf)
+    this.all = modules.flatMap((module) => [...entriesOf(module), ...unexportedOf(module)])
     this.byId = new Map(this.all.flatMap((entry) => entry.declarations.map(({ id }) => [id, entry] as const)))
-    this.#byName = Map.groupBy(this.all.filter(({ from }) => from === undefined), ({ name }) => name)
+    this.#byName = Map.groupBy(this.all.filter(isExported).filter(({ from }) => from === undefined), ({ name }) => name)
     this.#urls = new Map([
       ...this.all.flatMap((entry) => membersOf(entry).map(({ id, name }) => [id, `${urlOf(entry)}.${name}`] as const)),
       // A member that is an entry itself is linked there.
@@ -109,33 +121,42 @@ export class ApiEntries {
     return inline(this.#resolved(summaryOf(markdown)))
   }
 
-  /** Only capitalised names are linked: any other may be a parameter. An ambiguous name means the module's own. */
-  #signature({ name, signature }: ApiMember, module: string): string {
-    return codeMarkup(signature, "ts", (word) => {
-      const named = word === name || !/^[A-Z]\w/.test(word) ? [] : this.#byName.get(word) ?? []
-      const entry = named.find((entry) => entry.module === module) ?? (named.length === 1 ? named[0] : undefined)
-      return entry && `../${urlOf(entry)}`
-    })
+  /** A message for each name in a signature that has no definition. A lower-case one may be a word of the language. */
+  get undefinedNames(): ReadonlyArray<string> {
+    return this.all.flatMap((entry) =>
+      [...entry.declarations, ...membersOf(entry)].flatMap(({ names, signature }) =>
+        [...namesIn(signature)].filter((name) => {
+          const id = names.get(name)
+          return id === undefined ? /^[A-Z]/.test(name) : id !== null && !this.#urls.has(id)
+        }).map((name) =>
+          `the signature of ${entry.name} in ${entry.module} mentions ${name}, which the reference does not define; export it, or annotate the type`
+        )
+      )
+    )
   }
 
-  #member({ anchor, module }: Entry, member: ApiMember): string {
+  #signature({ names, signature }: ApiMember): string {
+    return codeMarkup(signature, "ts", (word) => this.#urls.get(names.get(word) ?? NaN)?.replace(/^/, "../"))
+  }
+
+  #member({ anchor }: Entry, member: ApiMember): string {
     const own = this.byId.get(member.id)
     const [term, definition] = own === undefined
-      ? [this.#signature(member, module), this.prose(member.markdown)]
+      ? [this.#signature(member), this.prose(member.markdown)]
       : [`<a href="../${urlOf(own)}"><code>${own.name}</code></a>`, this.summary(own.declarations[0])]
     return `<dt id="${escaped(`${anchor}.${member.name}`)}">${term}</dt><dd>${definition}</dd>`
   }
 
   /** An entry in full. */
   markup(entry: Entry): string {
-    const { anchor, declarations, from, module, name } = entry
+    const { anchor, declarations, from, name } = entry
     const origin = from === undefined
       ? ""
       : `<p><code>const { ${name} } = <a href="../${urlOf(this.#byName.get(from)![0])}">${from}</a>(…)</code></p>`
     const parts = declarations.map((declaration) => {
       const members = declaration.members.map((member) => this.#member(entry, member))
       const heading = declaration.kind === "function" ? "<p><b>Options</b></p>" : ""
-      return `${this.#signature(declaration, module)}${this.prose(declaration.markdown)}${
+      return `${this.#signature(declaration)}${this.prose(declaration.markdown)}${
         members.length === 0 ? "" : `${heading}<dl>${members.join("\n")}</dl>`
       }`
     })
@@ -155,6 +176,7 @@ export class ApiEntries {
 
   /** The items of the search index for an entry, and for each of its options, since readers look those up by name. */
   search(entry: Entry): ReadonlyArray<SearchEntry> {
+    if (!isExported(entry)) return []
     const { declarations: [first], from, module, name } = entry
     const found = (kind: SearchEntry["kind"], member: ApiMember, context: string, url: string): SearchEntry => ({
       kind,

@@ -16,17 +16,20 @@ import {
   type SomeType,
 } from "typedoc"
 import ts from "typescript"
-import { signatureOf } from "./api-signature.ts"
+import { ApiNames } from "./api-names.ts"
+import { isOurs } from "./api-references.ts"
 
 /** A declaration with its doc comment. In the Markdown, `](api:12)` links to the declaration whose `id` is 12. */
 export interface ApiMember {
   readonly id: number
   readonly name: string
   readonly signature: string
+  /** The names in the signature, each with its declaration's `id`; or `null`, if it is local or from a library. */
+  readonly names: ReadonlyMap<string, number | null>
   readonly markdown: string
 }
 
-/** An exported name. */
+/** An exported name, or an unexported one that a signature mentions. */
 export interface ApiExport extends ApiMember {
   readonly kind: "function" | "constant" | "class" | "interface" | "type" | "namespace"
   readonly category: string | undefined
@@ -181,7 +184,8 @@ const optionsOf = (reflection: DeclarationReflection): ReadonlyArray<Declaration
 
 const memberOf = (
   reflection: DeclarationReflection,
-  { categories, checker, declarations }: Conversion,
+  { categories, declarations }: Conversion,
+  names: ApiNames,
   options: ReadonlyArray<Reflection> = [],
 ) => {
   const { id, kind, name } = reflection
@@ -191,20 +195,21 @@ const memberOf = (
     (ts.isTypeAliasDeclaration(node) || ts.isInterfaceDeclaration(node)) === isType
   )
   const listed = new Set(options.flatMap((option) => declarations.get(option) ?? []).map(({ parent }) => parent))
-  const signature = node === undefined || ts.isSourceFile(node) ? name : signatureOf(node, checker, listed)
-  return { id, name, signature, markdown: documentation(reflection), category: categories.get(reflection) }
+  const signature = node === undefined || ts.isSourceFile(node)
+    ? { signature: name, names: new Map([[name, null]]) }
+    : names.signature(node, listed)
+  return { id, name, ...signature, markdown: documentation(reflection), category: categories.get(reflection) }
 }
 
-const exportOf = (reflection: DeclarationReflection, conversion: Conversion): ApiExport => {
-  const isOurs = (member: Reflection) =>
-    conversion.declarations.get(member)?.some((node) => !node.getSourceFile().fileName.includes("/node_modules/"))
+const exportOf = (reflection: DeclarationReflection, conversion: Conversion, names: ApiNames): ApiExport => {
   const options = reflection.kind === ReflectionKind.TypeAlias ? [] : optionsOf(reflection)
   // The source of a type alias shows its members already.
   const members = reflection.kind === ReflectionKind.TypeAlias ? [] : reflection.children ?? options
   return {
-    ...memberOf(reflection, conversion, options),
+    ...memberOf(reflection, conversion, names, options),
     kind: KINDS[reflection.kind] ?? (signaturesOf(reflection).length > 0 ? "function" : "constant"),
-    members: members.filter(isOurs).filter(isCurrent).map((member) => memberOf(member, conversion)),
+    members: members.filter((member) => conversion.declarations.get(member)?.some(isOurs)).filter(isCurrent)
+      .map((member) => memberOf(member, conversion, names)),
   }
 }
 
@@ -226,13 +231,20 @@ export const readApi = async (
   if (logger.hasErrors() || logger.hasWarnings()) {
     onProblem("the doc comments have errors; see TypeDoc's messages above")
   }
-  return (project.children ?? []).map((module): ApiModule => {
-    const children = currentExports(module, conversion)
+  const modules = new Map((project.children ?? []).map((module) => [module, currentExports(module, conversion)]))
+  const documented = (children: ReadonlyArray<DeclarationReflection>) =>
+    children.filter((child) => !(child instanceof ReferenceReflection))
+  const names = new ApiNames(
+    conversion.checker,
+    documented([...modules.values()].flat())
+      .flatMap((child) => (conversion.declarations.get(child) ?? []).map((node) => [node, child.id] as const)),
+  )
+  return Array.from(modules, ([module, children]): ApiModule => {
     return {
       name: module.name,
       markdown: markdownOf(module.comment?.summary),
       categories: conversion.descriptions.get(module) ?? [],
-      exports: children.flatMap((child) => child instanceof ReferenceReflection ? [] : [exportOf(child, conversion)]),
+      exports: [...documented(children).map((child) => exportOf(child, conversion, names)), ...names.takeUnexported()],
       reexports: children.flatMap((child) =>
         child instanceof ReferenceReflection ? [child.getTargetReflectionDeep().id] : []
       ),

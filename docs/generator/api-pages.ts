@@ -7,7 +7,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { ApiEntries, categoryPath, type Entry, slug } from "./api-entries.ts"
 import { guaranteesMarkup } from "./api-guarantees.ts"
 import type { ApiModule } from "./api-model.ts"
-import { ADVANCED, ADVANCED_CATEGORIES, ENTRY_POINTS, groupOfEntryPoint } from "./entry-points.ts"
+import { ADVANCED, ADVANCED_CATEGORIES, ENTRY_POINTS, groupOfEntryPoint, UNEXPORTED } from "./entry-points.ts"
 import { advancedSection, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import type { Page } from "./site-page.ts"
@@ -52,6 +52,8 @@ export interface ApiReference {
   readonly link: NavigationLink
   readonly advancedLink: NavigationLink
   readonly urls: ReadonlyMap<string, string>
+  /** A message for each name in a signature that the reference does not define. */
+  readonly problems: ReadonlyArray<string>
 }
 
 /** The pages of an entry point, and its link in the sidebar. */
@@ -64,7 +66,7 @@ interface ModulePages {
 const INDEX = "api/index.html"
 
 /** The index of the entry points, by group, and its links in the sidebar. */
-const groupedIndex = (modules: ReadonlyArray<ModulePages>): Omit<ApiReference, "urls"> => {
+const groupedIndex = (modules: ReadonlyArray<ModulePages>): Omit<ApiReference, "urls" | "problems"> => {
   const membersOf = (group: string): ReadonlyArray<ModulePages> =>
     ENTRY_POINTS[group].flatMap((name) => modules.filter(({ index }) => index.title === name))
   const list = (group: string): string =>
@@ -109,8 +111,10 @@ const essentialsOf = ({ name }: ApiModule, entries: ReadonlyArray<Entry>): Reado
   return [...new Set([...listed, ...entries.filter(({ category }) => category === "Essentials")])]
 }
 
+const ABOUT_UNEXPORTED = "Signatures mention these names. You cannot import them, and any release may change them."
+
 const aboutOf = (api: ApiEntries, { categories }: ApiModule, category: string): string =>
-  api.prose(new Map(categories).get(category) ?? "")
+  api.prose(new Map([[UNEXPORTED, ABOUT_UNEXPORTED], ...categories]).get(category) ?? "")
 
 const categoryPage = (
   api: ApiEntries,
@@ -200,5 +204,9 @@ export const apiReference = (
   subjects: ReadonlyArray<Subject> = [],
 ): ApiReference => {
   const api = new ApiEntries(modules)
-  return { ...groupedIndex(modules.map((module) => modulePages(api, module, subjects))), urls: api.urlsByName }
+  return {
+    ...groupedIndex(modules.map((module) => modulePages(api, module, subjects))),
+    urls: api.urlsByName,
+    problems: api.undefinedNames,
+  }
 }

@@ -6,15 +6,22 @@
  */
 import ts from "typescript"
 import { descendants, isPublic } from "./algorithm/sources.ts"
+import { type References, referencesIn } from "./api-references.ts"
 
 /** The inferred type of a process or a system can fill pages, so a longer one is abbreviated. */
 const MAX_TYPE_LENGTH = 100
 
-/** An inferred type. If it is long, only its name is shown, or else its members with their names. */
-const typeText = (type: ts.Type, checker: ts.TypeChecker, isNested = false): string => {
+/**
+ * An inferred type. If it is long, only its name is shown, or else its members with their names.
+ *
+ * @param quoted - the nodes that a signature is written from. This adds to it.
+ */
+const typeText = (type: ts.Type, checker: ts.TypeChecker, quoted: Array<ts.Node>, isNested = false): string => {
   const text = checker.typeToString(type, undefined, ts.TypeFormatFlags.UseAliasDefinedOutsideCurrentScope)
+  const flags = ts.NodeBuilderFlags.UseAliasDefinedOutsideCurrentScope | ts.NodeBuilderFlags.IgnoreErrors
+  quoted.push(checker.typeToTypeNode(type, undefined, flags)!)
   if (text.length <= MAX_TYPE_LENGTH) return text
-  const nested = (part: ts.Type): string => typeText(part, checker, true)
+  const nested = (part: ts.Type): string => typeText(part, checker, quoted, true)
   if (type.aliasSymbol === undefined && type.isUnionOrIntersection()) {
     return [...new Set(type.types.map(nested))].join(type.isUnion() ? " | " : " & ")
   }
@@ -33,8 +40,8 @@ const typeText = (type: ts.Type, checker: ts.TypeChecker, isNested = false): str
 /** A longer initializer is an implementation, not a declaration, unless it is made of Schemas. */
 const MAX_INITIALIZER_LENGTH = 600
 
-/** A declaration's source, with each spread of an object literal replaced by its members. */
-const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
+/** A declaration's source, with each spread of an object literal replaced by its members, which it adds to `quoted`. */
+const expanded = (node: ts.Node, checker: ts.TypeChecker, quoted: Array<ts.Node>): string => {
   const spreads = descendants(node).filter(ts.isSpreadAssignment)
   return spreads.reduce((text, spread) => {
     const members = checker.getTypeAtLocation(spread.expression).getProperties().map(({ declarations }) =>
@@ -43,6 +50,7 @@ const expanded = (node: ts.Node, checker: ts.TypeChecker): string => {
     if (members.length === 0 || !members.every((member) => member !== undefined && ts.isPropertyAssignment(member))) {
       return text
     }
+    quoted.push(...members)
     // Inside a line there is no room for doc comments.
     const source = spread.getFullText().includes("\n")
       ? members.map((member) => member.getFullText()).join(",").trim()
@@ -82,27 +90,28 @@ const isLocalInterface = (name: ts.Node, checker: ts.TypeChecker): boolean =>
     ts.isInterfaceDeclaration(node) && node.modifiers === undefined && ts.isExternalModule(node.getSourceFile())
   ) === true
 
-/**
- * A declaration's source without its body, its `export` and its indentation.
- *
- * @param listed - the object types whose fields the page lists below the signature.
- */
-export const signatureOf = (node: ts.Node, checker: ts.TypeChecker, listed: ReadonlySet<ts.Node>): string => {
+/** A declaration's source without its body, its `export` and its indentation. */
+const textOf = (
+  node: ts.Node,
+  checker: ts.TypeChecker,
+  listed: ReadonlySet<ts.Node> | undefined,
+  quoted: Array<ts.Node>,
+): string => {
   const source = node.getSourceFile()
   const indentation = /^ */.exec(source.text.slice(source.text.lastIndexOf("\n", node.getStart()) + 1))![0]
   const until = (end: number): string =>
-    publicText(node, end, listed).replace(/^export /, "").replaceAll(
+    publicText(node, end, listed ?? new Set()).replace(/^export /, "").replaceAll(
       `\n${indentation}`,
       "\n",
     ).trim()
-  const type = (): string => typeText(checker.getTypeAtLocation(node), checker)
+  const type = (): string => typeText(checker.getTypeAtLocation(node), checker, quoted)
   const returned = (declaration: ts.SignatureDeclaration): string =>
     declaration.type !== undefined || ts.isConstructorDeclaration(declaration)
       ? ""
-      : `: ${typeText(checker.getSignatureFromDeclaration(declaration)!.getReturnType(), checker)}`
+      : `: ${typeText(checker.getSignatureFromDeclaration(declaration)!.getReturnType(), checker, quoted)}`
   // A class's heritage can be long: its fields are listed as members.
   if (ts.isClassDeclaration(node)) return `class ${node.name?.text}`
-  if (ts.isInterfaceDeclaration(node)) {
+  if (ts.isInterfaceDeclaration(node) && listed !== undefined) {
     // So are the fields of bases that only their own module can name.
     const [heritage] = node.heritageClauses ?? []
     const isPrivate = heritage?.types.every(({ expression }) => isLocalInterface(expression, checker))
@@ -121,5 +130,21 @@ export const signatureOf = (node: ts.Node, checker: ts.TypeChecker, listed: Read
   }
   const isData = initializer !== undefined && !initializer.getText().includes("=>") &&
     (initializer.getWidth() <= MAX_INITIALIZER_LENGTH || initializer.getText().includes("Schema."))
-  return keyword + (isData ? expanded(node, checker) : `${node.name.getText()}: ${type()}`)
+  return keyword + (isData ? expanded(node, checker, quoted) : `${node.name.getText()}: ${type()}`)
+}
+
+/**
+ * A declaration's signature, and what the names in it refer to.
+ *
+ * @param listed - the object types whose fields the page lists below the signature, as it does for an interface. Absent
+ *   if it lists nothing.
+ */
+export const signatureOf = (
+  node: ts.Node,
+  checker: ts.TypeChecker,
+  listed?: ReadonlySet<ts.Node>,
+): { readonly text: string; readonly references: References } => {
+  const quoted = [node]
+  const text = textOf(node, checker, listed, quoted)
+  return { text, references: referencesIn(text, quoted, checker) }
 }

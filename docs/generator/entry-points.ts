@@ -20,8 +20,11 @@ export const ENTRY_POINTS: { readonly [group: string]: ReadonlyArray<string> } =
   [ADVANCED]: entryPoints("model-check", "cluster", "experiment", "spec/tla", "spec/stateright"),
 }
 
+/** The category of the declarations that signatures mention, and that no entry point exports. */
+export const UNEXPORTED = "Unexported names"
+
 /** The categories that are advanced in every entry point, in their order. */
-export const ADVANCED_CATEGORIES: ReadonlyArray<string> = ["Errors", "Type helpers"]
+export const ADVANCED_CATEGORIES: ReadonlyArray<string> = ["Errors", "Type helpers", UNEXPORTED]
 
 /**
  * The group of an entry point.

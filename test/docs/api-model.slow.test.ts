@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { expect, it, onTestFinished } from "vitest"
+import { ApiEntries } from "../../docs/generator/api-entries.ts"
 import { readApi } from "../../docs/generator/api-model.ts"
 
 const FILES = {
@@ -52,11 +53,16 @@ const FILES = {
     }`,
 }
 
-it("the API has inferred return types, expanded spreads and listed options, and nothing deprecated or private", async () => {
+/** The API of a project with these files. */
+const apiOf = (files: { readonly [file: string]: string }) => {
   const folder = mkdtempSync(join(tmpdir(), "touchstone-api-"))
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  for (const [file, text] of Object.entries(FILES)) writeFileSync(join(folder, file), text)
-  const [module] = await readApi(() => {}, join(folder, "typedoc.json"))
+  for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text)
+  return readApi(() => {}, join(folder, "typedoc.json"))
+}
+
+it("the API has inferred return types, expanded spreads and listed options, and nothing deprecated or private", async () => {
+  const [module] = await apiOf(FILES)
   const shown = module.exports.map((one) => [one.name, [one, ...one.members].map(({ signature }) => signature)])
   expect(Object.fromEntries(shown)).toEqual({
     Messages: ["const Messages = { Ping: 1, Pong: 2 }"],
@@ -66,4 +72,35 @@ it("the API has inferred return types, expanded spreads and listed options, and 
     Options: ["interface Options", "max: number", "min: number"],
   })
   expect(module.reexports).toEqual([])
+})
+
+it("a signature links by symbol, and the unexported types that it mentions get entries", async () => {
+  const api = new ApiEntries(
+    await apiOf({
+      ...FILES,
+      "index.ts": `export * from "./library"\nexport { inferred } from "./middle"`,
+      "library.ts": `export interface Store { size: number }
+        interface Cause { code: number }
+        type Failure = { cause: Cause }
+        export const generic = <Store>(store: Store): Store => store
+        export const open = (store: Store): Failure | Date => new Date()`,
+      "middle.ts": `interface Store { other: true }
+        declare const store: Store
+        export const inferred = () => store`,
+    }),
+  )
+  const links = api.all.map((entry) => [
+    entry.anchor + (entry.category === "Other" ? "" : " (unexported)"),
+    Array.from(api.markup(entry).matchAll(/href="[^"]*?\.([\w-]+)\.html(#\w+)"/g), ([, page, anchor]) => page + anchor),
+  ])
+  expect(Object.fromEntries(links)).toEqual({
+    Store: [],
+    generic: [],
+    open: ["other#Store", "unexported-names#Failure"],
+    inferred: ["unexported-names#Store"],
+    "Failure (unexported)": ["unexported-names#Cause"],
+    "Cause (unexported)": [],
+    "Store (unexported)": [],
+  })
+  expect(api.undefinedNames).toEqual([])
 })

@@ -18,6 +18,7 @@ const exported = (name: string, category: string | undefined, more: Partial<ApiE
   id: ++id,
   name,
   signature: `const ${name}: Liveness`,
+  names: new Map([[name, null], ["Liveness", null]]),
   markdown: `The export ${name}. More.`,
   kind: "function",
   category,
@@ -172,6 +173,15 @@ describe("the API reference", () => {
     const isUnfolded = (path: string): boolean =>
       sitePage(pages.find((page) => page.path === path)!, sidebar).includes("<details open><summary><b>Advanced")
     expect(["api/touchstone.html", "api/touchstone-cluster.clusters.html"].map(isUnfolded)).toEqual([false, true])
+  })
+
+  it("reports a name in a signature that is unresolved, or whose declaration has no entry", () => {
+    const open = exported("open", "Runtime", { signature: "const open: Gone | Lost", names: new Map([["Lost", 0]]) })
+    expect(api.problems).toEqual([])
+    expect(apiReference([{ ...touchstone, name: "touchstone/runtime", exports: [open] }]).problems).toEqual([
+      expect.stringContaining("open in touchstone/runtime mentions Gone,"),
+      expect.stringContaining("open in touchstone/runtime mentions Lost,"),
+    ])
   })
 
   it("is not built without an essential name", () => {
