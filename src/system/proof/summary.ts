@@ -27,6 +27,13 @@ export interface ProofSummary {
 const listed = (phrases: ReadonlyArray<string | false>): string =>
   new Intl.ListFormat("en-GB").format(phrases.filter((phrase) => phrase !== false))
 
+/** Whether there is a network at all. A balancer, for example, is one process without messages. */
+const hasMessages = ({ processes }: ProofSystem): boolean =>
+  processes.some(({ process }) => process.messages.ast._tag !== "Never")
+
+const hasTimers = ({ processes }: ProofSystem): boolean =>
+  processes.some(({ process }) => Object.keys(process.timers).length > 0)
+
 /** The faults that can keep a message out of `sent`. With duplication, the network cannot take one out of it. */
 const omissionsOf = ({ duplication = true }: ProofSystem): string =>
   `${duplication ? "" : "message loss or "}a crash between writing and sending`
@@ -35,10 +42,10 @@ const omissionsOf = ({ duplication = true }: ProofSystem): string =>
 const faultsOf = (system: ProofSystem, isRestricted: boolean): string => {
   const { adapter, clock = false, duplication = true, processes, recovery = true } = system
   return listed([
-    ...adapter?.delivery === undefined
+    ...hasMessages(system) && adapter?.delivery === undefined
       ? [(duplication || !isRestricted) && "message loss", duplication && "duplication", "reordering"]
       : [],
-    adapter?.timing === undefined && "any timer order",
+    (hasMessages(system) || hasTimers(system)) && adapter?.timing === undefined && "any timer order",
     clock && "unsynchronised clocks that tick one at a time",
     `${recovery ? "crash-recovery" : "crash-stop"}${isRestricted ? " between steps" : ""}`,
     recovery && processes.some(({ process }) => writesUnforced(process)) && "loss of unforced writes",
@@ -53,9 +60,12 @@ const restrictionOf = ({ statements, system }: ProofInstance, restricted: Readon
 
 const assumed = (that: string): string => `It is assumed, and not proved, that ${that}.`
 
-const approximationOf = ({ assuming = [], fields, messages }: ProofFocus): ReadonlyArray<string> => [
-  `Only the fields ${listed(fields)} and the messages ${listed(messages) || "(none)"} are tracked; ` +
-  "all others are arbitrary.",
+const approximationOf = (
+  { assuming = [], fields, messages }: ProofFocus,
+  hasNetwork: boolean,
+): ReadonlyArray<string> => [
+  `Only the fields ${listed(fields)}${hasNetwork ? ` and the messages ${listed(messages) || "(none)"}` : ""} are ` +
+  "tracked; all others are arbitrary.",
   ...assuming.map(({ that }) => assumed(that)),
 ]
 
@@ -66,7 +76,7 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
     `Safety${parameters && ` for ${parameters},`} under ${faultsOf(instance.system, restricted.length > 0)}.`,
     ...[adapter?.timing, adapter?.delivery, adapter?.behaviour].filter((that) => that !== undefined).map(assumed),
     ...restricted.length === 0 ? [] : [restrictionOf(instance, restricted)],
-    ...focus === undefined ? [] : approximationOf(focus),
+    ...focus === undefined ? [] : approximationOf(focus, hasMessages(instance.system)),
     ...duplication ? [] : ["Claims see only the messages in flight, not all that were sent."],
     "While a process is down, claims see the state and the timers with which it crashed.",
   ].join(" ")
@@ -76,7 +86,8 @@ const scopeOf = (instance: ProofInstance, restricted: ReadonlyArray<string> = []
 const SKIPPED_CODE =
   "Code that only computes values outside the focus may be skipped, and is assumed to have no side effects."
 
-const trustedBy = ({ adapter, focus, processes }: ProofSystem): string => {
+const trustedBy = (system: ProofSystem): string => {
+  const { adapter, focus } = system
   // A function that a factory has made has no name of its own.
   const names = new Map<Function, string>(
     Object.entries({ encode, ...adapter?.named }).map(([name, code]) => [code, name]),
@@ -85,7 +96,7 @@ const trustedBy = ({ adapter, focus, processes }: ProofSystem): string => {
   const pure = focus?.functions?.map(nameOf) ?? []
   const defined = focus?.definitions?.map(({ call }) => nameOf(call)) ?? []
   // The prover stops computing a delay at the first construct that is outside the subset.
-  if (processes.some(({ process }) => Object.keys(process.timers).length > 0)) pure.push("the delays of timers")
+  if (hasTimers(system)) pure.push("the delays of timers")
   return "The translation of the handlers into formulas, the Z3 solver, and that no integer exceeds 2⁵³." +
     (pure.length === 0 ? "" : ` Also that these do not throw, and have no side effects: ${listed(pure)}.`) +
     (defined.length === 0
@@ -97,8 +108,11 @@ const trustedBy = ({ adapter, focus, processes }: ProofSystem): string => {
 
 const notCoveredBy = (system: ProofSystem, restricted: ReadonlyArray<string> | undefined): string => {
   const { adapter, clock = false, duplication = true, focus, recovery = true } = system
-  const unmodelled = [adapter?.timing === undefined && "timing", adapter?.delivery === undefined && "FIFO order"]
-    .filter((phrase) => phrase !== false)
+  const hasNetwork = hasMessages(system)
+  const unmodelled = [
+    adapter?.timing === undefined && "timing",
+    hasNetwork && adapter?.delivery === undefined && "FIFO order",
+  ].filter((phrase) => phrase !== false)
   const forAll = listed([
     "Liveness",
     ...adapter?.excludes ?? [],
@@ -106,11 +120,11 @@ const notCoveredBy = (system: ProofSystem, restricted: ReadonlyArray<string> | u
     !duplication && "duplicated messages",
     recovery ? "wiped disks" : "restarts",
     clock && "clocks that go back",
-    "closed connections",
+    hasNetwork && "closed connections",
     focus !== undefined && "errors in code that handles untracked values",
     "errors from a value that fails its Schema",
   ])
-  if (restricted?.length === 0) return `${forAll}.`
+  if (!hasNetwork || restricted?.length === 0) return `${forAll}.`
   const claims = restricted === undefined ? "any claim that needs a message to exist" : listed(restricted)
   return `${forAll}. For ${claims}: ${omissionsOf(system)}.`
 }
