@@ -8,6 +8,7 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { EXTENSIONS } from "./algorithm/extensions.ts"
 import type { Role, Rule } from "./algorithm/roles.ts"
 import type { Field } from "./algorithm/schemas.ts"
+import { variablesOf } from "./algorithm/variables.ts"
 import { code, codeMarkup, counted, folded, inline, type Section, section } from "./markup.ts"
 import { linked, type Links, pageOf, type Subject } from "./subject.ts"
 
@@ -133,6 +134,9 @@ const partMarkup = (role: Role, id: string | undefined, render: Render): string 
   ].join("\n")
 }
 
+const titleMarkup = ({ name, title }: Pick<Role, "name" | "title">): string =>
+  title === undefined ? code(name) : inline(title)
+
 const roleMarkup = (role: Role, links: Links, isOpen: boolean): string => {
   const { about, helpers, name, parameters } = role
   const render: Render = (markdown) => inline(linked(markdown, links))
@@ -140,7 +144,7 @@ const roleMarkup = (role: Role, links: Links, isOpen: boolean): string => {
   const isExtended = extensions.length > 0
   const options = fieldsMarkup("Parameters", parameters, render)
   return folded(
-    code(name),
+    titleMarkup(role),
     "",
     [
       `<p>${render(about)}${
@@ -172,13 +176,31 @@ const roleMarkup = (role: Role, links: Links, isOpen: boolean): string => {
   )
 }
 
-/** The section on a subject's roles. Those that another protocol defines are links to its page. */
-export const algorithmSection = ({ roles = [] }: Subject, links: Links): Section | undefined => {
-  if (roles.length === 0) return undefined
+/** The variables that are not the state of a role. Empty if there are none. */
+const variablesMarkup = (subject: Subject, links: Links, formulas: ReadonlyArray<string>): string => {
+  const rows = variablesOf(subject, formulas).map(({ meaning, names }) =>
+    `<div><dt><b>${names.map(code).join(", ")}</b></dt><dd>${inline(linked(meaning, links))}</dd></div>`
+  )
+  return rows.length === 0 ? "" : `<dl class="fields">${rows.join("\n")}</dl>`
+}
+
+/**
+ * The section on a subject's roles and variables. The roles that another protocol defines are links to its page.
+ *
+ * @param formulas - those of the page's properties, whose abbreviations it explains.
+ */
+export const algorithmSection = (
+  subject: Subject,
+  links: Links,
+  formulas: ReadonlyArray<string> = [],
+): Section | undefined => {
+  const { roles = [] } = subject
+  const variables = variablesMarkup(subject, links, formulas)
+  if (roles.length === 0 && variables === "") return undefined
   const own = roles.filter(({ definedBy }) => definedBy === undefined)
   const anchors = roles.map(({ definedBy, ...role }) =>
     `<a href="${definedBy === undefined ? "" : `${pageOf({ name: definedBy })}.html`}#${idOf(role)}">${
-      code(role.name)
+      titleMarkup({ ...role, title: role.title?.replace(/^./, (first) => first.toLowerCase()) })
     }</a>${definedBy === undefined ? "" : ` (of ${escaped(links.titles.get(definedBy) ?? definedBy)})`}`
   )
   // Beside a server with extensions, a client is a detail.
@@ -186,11 +208,17 @@ export const algorithmSection = ({ roles = [] }: Subject, links: Links): Section
   const made = section(
     "algorithm",
     "Algorithm",
-    roles.length === 1 && own.length === 1 ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
+    roles.length <= 1 && own.length === roles.length ? "" : `<p><b>Roles:</b> ${anchors.join(", ")}.</p>`,
     own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : "",
     own.some(isBalancer) ? `<p class="quiet">${BALANCER_SEMANTICS}</p>` : "",
     own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
     own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n"),
+    variables === "" ? "" : folded(
+      "Variables of the properties",
+      roles.length === 0 ? "" : "The environment, records of the past, and abbreviations.",
+      variables,
+      ` id="variables"${roles.length === 0 ? " open" : ""}`,
+    ),
   )
   return { ...made, markup: `<section class="algorithm">${made.markup}</section>` }
 }

@@ -177,11 +177,12 @@ export const searchEntries = (subject: Subject): ReadonlyArray<SearchEntry> => {
 export const specificationPage = (subject: Subject, links: Links): Page => {
   const { suite } = subject
   const [top, ...first] = opening(subject, links)
+  const properties = propertySection(subject, links)
   const sections = [
     ...first,
-    algorithmSection(subject, links),
+    algorithmSection(subject, links, properties?.formulas),
     stories(subject, links),
-    propertySection(subject, links),
+    properties,
     faultMatrixSection(subject),
     resultSection(subject),
     kitSection(subject),

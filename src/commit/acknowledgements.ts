@@ -36,7 +36,9 @@ const deciding = (on: Handler): Handler => (state, ...event) =>
 
 /**
  * With the option `acknowledgements`, the coordinator also has this state and these rules, and sets the timer `resend`
- * when it decides. A participant sends `Ack` once it has applied the outcome, and again whenever that is repeated.
+ * when it decides.
+ *
+ * @role acknowledgementRules - The coordinator with acknowledgements
  */
 const acknowledgementRules = (participants: ReadonlyArray<string>, announceAgain: Handler): AnyProcess => {
   const { process } = machine({
@@ -112,7 +114,12 @@ export const awaitingAcknowledgements = (rules: AnyProcess, participants: Readon
   }
 }
 
-/** Adds acknowledgements to a participant of `twoPhaseCommitWithPayload`. */
+/**
+ * With the option `acknowledgements`, a participant with a payload also has these rules. It has *finished* once it has
+ * decided and has no payload.
+ *
+ * @role acknowledging - A participant with acknowledgements
+ */
 export const acknowledging = (rules: AnyProcess, coordinator: string): AnyProcess => {
   const isFinished = ({ decision, work }: LocalState) => decision !== "none" && work === null
   const acknowledge = (state: LocalState) =>
@@ -123,12 +130,19 @@ export const acknowledging = (rules: AnyProcess, coordinator: string): AnyProces
   const { applied } = rules.inputs
   return {
     ...rules,
-    receive: { ...rules.receive, Commit: learning(rules.receive["Commit"]), Abort: learning(rules.receive["Abort"]) },
+    receive: {
+      ...rules.receive,
+      /** Learn the outcome as before. If it has then finished, send `Ack`. */
+      Commit: learning(rules.receive["Commit"]),
+      /** As for `Commit`. */
+      Abort: learning(rules.receive["Abort"]),
+    },
     inputs: {
       ...rules.inputs,
       /** Also send `Ack`. The application applies every outcome eventually. */
       applied: due({ ...applied, on: (...event) => andThen(applied.on(...event), acknowledge) }),
     },
+    /** If it has finished, send nothing. Otherwise recover as before. */
     restart: (state, context) => isFinished(state) ? ignore : rules.restart(state, context),
     ending: {
       ...rules.ending!,

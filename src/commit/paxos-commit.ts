@@ -132,6 +132,7 @@ export const paxosCommit = (
     participants: names("p", participants),
   }
   return system({
+    options: definition,
     name: "Paxos Commit",
     processes: [
       ...roles.leaders.map((name) => named(name, paxosCommitLeader(roles, name, ballots))),

@@ -144,6 +144,7 @@ export const presumedAbort = (
   )
   const all = names("p", participants)
   return system({
+    options: definition,
     name: "presumed abort",
     processes: presumedAbortProcesses(all, maxDecisionRequests, maxAnnouncements),
     network,

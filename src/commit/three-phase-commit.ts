@@ -127,6 +127,7 @@ export const threePhaseCommit = (
   )
   const all = names("p", participants)
   return system({
+    options: definition,
     name: "three-phase commit",
     processes: threePhaseCommitProcesses(all, maxDecisionRequests),
     network,

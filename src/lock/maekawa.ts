@@ -338,6 +338,7 @@ export const maekawa = <N extends Network>(definition: {
       () => ({ "request set": setOf(requestSets[index]) }),
     )
   return system({
+    options: definition,
     name: "Maekawa",
     processes: all.map((name, index) => named(name, node(index))),
     network,

@@ -409,6 +409,7 @@ export const queueLock = <N extends Network>(
   }
   const all = names("c", clients)
   return system({
+    options: definition,
     name: "queue lock",
     processes: [
       named("ensemble", queueEnsemble(all)),

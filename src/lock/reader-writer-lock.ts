@@ -116,6 +116,7 @@ export const readerWriterLock = (definition: {
   const reading = numbered("r", readers)
   const writing = numbered("w", writers)
   return system({
+    options: definition,
     name: "reader–writer lock",
     processes: [
       named("server", sharedLockServer([...reading, ...writing], admitsReadersOrWriter, granted)),

@@ -193,6 +193,7 @@ export const ricartAgrawala = <N extends Network>(definition: {
   }
   const all = names("p", nodes)
   return system({
+    options: definition,
     name: "Ricart–Agrawala",
     processes: ricartAgrawalaProcesses(all, entries)
       .map(({ name, process }) => named(name, withSafetyParameters(process, () => ({ nodes: setOf(all) })))),

@@ -109,6 +109,7 @@ export const semaphore = (definition: {
   const { lease: granted, term } = validateGrantedLease(lease, clock, delay)
   const all = names("c", clients)
   return system({
+    options: definition,
     name: "semaphore",
     processes: [
       named("server", sharedLockServer(all, (held) => held.length < permits, granted)),

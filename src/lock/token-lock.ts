@@ -130,6 +130,7 @@ export const tokenLock = <N extends AnyNetwork>(
   const checked = validateLease(lease, clock)
   const all = names("c", clients)
   return system({
+    options: definition,
     name: "token lock",
     processes: [
       named("server", fencedLeaseServer(checked.lease)),

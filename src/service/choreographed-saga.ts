@@ -243,6 +243,7 @@ export const choreographedSaga = (definition: {
   ])
   validateServices(Object.values(sagas).flat(), Object.keys(services))
   return system({
+    options: definition,
     name: "choreographed saga",
     processes: Object.entries(services).map(([self, initialData]) =>
       named(self, choreographedParticipant({ self, initialData, sagas }))

@@ -228,6 +228,7 @@ export const transactionalOutbox = <N extends AnyNetwork>(definition: {
     "faults",
   ])
   return system({
+    options: definition,
     name: "transactional outbox",
     processes: outboxProcesses(orders, eventOf, object),
     network,

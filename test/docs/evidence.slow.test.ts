@@ -1,9 +1,16 @@
-import { Effect } from "effect"
+import { Effect, Result } from "effect"
 import { describe, expect, it } from "vitest"
-import { checking, evidenceFor, evidenceWords, headlineOf, strongest } from "../../docs/generator/evidence.ts"
+import {
+  checking,
+  evidenceFor,
+  evidenceWords,
+  headlineOf,
+  sizeWords,
+  strongest,
+} from "../../docs/generator/evidence.ts"
 import { violationsOf, violationsWithin } from "../../docs/generator/large-enough.ts"
 import { scopeOf } from "../../docs/generator/scope.ts"
-import { modelOf } from "../../docs/generator/subject.ts"
+import { constantsOf, modelOf } from "../../docs/generator/subject.ts"
 import { check } from "../../model-check/check/check.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { long } from "../support/slow.ts"
@@ -16,7 +23,7 @@ describe("the evidence for a protocol", () => {
     [
       "single-decree-paxos",
       "majority",
-      /any number of duplicated messages; 1 crash with recovery; `sendsNacks` off$/,
+      /any number of duplicated messages; 1 crash with recovery; `sendsNacks` off; ballots per proposer: 1$/,
     ],
     ["commit/two-phase-commit", "participant-stops-10", /10 participants; .*1 permanent crash \(only p1\)/],
     [
@@ -41,6 +48,34 @@ describe("the evidence for a protocol", () => {
     expect(headlineOf(suiteOf(name))?.words).toContain("crash")
   })
 
+  it.each([
+    ["single-decree-paxos", /7 acceptors.*ballots per proposer: 1$/],
+    ["pessimistic-lock", /9 clients.*requests per client: 1/],
+    ["commit/two-phase-commit", /decision requests per process: 1$/],
+  ])("of %s has a headline with its retries and requests", (name, words) => {
+    expect(headlineOf(suiteOf(name))?.words).toMatch(words)
+  })
+
+  it("has a headline that changes with every number among its constants", () => {
+    const changes = suites.flatMap((suite) => {
+      const { configuration, words } = headlineOf(suite) ?? {}
+      if (configuration === undefined) return []
+      const numbers = Object.entries(constantsOf(configuration))
+        .filter((entry): entry is [string, number] => typeof entry[1] === "number")
+      return numbers.flatMap(([name, value]) => {
+        const other = { ...configuration, constants: { ...configuration.constants, [name]: value + 1 } }
+        // A model may reject the value, as Viewstamped Replication does an even number of replicas.
+        const changed = Result.getOrUndefined(Result.try(() => scopeOf(suite, other).words))
+        return changed === undefined ? [] : [{ name: `${suite.name}: ${name}`, isHidden: changed === words }]
+      })
+    })
+    expect(changes.length).toBeGreaterThan(150)
+    // That headline has no crash with recovery, so the number of servers that may have one is no bound.
+    expect(changes.filter(({ isHidden }) => isHidden).map(({ name }) => name)).toEqual([
+      "consensus/multi-paxos: crashing",
+    ])
+  })
+
   it("includes an exhaustive configuration with every default on", () => {
     const suite = suiteOf("raft-cluster")
     expect(strongest(suite, suite.configurations))
@@ -57,6 +92,14 @@ describe("the evidence for a property", () => {
   ).filter(({ property, suite }) => checking(suite, property).length > 0)
   const violable = properties.filter(({ property, suite }) => violationsOf(suite, property).length > 0)
   const cited = (suite: string, property: string) => evidenceFor(suiteOf(suite), property).map(({ name }) => name)
+
+  it("has a size for its badge", () => {
+    expect(sizeWords(evidenceFor(suiteOf("single-decree-paxos"), "decides"))).toBe("2 proposers, 1 acceptor")
+    const sizeless = properties.filter(({ property, suite }) =>
+      evidenceFor(suite, property).some((one) => sizeWords([one]) === "")
+    )
+    expect(sizeless.map(({ name }) => name)).toEqual([])
+  })
 
   it("leaves out a configuration that is smaller than every seeded bug", () => {
     expect(checking(suiteOf("commit/two-phase-commit"), "agreement").map(({ name }) => name)).toContain("all-faults-1")

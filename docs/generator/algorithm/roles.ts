@@ -5,6 +5,9 @@
  * doc comment of that function. A step that several rules share is defined once, in the comment of a rule or of a
  * constant that it uses: `@term announce - Store the view, and …`.
  *
+ * A constant that wraps a finished process is a role too, if it has a tag: `@role waiting - A proposer that waits`. The
+ * page shows the fields and the handlers that it adds or replaces.
+ *
  * @module
  */
 import { basename } from "node:path"
@@ -38,8 +41,12 @@ export interface Rule {
 
 /** A kind of process, or a balancer. */
 export interface Role {
-  /** The constant that builds it. */
+  /** The constant that builds it, or the name in its tag `@role`. */
   readonly name: string
+  /** Its heading as Markdown, if it has that tag: it then extends another role. */
+  readonly title: string | undefined
+  /** The top-level constant that builds or contains it. */
+  readonly constant: string
   readonly path: string
   /** The first paragraph of that constant's doc comment. */
   readonly about: string
@@ -105,6 +112,7 @@ const rulesOf = (
   sources: Sources,
   all: ReadonlyArray<Handler>,
   extensions: ReadonlyArray<Extension>,
+  isShown: (constant: ts.Node) => boolean = () => true,
 ): Pick<Role, "rules" | "terms" | "helpers"> => {
   const handlers = all.map(({ node, value, ...handler }) => {
     const declaration = sources.declarationOf(value)
@@ -117,7 +125,7 @@ const rulesOf = (
   const groups = [...Map.groupBy(handlers, ({ node }) => node).values()]
     .flatMap((same) => [...Map.groupBy(same, ({ extension }) => extension).values()])
   const isHelper = ({ initializer }: ts.VariableDeclaration): boolean =>
-    initializer !== undefined && !/^(machine\(|Schema\.)/.test(initializer.getText())
+    initializer !== undefined && isShown(initializer) && !/^(machine\(|Schema\.)/.test(initializer.getText())
   const helpers = sources.constantsUsedBy(handlers.map(({ named }) => named), isHelper)
   return {
     rules: groups.map((events) => ({
@@ -190,6 +198,8 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
     name: owner.name.getText(),
     path: owner.getSourceFile().fileName,
     about: commentOf(owner).split("\n\n")[0],
+    title: tagsOf(owner, "role")[0]?.meaning,
+    constant: owner.name.getText(),
     parameters: parametersOf(sources, owner),
     state: Object.entries(fields).flatMap(([storage, members]) =>
       members.map((member) => ({ ...schemas.field(member), storage, initial: initial.get(member.name) }))
@@ -200,6 +210,38 @@ const roleOf = (sources: Sources, call: ts.CallExpression): Role => {
     additions: [...schemas.additions.values()],
     ...rulesOf(sources, handlers, extensions),
   }
+}
+
+/** The role of a constant that wraps a process, if it is tagged as one. What it spreads is inherited, and not shown. */
+const wrapperOf = (sources: Sources, wrapper: ts.VariableDeclaration): ReadonlyArray<Role> => {
+  const [tag] = tagsOf(wrapper, "role")
+  if (tag === undefined || descendants(wrapper).some((node) => calleeOf(node) === "process")) return []
+  const file = wrapper.getSourceFile()
+  const isNear = (node: ts.Node): boolean => node.getSourceFile() === file
+  const isWritten = ({ node }: Member): boolean => isNear(node) && !ts.isSpreadAssignment(node)
+  const propertiesIn = (nodes: ReadonlyArray<ts.Node>, key: string) =>
+    nodes.flatMap(descendants).filter(ts.isPropertyAssignment).filter(({ name }) => name.getText() === key)
+  const [inputs] = propertiesIn([wrapper], "inputs")
+  if (inputs === undefined) throw new Error(`${placeOf(wrapper)}: the inputs of this role were not found`)
+  const schemas = new Schemas(sources, [])
+  const state = propertiesIn([wrapper, ...sources.constantsUsedBy([wrapper], isNear)], "durable")
+    .flatMap(({ initializer }) => sources.membersOf(initializer)).filter(isWritten)
+    // A field's comment is that of its Schema.
+    .map((member) => schemas.field({ ...member, node: sources.declarationOf(member.value) ?? member.node }))
+  const handlers = handlersOf(sources, sources.membersOf(inputs.parent).filter(isWritten)).filter(isWritten)
+  return [{
+    name: tag.name,
+    path: file.fileName,
+    about: commentOf(wrapper).split("\n\n")[0],
+    title: tag.meaning,
+    constant: ts.findAncestor(wrapper, isTopLevel)!.name.getText(),
+    parameters: [],
+    state: state.map((field) => ({ ...field, storage: "durable", initial: undefined })),
+    messages: [],
+    types: [...schemas.types.values()],
+    additions: [],
+    ...rulesOf(sources, handlers, [], isNear),
+  }]
 }
 
 /** Replaces code that only names another server's handler, such as `primaryBackup.restart`, by that handler's. */
@@ -225,6 +267,9 @@ export const rolesIn = (sources: Sources): ReadonlyArray<Role> =>
     .filter((call) => calleeOf(call) === "process" || calleeOf(call) === "balancer")
     .map((call) => roleOf(sources, call))
     .map((role, _, roles) => withBorrowedCode(role, roles))
+    .concat(
+      sources.files.flatMap(descendants).filter(ts.isVariableDeclaration).flatMap((node) => wrapperOf(sources, node)),
+    )
 
 /** Those of the roles that the selected top-level constants are, or use. */
 export const rolesUsedBy = (
@@ -235,7 +280,7 @@ export const rolesUsedBy = (
   const keyOf = (node: ts.VariableDeclaration) => [node.getSourceFile().fileName, node.name.getText()] as const
   const selected = topLevelConstants(sources).filter((node) => isSelected(...keyOf(node)))
   return [...selected, ...sources.constantsUsedBy(selected, isTopLevel)].map(keyOf)
-    .flatMap(([path, name]) => roles.filter((role) => role.path === path && role.name === name))
+    .flatMap(([path, name]) => roles.filter((role) => role.path === path && role.constant === name))
 }
 
 /** An error message for each handler without a rule. */

@@ -130,6 +130,7 @@ export const twoPhaseCommit = (
   ])
   const all = names("p", participants)
   return system({
+    options: definition,
     name: "two-phase commit",
     processes: twoPhaseCommitProcesses(all, maxDecisionRequests),
     network,

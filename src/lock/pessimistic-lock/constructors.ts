@@ -178,6 +178,7 @@ export const pessimisticLock = <N extends AnyNetwork>(
   const limit = isBounded ? Math.min(atMost("extensions", extensions), losses) : Infinity
   const retransmissions = limit === Infinity ? "unbounded" : limit
   return system({
+    options: definition,
     name: "pessimistic lock",
     processes: pessimisticLockProcesses(all, checked, { requests, extensions, retransmissions, resendsExtend }),
     network,

@@ -22,6 +22,7 @@ import {
   type Tagged,
 } from "./process.ts"
 
+/** Whether the instance has been opened, and whether it has been forgotten. Initially `unopened`. */
 const Life = Schema.Literals(["unopened", "open", "forgotten"])
 
 /**
@@ -118,23 +119,36 @@ export const forgetful = <
     )
   }
 
+  /**
+   * The wrapper `forgetful` lets a process erase its log when it is done. Unless its `life` is `open`, the process is in
+   * its *blank* state, which has no information about the instance.
+   *
+   * @role forgetful - A process that forgets
+   */
   const whole: AnyProcess & { readonly isForgetful: true } = {
     ...process,
     isForgetful: true,
     durable: { ...process.durable, life: Life },
+    /** Be blank, and wait for `open`. */
     start: next({ ...blank, life: "unopened" }),
     startAgain: undefined,
     // A crash has reset the volatile fields to those of `blank`, and the process expects its initial ones.
+    /** If open, recover as before. */
     restart: (state, context) =>
       state.life === "open"
         ? whileOpen((own) => process.restart(recovered(process, own), context))(state)
         : next(state),
+    /** Handle it as before. Unless open, the process may respond, but must stay blank. */
     receive: Record.map(process.receive, always),
+    /** As for a message. */
     closed: process.closed && always(process.closed),
+    /** If open, handle it as before. The same goes for the inputs of the process. */
     timers: Record.map(process.timers, whileOpen),
     inputs: {
       ...Record.map(process.inputs, (own) => ({ ...own, on: whileOpen(own.on) })),
+      /** If `unopened`, become `open`, and run the start rule. */
       open: input(({ life }) => life === "unopened" ? withLife("open", process.start) : ignore),
+      /** If open and done, become blank and `forgotten`, and cancel all timers. */
       forget: due(input(({ life, ...state }) =>
         life === "open" && isDone(state)
           ? next({ ...blank, life: "forgotten" }, Object.keys(process.timers).map((timer) => cancelTimer(timer)))
