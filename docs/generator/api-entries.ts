@@ -4,7 +4,8 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
-import type { ApiExport, ApiMember, ApiModule } from "./api-model.ts"
+import type { ApiExport, ApiMember } from "./api-declaration.ts"
+import type { ApiModule } from "./api-model.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { ADVANCED, ADVANCED_CATEGORIES, groupOfEntryPoint, UNEXPORTED } from "./entry-points.ts"
 import { codeMarkup, inline, namesIn, proseMarkup, textOf } from "./markup.ts"

@@ -16,25 +16,9 @@ import {
   type SomeType,
 } from "typedoc"
 import ts from "typescript"
+import type { ApiExport, ApiMember } from "./api-declaration.ts"
 import { ApiNames } from "./api-names.ts"
 import { isOurs } from "./api-references.ts"
-
-/** A declaration with its doc comment. In the Markdown, `](api:12)` links to the declaration whose `id` is 12. */
-export interface ApiMember {
-  readonly id: number
-  readonly name: string
-  readonly signature: string
-  /** The names in the signature, each with its declaration's `id`; or `null`, if it is local or from a library. */
-  readonly names: ReadonlyMap<string, number | null>
-  readonly markdown: string
-}
-
-/** An exported name, or an unexported one that a signature mentions. */
-export interface ApiExport extends ApiMember {
-  readonly kind: "function" | "constant" | "class" | "interface" | "type" | "namespace"
-  readonly category: string | undefined
-  readonly members: ReadonlyArray<ApiMember & { readonly category: string | undefined }>
-}
 
 /** An entry point of the package. */
 export interface ApiModule {

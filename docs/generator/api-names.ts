@@ -6,7 +6,7 @@
  */
 import ts from "typescript"
 import { commentOf } from "./algorithm/sources.ts"
-import type { ApiExport, ApiMember } from "./api-model.ts"
+import type { ApiExport, ApiMember } from "./api-declaration.ts"
 import { signatureOf } from "./api-signature.ts"
 import { UNEXPORTED } from "./entry-points.ts"
 

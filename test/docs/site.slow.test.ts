@@ -2,7 +2,8 @@
  * The search over the real guides and specifications, and the API reference.
  */
 import { describe, expect, it } from "vitest"
-import type { ApiExport, ApiModule } from "../../docs/generator/api-model.ts"
+import type { ApiExport } from "../../docs/generator/api-declaration.ts"
+import type { ApiModule } from "../../docs/generator/api-model.ts"
 import { apiReference, ESSENTIALS } from "../../docs/generator/api-pages.ts"
 import { searcher, searchIndex } from "../../docs/generator/browser/search.ts"
 import { deadLinks } from "../../docs/generator/dead-links.ts"

@@ -182,8 +182,8 @@ export const variablesOf = (
 
 /** An error message for each variable, field or input on which a page's properties can depend, and that it omits. */
 export const missingVariables = (subject: Subject, formulas: ReadonlyArray<string>): ReadonlyArray<string> => {
-  const listed = variablesOf(subject, formulas).flatMap(({ names }) => names)
-  return (isPorted(subject) ? [] : beyondRoles(subject, formulas)).filter((name) => !listed.includes(name))
+  const listed = new Set(variablesOf(subject, formulas).flatMap(({ names }) => names))
+  return (isPorted(subject) ? [] : beyondRoles(subject, formulas)).filter((name) => !listed.has(name))
     .map((name) =>
       `the algorithm of ${subject.name} omits ${name}; describe it in docs/generator/algorithm/variables.ts, or tag the wrapper that adds it with @role`
     )
