@@ -17,7 +17,7 @@ import {
 } from "../../../src/index.ts"
 import { withChunkedTransfer } from "../../../src/replication/chunked-transfer.ts"
 import type { ServiceRequests, SessionLimit } from "../../../src/replication/index.ts"
-import { swap, SWAPS } from "./falsy-values.ts"
+import { swap, SWAPS } from "../falsy-values.ts"
 
 /** The object and the requests of a configuration. */
 export interface Workload extends SessionLimit {

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest"
 import { exploreInstance } from "../../../model-check/proof/checking/small-instances.ts"
+import { defaultsOperation } from "../../../model-check/suites/falsy-values.ts"
 import { proofs } from "../../../model-check/suites/proofs.ts"
-import { defaultsOperation } from "../../../model-check/suites/replication/falsy-values.ts"
 import { type Change, type HandlerOverride, next, withBug } from "../../../model-check/suites/sabotage.ts"
 import type { ProofDefinition } from "../../../src/system/proof/language.ts"
 

@@ -4,8 +4,8 @@
  * @module
  */
 import { changeRules } from "../../../../spec/replication/raft-lemmas.ts"
+import { defaultsOperation } from "../../falsy-values.ts"
 import { holds } from "../../rows.ts"
-import { defaultsOperation } from "../falsy-values.ts"
 import { base, extended, stableLeaders, withoutClients, withoutLearners } from "./scenarios.ts"
 import {
   broken,

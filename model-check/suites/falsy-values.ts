@@ -5,8 +5,8 @@
  * @module
  */
 import type { Schema } from "effect"
-import type { SequentialObject } from "../../../src/index.ts"
-import type { Change } from "../sabotage.ts"
+import type { SequentialObject } from "../../src/index.ts"
+import type { Change } from "./sabotage.ts"
 
 /** Stores each operation as its state, and returns the previous one. */
 export const swap: SequentialObject<Schema.Json, Schema.Json, Schema.Json> = {
