@@ -57,7 +57,7 @@ describe("results", () => {
   })
 
   it("keep the results of files that were not rerun, and drop deleted files", () => {
-    const other = "src/commit/decision.ts"
+    const other = "src/commit/presumed-abort.ts"
     const empty = { inputs: "", mutants: 1, leftOut: [], results: [] }
     const all = merged({ [other]: empty, [file]: empty, "gone.ts": empty }, results)
     expect(Object.entries(all)).toEqual([[file, results[file]], [other, empty]])
