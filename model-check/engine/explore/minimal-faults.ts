@@ -11,6 +11,7 @@ import type { Action, AnyState } from "../../../src/model/actions/action.ts"
 import { isSequence, sequenceOf } from "../../../src/model/actions/sequence.ts"
 import { FAULT, type Update } from "../../../src/model/actions/update.ts"
 import type { AnyModel, Property } from "../../../src/model/model.ts"
+import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 import { range } from "../../../src/model/variables/domain.ts"
 import { slots } from "../../../src/model/variables/slot.ts"
@@ -92,7 +93,7 @@ export const withFaults = (model: AnyModel, property: string, { count, inSteps }
       return isSequence(update) ? sequenceOf([update, counted]) : { ...update, ...counted }
     },
   })
-  return {
+  return asIndependentAs(model, {
     ...model,
     variables: { ...model.variables, [counter]: range(0, count + 1) },
     initial: model.initial.map((state) => ({ ...state, [counter]: 0 })),
@@ -104,7 +105,7 @@ export const withFaults = (model: AnyModel, property: string, { count, inSteps }
     milestones: [],
     remarks: [],
     constraint: (s) => s[counter] <= count && constraint(s),
-  }
+  })
 }
 
 /** Removes the fault counter from a trace of a {@link withFaults} model. */

@@ -14,6 +14,7 @@ import { isPlain } from "../values/plain.ts"
 import type { Variables } from "../variables/variable.ts"
 import { type CounterAbstraction, Scope, Unowned, ViewMismatch } from "./counter-scope.ts"
 import { Lens, Source } from "./lens.ts"
+import { asIndependentAs } from "./order-independent.ts"
 import { inElementOrder, isRenumbered, leavesOf, renumbered, type Renumbering, someNumber } from "./renumbering.ts"
 
 const LARGE_OFFSET = 1_000_000
@@ -242,10 +243,10 @@ export const underView = (model: AnyModel): Viewed => {
   if (model.numbers === undefined) return model
   const counters = new Scope(model.numbers)
   const trials = new Trials(model.variables, counters)
-  return {
+  const viewed = asIndependentAs(model, {
     ...model,
-    counters,
     actions: Record.map(model.actions, (action) => ({ ...action, run: trials.checked(action.run) })),
     properties: Record.map(model.properties, (property) => checkedProperty(property, trials)),
-  }
+  })
+  return { ...viewed, counters }
 }

@@ -6,6 +6,7 @@ import { check } from "../../../../model-check/check/check.ts"
 import { type CheckOptions, engineOptions } from "../../../../model-check/check/options.ts"
 import { OrderReview } from "../../../../model-check/check/order-review.ts"
 import { searchOf } from "../../../../model-check/check/phase-search.ts"
+import { NO_FAULTS, withFaults } from "../../../../model-check/engine/explore/minimal-faults.ts"
 import { safetyModel } from "../../../../model-check/engine/explore/safety-model.ts"
 import type { Report } from "../../../../model-check/engine/report.ts"
 import { ParallelSearch } from "../../../../model-check/engine/threads/parallel-search.ts"
@@ -13,8 +14,9 @@ import { Threads } from "../../../../model-check/engine/threads/threads.ts"
 import { THREAD_SIZES } from "../../../../model-check/engine/thresholds.ts"
 import { Oracle } from "../../../../model-check/oracle/traces/oracle.ts"
 import { explainTrace } from "../../../../model-check/oracle/traces/trace-explanation.ts"
-import { add, type AnyModel, list, range, record, remove, set, variables } from "../../../../src/index.ts"
+import { add, type AnyModel, list, range, record, remove, set, variables, view } from "../../../../src/index.ts"
 import { isOrderIndependent, orderIndependent } from "../../../../src/model/reduction/order-independent.ts"
+import { underView } from "../../../../src/model/reduction/view-trials.ts"
 import { scratchFolder } from "../../../support/scratch-folder.ts"
 import { lower } from "../../../support/thresholds.ts"
 import { checked } from "../../mistakes/entry-points.ts"
@@ -202,6 +204,22 @@ describe("the sample", () => {
     const shipped = orderIndependent({ ...abstract, properties: { refining } })
     expect(safetyModel(shipped).properties["refining"]).not.toBe(refining)
     expect(isOrderIndependent(safetyModel(shipped))).toBe(true)
+  })
+
+  it.each<[string, (model: AnyModel) => AnyModel]>([
+    ["under a view", underView],
+    ["with fewer faults", (counter) => withFaults(counter, "natural", NO_FAULTS)],
+  ])("is taken %s only if the model is not a shipped one", (_, derive) => {
+    const counter = view(
+      model({
+        name: "counter",
+        initial: { n: 0, job: null },
+        actions: { tick: action(({ n }) => ({ n: n + 1 })) },
+        properties: { natural: always(({ n }) => n >= 0) },
+      }),
+      { difference: ["n"] },
+    )
+    expect([counter, orderIndependent(counter)].map(derive).map(isOrderIndependent)).toEqual([false, true])
   })
 
   it("is not reported for a shipped configuration, which auditAll still audits", () => {
