@@ -45,6 +45,10 @@ const failureOf = (model: AnyModel, { name, trace }: Pick<PropertyResult, "name"
   return { property: name, kind: "violated", sentences, trace: traceLines(model, trace) }
 }
 
+/** A cell records no trace of a witness, so their faults need not be minimised. */
+const showsTraces: NonNullable<CheckOptions["showsTraces"]> = ({ properties }) =>
+  properties.some(({ verdict }) => verdict === "violated")
+
 const checkModel = async (
   { limits: { maxStates, seed = 0, ...fuzzing }, model }: CellModel,
   mayFail: (property: string) => boolean,
@@ -54,7 +58,7 @@ const checkModel = async (
   const unreached = (): ReadonlyArray<string> =>
     Object.entries(undecided().properties).filter(([, { kind }]) => kind === "reachable").map(([name]) => name)
   const decide = async (options: CheckOptions): Promise<void> => {
-    const { properties } = await Effect.runPromise(check(undecided(), { ...options, keepGoing: true }))
+    const { properties } = await Effect.runPromise(check(undecided(), { ...options, keepGoing: true, showsTraces }))
     decided.push(...properties.filter(({ verdict }) => verdict !== "incomplete"))
   }
 

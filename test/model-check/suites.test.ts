@@ -15,6 +15,6 @@ const small = counted.filter(([, { long = false }, counts]) => !long && !isLarge
 const sample = small.filter((_, index) => index % 30 === 1)
 
 it.each(sample)("%s is as expected", async (_, { constants, expected, model }) => {
-  const report = await Effect.runPromise(check(model(constants)))
+  const report = await Effect.runPromise(check(model(constants), { showsTraces: () => false }))
   expect(outcome(report, expected)).toMatchObject(expected)
 })

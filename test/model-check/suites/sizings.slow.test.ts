@@ -12,9 +12,10 @@ import { long } from "../../support/slow.ts"
 const sized = suites.filter(({ size }) => size !== undefined)
 
 const differencesOf = (rows: ReadonlyArray<SizedConfiguration>) =>
-  rows.flatMap(({ constants, expected, model, name }) =>
-    differences(Effect.runSync(check(model(constants), optionsFor(expected))), expected).map((one) => `${name}: ${one}`)
-  )
+  rows.flatMap(({ constants, expected, model, name }) => {
+    const report = Effect.runSync(check(model(constants), { ...optionsFor(expected), showsTraces: () => false }))
+    return differences(report, expected).map((one) => `${name}: ${one}`)
+  })
 
 it("the core protocols and the token lock have a size", () => {
   expect(sized.map(({ name }) => name).toSorted()).toEqual(
