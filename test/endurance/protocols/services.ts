@@ -129,16 +129,16 @@ const shop = (): Protocol => {
     milliseconds: (name) => name.includes(".") ? { heartbeat: 100, election: 500 } : 300,
     roles: ["balancer", "o1", "payment.s1"],
     spare: ["o1"],
-    workload: (trial) =>
-      keyedRequests(
-        trial,
-        book,
-        (key, result) =>
-          ["inventory.s1", "payment.s1"].every((name) =>
-            (trial.state(name).applied.object.transactions[JSON.stringify(["c1", key])]?.state === "committed") ===
-              (result === "ordered")
-          ),
-      ),
+    workload: (trial) => {
+      // Reading a state copies it, so all keys share one reading.
+      let stores: ReadonlyArray<any> | undefined
+      return keyedRequests(trial, book, (key, result) => {
+        stores ??= ["inventory.s1", "payment.s1"].map((name) => trial.state(name).applied.object)
+        return stores.every(({ transactions }) =>
+          (transactions[JSON.stringify(["c1", key])]?.state === "committed") === (result === "ordered")
+        )
+      })
+    },
   }
 }
 

@@ -104,8 +104,9 @@ it("finds every outcome of processes that share a pool of any size", async () =>
   const seen = { one: 0, exhausted: 0, ample: 0 }
   await fc.assert(
     fc.asyncProperty(fc.integer({ min: 1, max: 3 }), program, async (size, processes) => {
-      const [full, reduced] = [await search(size, processes, false), await search(size, processes, true)]
+      const reduced = await search(size, processes, true)
       fc.pre(reduced.verdict === "holds")
+      const full = await search(size, processes, false)
       // Even a search that is cut short has outcomes that the reduction must find.
       expect(full.outcomes.difference(reduced.outcomes)).toEqual(new Set())
       if (full.outcomes.size > 1) seen[size === 1 ? "one" : full.hasWaited ? "exhausted" : "ample"]++
@@ -119,8 +120,9 @@ it("finds every outcome of processes that send statements concurrently", async (
   const options = { isConcurrent: true }
   await fc.assert(
     fc.asyncProperty(program, async (processes) => {
-      const [full, reduced] = [await search(6, processes, false, options), await search(6, processes, true, options)]
+      const reduced = await search(6, processes, true, options)
       fc.pre(reduced.verdict === "holds")
+      const full = await search(6, processes, false, options)
       expect(full.outcomes.difference(reduced.outcomes)).toEqual(new Set())
       for (const [[how, table], other] of processes.flat().filter(({ length }) => length === 2)) {
         if (how === "read" && other[0] === "read") seen.reads++
