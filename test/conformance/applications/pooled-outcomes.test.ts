@@ -17,11 +17,14 @@ import {
   crashingProgram,
   demandOf,
   DRIVERS,
+  exhaustingProgram,
   lengthOf,
   LEVELS,
   type PooledProgram,
+  randomProgram,
   RESET,
   SCHEMA,
+  smallProgram,
   THEMES,
 } from "../postgres/pooled-program.ts"
 import { startRequests, usesRedis } from "./pooled-requests.ts"
@@ -47,20 +50,23 @@ const search = async (program: PooledProgram, isShared: boolean, isolated: boole
 const mayExhaustPool = ({ max, requests }: PooledProgram): boolean =>
   max < requests.reduce((sum, blocks) => sum + demandOf(blocks), 0)
 
+const hasUnreducedReference = (program: PooledProgram): boolean => {
+  // The order on a shared Redis connection, and the timers with which postgres.js connects, exclude some outcomes.
+  const isSeparable = !mayExhaustPool(program) && !usesRedis(program) && program.driver !== "postgres.js"
+  return !isSeparable || lengthOf(program.requests.flat()) <= 3
+}
+
 /** Returns nothing if the reduction does not apply or does not end, so that it claims nothing. */
 const compare = async (program: PooledProgram) => {
   const reduced = await search(program, true, true)
   // If no connection of the pool changes hands, the requests count as `isolated`.
   const isReduced = reduced.assumed?.some(({ kind }) => kind === "pooled" || kind === "isolated")
   if (reduced.verdict !== "holds" || !isReduced) return undefined
-  const { requests } = program
-  // The order on a shared Redis connection, and the timers with which postgres.js connects, exclude some outcomes.
-  const isSeparable = !mayExhaustPool(program) && !usesRedis(program) && program.driver !== "postgres.js"
-  const isUnreduced = !isSeparable || lengthOf(requests.flat()) <= 3
+  const isUnreduced = hasUnreducedReference(program)
   const reference = await search({ ...program, hasHandler: false }, isUnreduced, !isUnreduced)
   expect(reference.outcomes.difference(reduced.outcomes)).toEqual(new Set())
   if (reference.verdict === "holds") expect(reduced.outcomes).toEqual(reference.outcomes)
-  return { isUnreduced, outcomes: reduced.outcomes.size, saves: reduced.executions < reference.executions }
+  return { outcomes: reduced.outcomes.size, saves: reduced.executions < reference.executions }
 }
 
 /** Two requests whose last blocks conflict. First, one reads what the other writes, which doubles the outcomes. */
@@ -187,26 +193,36 @@ it("loses no outcome on a table that each execution creates anew", async () => {
   expect(await outcomesOf("drop table profile")).toEqual(kept)
 })
 
-it("finds every outcome of random requests", async () => {
-  const traits = ["pool of one", "three requests", "unreduced", "saves", "concurrent", "concurrent and exhausted"]
-  const cases = [...Object.keys(THEMES), ...LEVELS, ...DRIVERS, ...traits]
-  const checked = checkRandomPrograms(cases, async (program) => {
-    const { isUnreduced, outcomes = 0, saves } = await compare(program) ?? {}
+describe("finds every outcome of random requests", () => {
+  const casesOf = async (program: PooledProgram): Promise<ReadonlyArray<string>> => {
+    const { outcomes = 0, saves } = await compare(program) ?? {}
     // Only a program with several outcomes can lose one.
-    if (outcomes <= 1) return []
-    const { driver, max, requests, theme } = program
-    const isConcurrent = demandOf(requests.flat()) > 1
-    const hasHiddenWait = isConcurrent && max > 1 && mayExhaustPool(program) && !usesRedis(program)
-    const has = [max === 1, requests.length === 3, isUnreduced, saves, isConcurrent, hasHiddenWait]
-    return [
-      theme!,
-      driver,
-      ...requests.flat().flatMap(({ level }) => level ?? []),
-      ...traits.filter((_, at) => has[at]),
-    ]
+    return outcomes <= 1 ? [] : ["several outcomes", ...saves ? ["saved executions"] : []]
+  }
+
+  it("of any kind", async () => {
+    await expect(checkRandomPrograms(randomProgram, 30, ["several outcomes"], casesOf)).resolves.toBeUndefined()
+  }, 3_600_000)
+
+  const small = smallProgram()
+  const withLevel = (level: string) =>
+    smallProgram({ length: 4 }).filter(({ requests }) => requests.flat().some((block) => block.level === level))
+
+  // A single generator would need many long searches to reach all of these.
+  it.for<readonly [string, typeof small, string?]>([
+    ...Object.keys(THEMES).map((name) => [`the theme ${name}`, small.filter(({ theme }) => theme === name)] as const),
+    ...LEVELS.map((name) => [`the level ${name}`, withLevel(name)] as const),
+    ...DRIVERS.map((name) => [`the driver ${name}`, small.filter(({ driver }) => driver === name)] as const),
+    ["a pool of one", small.filter(({ max }) => max === 1)],
+    ["three requests", smallProgram({ count: 3 })],
+    ["an unreduced reference", small.filter(hasUnreducedReference)],
+    ["saved executions", small.filter((program) => !mayExhaustPool(program)), "saved executions"],
+    ["concurrent statements", small.filter(({ requests }) => demandOf(requests.flat()) > 1)],
+    ["concurrent statements that exhaust the pool", exhaustingProgram.filter(mayExhaustPool)],
+  ])("with %s", async ([, programs, witness = "several outcomes"]) => {
+    await expect(checkRandomPrograms(programs, 2, [witness], casesOf)).resolves.toBeUndefined()
   })
-  await expect(checked).resolves.toBeUndefined()
-}, 3_600_000)
+})
 
 describe("with crashes", () => {
   const isPooled = async (program: PooledProgram): Promise<boolean> =>
@@ -280,7 +296,7 @@ describe("with crashes", () => {
 
   long("finds every outcome of random requests", async () => {
     const traits = ["transaction", "concurrent", "three requests", "two crashes", "retry", "crash", "small pool"]
-    const checked = checkRandomPrograms(traits, async (program) => {
+    const checked = checkRandomPrograms(crashingProgram, 30, traits, async (program) => {
       const { crash, customers, driver, max, requests } = program
       let outcomes = 0
       try {
@@ -301,7 +317,7 @@ describe("with crashes", () => {
         max < 10,
       ]
       return traits.filter((_, at) => has[at] && outcomes > 1)
-    }, crashingProgram)
+    })
     await expect(checked).resolves.toBeUndefined()
   }, 3_600_000)
 })

@@ -145,7 +145,7 @@ export const demandOf = (blocks: ReadonlyArray<Block>): number =>
   Math.max(...blocks.map(({ isConcurrent, level, statements }) => isConcurrent && !level ? statements.length : 1))
 
 /** Concurrent statements compete with another request for two connections. Few programs above are small enough. */
-const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "unique").chain((theme) => {
+export const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "unique").chain((theme) => {
   const statement = fc.constantFrom(...THEMES[theme])
   const rival = fc.record({ statements: fc.tuple(statement), level: fc.constantFrom(undefined, LEVELS[0]) })
   const concurrent = fc.record({ statements: fc.tuple(statement, statement), isConcurrent: fc.constant(true) })
@@ -156,6 +156,16 @@ const exhaustingProgram: fc.Arbitrary<PooledProgram> = fc.constantFrom("rows", "
     requests: fc.tuple(fc.tuple(rival), fc.tuple(concurrent)),
   })
 })
+
+/** Requests without crashes. */
+export const randomProgram: fc.Arbitrary<PooledProgram> = fc.oneof(
+  { arbitrary: pooledProgram, weight: 3 },
+  exhaustingProgram,
+)
+
+/** `count` requests without crashes, with at most `length` round trips in all. */
+export const smallProgram = ({ count = 2, length = 3 } = {}): fc.Arbitrary<PooledProgram> =>
+  pooledProgram.filter(({ requests }) => requests.length === count && lengthOf(requests.flat()) <= length)
 
 const shortProgram: fc.Arbitrary<PooledProgram> = fc.tuple(
   fc.constantFrom("rows", "trigger", "foreignKey", "rowLock", "unique", "advisoryLock"),
@@ -194,16 +204,18 @@ export const crashingProgram: fc.Arbitrary<PooledProgram> = fc.oneof(
 /**
  * Checks random programs until all cases are reached.
  *
+ * @param runs - the least number of programs in the full tier.
  * @param check - returns the cases that a program has reached.
  */
 export const checkRandomPrograms = (
+  programs: fc.Arbitrary<PooledProgram>,
+  runs: number,
   cases: ReadonlyArray<string>,
   check: (program: PooledProgram) => Promise<ReadonlyArray<string>>,
-  programs: fc.Arbitrary<PooledProgram> = fc.oneof({ arbitrary: pooledProgram, weight: 3 }, exhaustingProgram),
 ): Promise<void> => {
   const seen: { [name: string]: number } = {}
   const property = fc.asyncProperty(programs, async (program) => {
     for (const name of await check(program)) seen[name] = (seen[name] ?? 0) + 1
   })
-  return fc.assert(property, reaching(30, sameCount(cases, 1), () => seen))
+  return fc.assert(property, reaching(runs, sameCount(cases, 1), () => seen))
 }
