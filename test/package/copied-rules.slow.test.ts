@@ -1,3 +1,5 @@
+// This is not in `test/src`, whose tests `npm run mutate` runs. A copy comes from the disk and is never mutated, so any
+// mutant that changes a count would seem to be killed.
 import { Effect } from "effect"
 import { readFileSync } from "node:fs"
 import { join } from "node:path"
@@ -10,8 +12,8 @@ import { twoPhaseCommit } from "../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../src/consensus/index.ts"
 import { optimisticLock, pessimisticLock } from "../../src/lock/index.ts"
 import type { AnyProcess } from "../../src/system/process/process.ts"
-import { entryPointSources } from "../package/entry-points.ts"
 import { scratchFolder } from "../support/scratch-folder.ts"
+import { entryPointSources } from "./entry-points.ts"
 
 const ROOT = new URL("../../", import.meta.url)
 const read = (path: string): string => readFileSync(new URL(path, ROOT), "utf8")
