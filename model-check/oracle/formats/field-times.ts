@@ -5,7 +5,7 @@
  * invocation before it sends the request, so the response is later than every event above that invocation. Otherwise
  * several logs were joined, or their clocks differ, and only the user knows which order is real.
  *
- * If responses have no times, the next invocation of a process stands in for its response. A process with only one
+ * If a response has no time, the next invocation of its process stands in for it. A process with only one
  * invocation has no such time, so nothing tells a delay from a joined log if that invocation is out of order.
  *
  * @module
@@ -80,7 +80,7 @@ export class FieldTimes {
       return this.#fail(line, `to be ordered by time, each event needs a number or a date in the field ${this.field}`)
     }
     if (_tag === "Invoked") {
-      if (time !== undefined && !this.hasResponses) this.#checkInvocation(process, { time, written, line })
+      if (time !== undefined) this.#checkInvocation(process, { time, written, line })
       this.#before.set(process, this.#latest)
     } else if (_tag === "Ok" && time === undefined) this.#beforeUntimed = this.#latest
     // An unknown outcome is no response, and orders nothing.
@@ -105,6 +105,7 @@ export class FieldTimes {
 
   #checkInvocation(process: string, { line, time, written }: Stamp): void {
     if (this.#beforeUntimed === undefined) return
+    if (time < this.#beforeUntimed.time) this.lateInvocation ??= line
     const isFirst = !this.#before.has(process)
     const before = isFirst ? this.#beforeUntimed : this.#before.get(process)
     if (before === undefined || time >= before.time) return void this.#unconfirmed.delete(process)
