@@ -16,7 +16,7 @@ import {
   type SomeType,
 } from "typedoc"
 import ts from "typescript"
-import type { ApiExport, ApiMember } from "./api-declaration.ts"
+import type { ApiExport } from "./api-declaration.ts"
 import { ApiNames } from "./api-names.ts"
 import { isOurs } from "./api-references.ts"
 
