@@ -18,6 +18,8 @@ const LONGEST = [
   "model-check/proof/raft-logs.slow",
   "model-check/proof/shipped-proofs.slow",
   "docs/documents.slow",
+  "endurance/endurance.slow",
+  "fault-matrix/matrices.slow",
   "model-check/engine/threads/parallel-search",
   "model-check/cli/cli.slow",
   "model-check/suites",
