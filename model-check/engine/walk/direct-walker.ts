@@ -106,6 +106,10 @@ export class DirectWalker {
   /** The property that this walk appears to violate. */
   violated: string | undefined
   userCalls = 0
+  /** Whether steps that change nothing are taken. */
+  stutters = false
+  /** Called with each step that is taken, while `state.before` still shows the state before it. */
+  onStep: ((step: DirectStep) => void) | undefined
   readonly #model: AnyModel
   readonly #onCall: ((call: ModelCall) => void) | undefined
   readonly #initial: ReadonlyArray<ReadonlyArray<unknown>>
@@ -171,10 +175,11 @@ export class DirectWalker {
     }
     const { update } = step
     const isTaken = update !== undefined && isFault !== (step.action.fault === undefined && update[FAULT] !== true) &&
-      state.apply(step.writes ??= state.writesOf(update))
+      (state.apply(step.writes ??= state.writesOf(update)) || this.stutters)
     if (isTaken) {
       for (const remark of this.#model.remarks ?? []) if (update[MILESTONES]?.includes(remark)) this.remarks.add(remark)
       this.#check(this.#open)
+      this.onStep?.(step)
     } else this.path.pop()
     state.commit()
     return isTaken

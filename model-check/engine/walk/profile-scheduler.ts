@@ -15,7 +15,8 @@ import { hashOf } from "./rendezvous.ts"
 
 /** A model may have an action with this name that ends all faults. The fair suffix takes it first. */
 const STABILIZE = "stabilize"
-const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
+/** The actions that end a fault. */
+export const RECOVERIES = ["restart", "replace", "resume", "heal", "healLink"]
 /**
  * Makes some kinds of input rare. Each walk picks one of these probabilities for each kind. When the scheduler tries an
  * input, it admits that kind with this probability.

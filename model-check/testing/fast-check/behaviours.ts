@@ -16,10 +16,10 @@ import { validateWalks } from "../../engine/walk/walk-search.ts"
 import type { Violation, Walk, WalkPath } from "../../engine/walk/walk.ts"
 import type { Walker } from "../../engine/walk/walker.ts"
 import type { CoverageGaps } from "../../oracle/traces/trace-coverage.ts"
-import { NotAsExpected } from "../../report/outcome/not-as-expected.ts"
 import { showAction, showArguments } from "../../report/text/value.ts"
-import { missedGoals, type MustReach, requiredGoals } from "../must-reach.ts"
+import { assertReachable, type MustReach } from "../must-reach.ts"
 import { type CoverageScope, WalkCoverage } from "../walk-coverage.ts"
+import { type Chunk, chunks, type Shrinks, shrinksOf } from "./shrinking.ts"
 
 /**
  * A trace of a model, with the verdicts of the model's properties on it. It prints as a list of its steps.
@@ -79,21 +79,10 @@ export interface FuzzedBehaviours<S = PlainState> extends CoveringArbitrary<Fuzz
 }
 
 /** The context of a value: its walk, and the chunk of steps whose removal is tried next. */
-interface Origin {
+interface Origin extends Chunk {
   /** Instance numbers are valid only for the walker that assigned them. */
   readonly walker: Walker
   readonly path: WalkPath
-  readonly size: number
-  readonly at: number
-}
-
-/** The chunks to remove from a list, as in delta debugging: from a given one on, down to single steps everywhere. */
-function* chunks(length: number, first: Pick<Origin, "at" | "size">): Generator<Pick<Origin, "at" | "size">> {
-  let from = first.at
-  for (let size = first.size; size > 1; size = Math.ceil(size / 2), from = 0) {
-    for (let at = from; at < length; at += size) yield { at, size }
-  }
-  for (let tried = 0; tried < length; tried++) yield { at: (from + tried) % length, size: 1 }
 }
 
 const textOf = ({ loop, replay, steps, violation }: FuzzedBehaviour): string => {
@@ -113,15 +102,6 @@ const textOf = ({ loop, replay, steps, violation }: FuzzedBehaviour): string => 
     ],
   ].join("\n  ") + "\n"
 }
-
-type Shrinks = ReturnType<fc.Arbitrary<FuzzedBehaviour>["shrink"]>
-
-/** fast-check 4 wraps an iterator in its own `Stream`. Version 5 has no such class, and takes the iterator itself. */
-const shrinksOf = (values: IteratorObject<fc.Value<FuzzedBehaviour>>): Shrinks =>
-  Reflect.get(fc, "stream")?.(values) ?? values
-
-/** The number of trial runs for `mustReach`. By default, fast-check makes as many. */
-const TRIALS = 100
 
 /** How an arbitrary departs from the walks of {@link behaviours}. */
 interface Variation {
@@ -157,22 +137,14 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
       Object.entries(model.properties).flatMap(([name, { sought }]) => sought === "example" ? [[name, 0]] : []),
     )
     this.#coverage = new WalkCoverage(model, () => this.#walkers.milestones, scope)
-    const required = requiredGoals(this.unseen, mustReach)
-    if (required.length === 0) return
-    // Guided walks depend on earlier ones, so the trials have an arbitrary of their own.
-    const missed = new BehaviourArbitrary(model, { depth, guided }, variation).#missedInTrials(required)
-    if (missed.length === 0) return
-    const message = `${model.name}: ${TRIALS} runs of ${depth} steps never reached: ${missed.join(", ")}`
-    throw new NotAsExpected({ message: `${message}; raise depth, or enable the faults and inputs that lead there` })
-  }
-
-  #missedInTrials(required: ReadonlyArray<string>): ReadonlyArray<string> {
-    let missed = required
-    for (let seed = 0; seed < TRIALS && missed.length > 0; seed++) {
-      this.#coveredWalk(seed)
-      missed = missedGoals(missed, this.unseen)
-    }
-    return missed
+    assertReachable(model, { depth, mustReach }, this.unseen, () => {
+      // Guided walks depend on earlier ones, so the trials have an arbitrary of their own.
+      const trials = new BehaviourArbitrary(model, { depth, guided }, variation)
+      return (seed) => {
+        trials.#coveredWalk(seed)
+        return trials.unseen
+      }
+    })
   }
 
   get unseen(): CoverageGaps {
@@ -205,8 +177,8 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     return false
   }
 
-  shrink(_: FuzzedBehaviour, context: unknown): Shrinks {
-    if (context === undefined) return shrinksOf([].values())
+  shrink(_: FuzzedBehaviour, context: unknown): Shrinks<FuzzedBehaviour> {
+    if (context === undefined) return shrinksOf<FuzzedBehaviour>([].values())
     const { path: { start, taken }, walker, ...next } = context as Origin
     return shrinksOf(
       chunks(taken.length, next).map((chunk) =>
@@ -216,7 +188,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
   }
 
   /** @param walk - the walker's last walk. */
-  #valueOf(walker: Walker, walk: Walk, next: Pick<Origin, "at" | "size">): fc.Value<FuzzedBehaviour> {
+  #valueOf(walker: Walker, walk: Walk, next: Chunk): fc.Value<FuzzedBehaviour> {
     const walked = walker.lastPath
     const lasso = walk.violation === undefined ? this.#lassosOf?.(walker).find(walked) : undefined
     const path = lasso?.path ?? walked

@@ -64,7 +64,8 @@ export const roleWalks = (model: AnyModel, role: string, clock: Clock = {}) => {
       // A slow role lets the others finish, and then takes its backlog in any order, so its timers race its messages.
       const slowStep = (point: ChoicePoint): number | undefined => {
         const isFirst = (one: number) =>
-          !isOwn(one) && !traits.of(one).isTimeout && point.changes(one) && !point.isFault(one)
+          !isOwn(one) && !traits.of(one).isTimeout && !traits.of(one).isFault && point.changes(one) &&
+          !point.isFault(one)
         return point.open.some(isFirst)
           ? next({ ...point, isEnabled: isFirst })
           : anyOf(point, (one) => isOwn(one) && !seen.has(one) && point.isEnabled(one) && !point.isFault(one))

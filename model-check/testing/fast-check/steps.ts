@@ -8,7 +8,7 @@ import type { AnyModel } from "../../../src/model/model.ts"
 import { asIndependentAs } from "../../../src/model/reduction/order-independent.ts"
 import { systemPartsOf } from "../../../src/model/system-parts.ts"
 import type { TraceStep } from "../../../src/model/trace.ts"
-import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { copyOf } from "../../../src/model/values/snapshots.ts"
 import type { Processes, ProcessNamed, SystemDefinition } from "../../../src/system/blueprint.ts"
 import { effectsOf } from "../../../src/system/compile/effects.ts"
@@ -29,6 +29,7 @@ import { loggedModel } from "../../oracle/traces/logged-model.ts"
 import { goalsOf } from "../must-reach.ts"
 import type { CoverageScope } from "../walk-coverage.ts"
 import { BehaviourArbitrary, type BehaviourOptions, type CoveringArbitrary } from "./behaviours.ts"
+import { DirectRuns, type Projection } from "./direct-runs.ts"
 import { roleWalks } from "./role-walk.ts"
 import { SKIP, ticksToTimer, withTimeSkip } from "./time-skip.ts"
 
@@ -86,6 +87,8 @@ type Role<L extends Processes, N extends string> = N extends WithKnownName<L[num
   ? ProcessNamed<ReadonlyArray<WithKnownName<L[number]>>, N>
   : ProcessNamed<L, N>
 
+type Step = Pick<TraceStep, "action" | "parameters">
+
 type Definition = SystemDefinition<Processes, any, any, any, any>
 
 /** The event that a step of the system is for one process, if any. */
@@ -93,7 +96,7 @@ const eventOf = (
   { network }: Definition,
   role: string,
   { inputs }: AnyProcess,
-  step: TraceStep,
+  step: Step,
   before: any,
 ): RoleEvent | false => {
   const { channel, end, envelope, process, timer } = step.parameters as any
@@ -125,8 +128,11 @@ const eventOf = (
 
 const copied = <A>(value: A): A => typeof value === "object" && value !== null ? copyOf(value, copied) as A : value
 
-/** Projects a behaviour on one process. */
-const projected = (definition: Definition, role: string, trace: ReadonlyArray<TraceStep<any>>): Array<RoleStep> => {
+const textOf = (steps: ReadonlyArray<RoleStep>): string =>
+  steps.map(({ event, now }) => `\n  ${now === 0 ? "" : `at ${now}: `}${JSON.stringify(event)}`).join("") + "\n"
+
+/** Projects a run on one process. */
+const projection = (definition: Definition, role: string): Projection<ReadonlyArray<RoleStep>> => {
   const { clock } = definition
   const processes = new Map(definition.processes.map(({ name, process }) => [name, process]))
   const process = processes.get(role)!
@@ -137,13 +143,13 @@ const projected = (definition: Definition, role: string, trace: ReadonlyArray<Tr
   // The model's copy may have its keys in another order, on which the order of the sends can depend.
   let { state } = process.start
   const isDue = (timer: string) => (timers.get(timer) ?? Infinity) <= now
-  for (const [at, step] of trace.entries()) {
+  const add = (step: Step, before: any, after: any): void => {
     // Without a horizon the state has only relative times, so the ticks are counted here.
-    if (clock?.horizon !== undefined) now = step.state.clock + step.state.offset[role]
+    if (clock?.horizon !== undefined) now = after.clock + after.offset[role]
     else if (step.action === "tick") now += (step.parameters as any).by?.[role] ?? rate
-    else if (step.action === SKIP) now += ticksToTimer(trace[at - 1].state, clock) * rate
-    const event = eventOf(definition, role, process, step, trace[at - 1]?.state)
-    if (event === false) continue
+    else if (step.action === SKIP) now += ticksToTimer(before, clock) * rate
+    const event = eventOf(definition, role, process, step, before)
+    if (event === false) return
     if (event._tag === "Start" || event._tag === "Restart") timers.clear()
     if (event._tag === "Restart") state = recovered(process, state)
     const reaction = event._tag === "Start"
@@ -154,9 +160,9 @@ const projected = (definition: Definition, role: string, trace: ReadonlyArray<Tr
     if (reaction._tag === "Next") state = reaction.state
     const effects = effectsOf(processes, role, reaction._tag === "Next" ? reaction.commands : [])
     if (event._tag === "Timer") timers.delete(event.timer)
-    for (const [timer, after] of effects.timers) {
-      if (after === null) timers.delete(timer)
-      else timers.set(timer, clock === undefined ? null : now + after)
+    for (const [timer, ticks] of effects.timers) {
+      if (ticks === null) timers.delete(timer)
+      else timers.set(timer, clock === undefined ? null : now + ticks)
     }
     // A copy, so that the code under test cannot change the model's values.
     steps.push(copied({
@@ -168,7 +174,7 @@ const projected = (definition: Definition, role: string, trace: ReadonlyArray<Tr
       state,
     }))
   }
-  return steps
+  return { add, value: Object.defineProperty(steps, fc.toStringMethod, { value: () => textOf(steps) }) }
 }
 
 /** Keeps the disk of the process intact, since no event could tell another implementation which writes it has lost. */
@@ -182,20 +188,18 @@ const withIntactDisk = (model: AnyModel, role: string): AnyModel => {
 /** The goals of a role: its inputs, its recoveries and its handlers, and that each message of the system is sent. */
 const scopeOf = (model: AnyModel, role: string, { inputs }: AnyProcess): CoverageScope => {
   const { actions, milestones } = goalsOf(model)
-  const own = new Set(["restart", "replace", ...Object.keys(inputs).map((input) => `${role}.${input}`)])
+  const own = new Set(["replace", ...Object.keys(inputs).map((input) => `${role}.${input}`)])
   const others = new Set(model.processes!.filter((name) => name !== role))
   const { subjects } = systemPartsOf(model)
   return {
     goals: {
-      actions: actions.filter((action) => own.has(action)),
+      // Every process can restart, so that is a gap even if the system has no crashes.
+      actions: [...actions.filter((action) => own.has(action)), "restart"],
       milestones: milestones.filter((name) => !others.has(subjects!.get(name)!)),
     },
     counts: ({ action, parameters }) => action.startsWith(`${role}.`) || parameters["process"] === role,
   }
 }
-
-const textOf = (steps: ReadonlyArray<RoleStep>): string =>
-  steps.map(({ event, now }) => `\n  ${now === 0 ? "" : `at ${now}: `}${JSON.stringify(event)}`).join("") + "\n"
 
 /**
  * Generates the runs of a system as the process `role` sees them, to test a port of that role. Feed each event to the
@@ -205,8 +209,10 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
  * The steps include the reference's harmless choices, such as whether it responds to a stale request, so a correct but
  * independent implementation usually differs from them. Test one with its kit in `touchstone/conformance`.
  *
- * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. The ticks of
- *   waiting for a timer do not count, however long it is. `mustReach` lists goals that the runs must be able to reach.
+ * @param options - `depth` is the maximum number of steps of the whole system in a run; 100 by default. `mustReach`
+ *   lists goals that the runs must be able to reach. With the default `scheduler`, `swarm`, the ticks of waiting for a
+ *   timer do not count as steps. `focused` aims more faults at the role, and is far faster on a large system, but does
+ *   not audit the purity of the handlers.
  * @returns the arbitrary. Its `unseen` lists the inputs, recoveries and handlers of the role that no run has exercised
  *   so far, and the messages that no process has sent.
  * @throws a ModelError if the system has no such process, or an option is invalid; NotAsExpected for `mustReach`.
@@ -228,21 +234,25 @@ const textOf = (steps: ReadonlyArray<RoleStep>): string =>
 export const stepsOf = <const L extends Processes, N extends L[number]["name"]>(
   system: { readonly definition: SystemDefinition<L, any, any, any, any>; readonly model: () => AnyModel },
   role: N,
-  options: Pick<BehaviourOptions, "depth" | "mustReach"> = {},
+  options: Pick<BehaviourOptions, "depth" | "mustReach"> & { readonly scheduler?: "swarm" | "focused" } = {},
 ): CoveringArbitrary<ReadonlyArray<RoleStep<Role<L, N>, InputsOf<Role<L, N>>>>> => {
   const { definition } = system
   if (definition === undefined) throw invalid("stepsOf(…) takes a system, not its model")
   const names = definition.processes.map(({ name }) => name)
   if (!names.includes(role)) throw invalid(`there is no process ${role}; expected one of: ${names.join(", ")}`)
-  withKnownKeys("the options of stepsOf(…)", options, ["depth", "mustReach"])
+  withKnownKeys("the options of stepsOf(…)", options, ["depth", "mustReach", "scheduler"])
+  const scheduler = oneOf("scheduler", options.scheduler ?? "swarm", ["swarm", "focused"])
   const { clock, network, processes } = definition
   const given = system.model()
   const logged = withIntactDisk(loggedModel(given).model, role)
   const model = asIndependentAs(given, clock === undefined ? logged : withTimeSkip(logged, clock, network))
   const scope = scopeOf(logged, role, processes[names.indexOf(role)].process)
+  const project = () => projection(definition, role) as Projection<any>
+  if (scheduler === "focused") return new DirectRuns(model, options, { role, scope, project })
   const walkOf = roleWalks(model, role, clock)
-  return new BehaviourArbitrary(model, options, { stutters: true, walkOf, scope }).mapCovering(({ steps: trace }) => {
-    const steps = projected(definition, role, trace)
-    return Object.defineProperty(steps, fc.toStringMethod, { value: () => textOf(steps) }) as never
+  return new BehaviourArbitrary(model, options, { stutters: true, walkOf, scope }).mapCovering(({ steps }) => {
+    const { add, value } = project()
+    steps.forEach((step, at) => add(step, steps[at - 1]?.state, step.state))
+    return value
   })
 }

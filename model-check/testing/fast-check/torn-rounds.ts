@@ -58,7 +58,10 @@ export const tornRounds = (traits: StepTraits, random: Random): (point: ChoicePo
   }
 
   return (point) => {
-    const steps = [...point.open].filter((one) => !known.has(one) && point.changes(one) && !point.isFault(one))
+    // Most instances are declared faults, which are excluded before the costly call of the model.
+    const steps = [...point.open].filter((one) =>
+      !known.has(one) && !traits.of(one).isFault && point.changes(one) && !point.isFault(one)
+    )
       .toSorted((one, other) => point.hashOf(one) - point.hashOf(other))
     for (const deliveries of Map.groupBy(shuffled(steps.filter(isDelivery)), (one) => traits.of(one).sender).values()) {
       for (const one of deliveries) known.add(one)

@@ -64,6 +64,13 @@ describe("an arbitrary", () => {
     expect(runs.unseen.milestones).not.toContain("Commit is sent")
   })
 
+  it("says which fault a goal needs", () => {
+    const advice = "In a system, restart needs faults: { crashRecovery: 1 }"
+    expect(stepsOf(commit(), "p1").unseen.actions).toContain("restart")
+    expect(() => stepsOf(commit(), "p1", { depth: 1, mustReach: ["restart"] })).toThrow(advice)
+    expect(() => behaviours(model, { mustReach: ["restart"] })).toThrow(advice)
+  })
+
   it("fails if its depth cannot reach a goal, and otherwise generates the same runs", () => {
     const mustReach = ["Commit is sent", "p1.vote"]
     expect(() => stepsOf(commit(), "p1", { depth: 2, mustReach }))

@@ -22,25 +22,56 @@ describe("stepsOf", () => {
     network: unordered({ duplication: "unbounded" }),
   })
 
-  slow("has the duplicates that the reference ignores, and shrinks to them", () => {
-    const votesOnce = fc.property(
-      stepsOf(commit, "coordinator"),
-      (steps) =>
-        steps.filter(({ event }) => event._tag === "Message" && event.from === "p1" && event.message._tag === "Yes")
-          .length < 2,
-    )
-    const [steps] = fc.check(votesOnce, { seed: replay.seed, numRuns: 1_000 }).counterexample!
-    const vote = `{"_tag":"Message","from":"p1","message":{"_tag":"Yes"}}`
-    expect(fc.stringify(steps)).toBe(`\n  {"_tag":"Start"}\n  ${vote}\n  ${vote}\n`)
-    expect(steps[2]).toEqual({ ...steps[1], sends: [], timers: { p2: null } })
+  it.each(slowRows(["swarm", "focused"] as const))(
+    "%s has the ignored duplicates, and shrinks to them",
+    (scheduler) => {
+      const votesOnce = fc.property(
+        stepsOf(commit, "coordinator", { scheduler }),
+        (steps) =>
+          steps.filter(({ event }) => event._tag === "Message" && event.from === "p1" && event.message._tag === "Yes")
+            .length < 2,
+      )
+      const [steps] = fc.check(votesOnce, { seed: replay.seed, numRuns: 1_000 }).counterexample!
+      const vote = `{"_tag":"Message","from":"p1","message":{"_tag":"Yes"}}`
+      expect(fc.stringify(steps)).toBe(`\n  {"_tag":"Start"}\n  ${vote}\n  ${vote}\n`)
+      expect(steps[2]).toEqual({ ...steps[1], sends: [], timers: { p2: null } })
+    },
+  )
+
+  slow("makes focused runs that depend only on the seed, and counts only those", () => {
+    const runsOf = (options: object) => stepsOf(commit, "p1", { depth: 20, scheduler: "focused", ...options })
+    const runs = runsOf({ mustReach: ["Commit is sent"] })
+    expect(runs.unseen).toEqual(runsOf({}).unseen)
+    const sample = fc.sample(runs, { seed: 1, numRuns: 30 })
+    expect(runs.unseen.actions).toEqual(["restart"])
+    expect(runs.unseen.milestones).not.toContain("Commit is sent")
+    expect(fc.sample(runsOf({}), { seed: 1, numRuns: 30 })).toEqual(sample)
   })
 
-  it.each([{}, { horizon: 9 }])("fires a timer at its due time, with the clock %o", (clock) => {
+  it("names the action whose handler throws in a focused run", () => {
+    const { input, next, process } = machine({ volatile: { n: Schema.Int }, messages: Schema.Never })
+    const go = input(({ n }) => next({ n: n < 9 ? n + 1 : JSON.parse("{") }))
+    const processes = [named("p", process({ initial: { n: 0 }, inputs: { go } }))]
+    const runs = stepsOf(system({ name: "faulty", processes, network: unordered() }), "p", { scheduler: "focused" })
+    expect(() => fc.sample(runs, 1)).toThrow(/p\.go.*JSON/s)
+  })
+
+  it.each(
+    [
+      [{}, "swarm"],
+      [{ horizon: 9 }, "swarm"],
+      [{}, "focused"],
+      [{ horizon: 9 }, "focused"],
+    ] as const,
+  )("fires a timer at its due time, with the clock %o and the scheduler %s", (clock, scheduler) => {
     const { next, process, setTimer } = machine({ messages: Schema.Never, timers: ["beat"] })
     const beat = () => next({}, setTimer("beat", 2))
     const processes = [named("p", process({ initial: {}, start: beat, timers: { beat } }))]
     const seen = { twice: 0 }
-    const runs = stepsOf(system({ name: "heart", processes, network: unordered(), clock }), "p", { depth: 9 })
+    const runs = stepsOf(system({ name: "heart", processes, network: unordered(), clock }), "p", {
+      depth: 9,
+      scheduler,
+    })
     fc.assert(
       fc.property(runs, (steps) => {
         seen.twice += Number(steps.length > 2)
@@ -158,6 +189,7 @@ describe("stepsOf", () => {
     expect(() => stepsOf(commit.model() as never, "p1")).toThrow("takes a system, not its model")
     expect(() => stepsOf(commit, "p3")).toThrow("there is no process p3; expected one of: coordinator, p1, p2")
     expect(() => stepsOf(commit, "p1", { guided: true } as never)).toThrow("guided")
+    expect(() => stepsOf(commit, "p1", { scheduler: "uniform" } as never)).toThrow("focused")
   })
 })
 
