@@ -45,9 +45,9 @@ const PROCESS_PORT = `In <code>port.ts</code>, let <code>createPort(role)</code>
 <code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers, in the form
 of a step of <code>stepsOf</code>. In <code>roles</code>, keep only those that you have ported.`
 
-const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(names)</code> return your balancer. Its methods
-<code>join</code> and <code>leave</code> change the members, and <code>choose</code> returns the name of a healthy member,
-or <code>null</code> if there is none.`
+const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(pool)</code> return your balancer. Its methods
+<code>join</code> and <code>leave</code> change the members, and <code>choose</code> returns the name of a healthy member
+whose weight is not 0, or <code>null</code> if there is none.`
 
 /** A kit's function, and the section of a guide that has its example. */
 export interface Kit {
@@ -77,12 +77,18 @@ export const kitOf = ({ name }: Pick<Subject, "name">): Kit | undefined => {
 /** The test with which a port of a protocol starts, or "". */
 export const starterOf = (protocol: string): string => {
   const own = exampleIn(STARTERS, protocol)
-  if (!own.includes("const roles")) return own
+  if (own === "") return ""
+  if (protocol.startsWith("balance/")) {
+    const [imports, comparison] = own.split("\n\n")
+    return exampleIn(STARTERS, "Test of a balancer").replace("\n", `\n${imports}\n`)
+      .replace(/^( +)\/\/ comparison$/m, (_, indent) => comparison.replace(/^/gm, indent))
+  }
+  const used = ["fifo", "named", "system", "unordered"].filter((name) => own.includes(`${name}(`))
   const whole = exampleIn(STARTERS, "Test of a role")
   // Only a process whose state is the service's data has an effect to compare.
   const test = own.includes("const effect") ? whole : whole.replace("state, ", "").replace(/^.*\(effect in.*\n/m, "")
   // The protocol's part goes after the imports.
-  return test.replace("\n\n", () => `\n${own}\n\n`)
+  return test.replace("\n\n", () => `\n${own}\n`).replace("\n", `\nimport { ${used.join(", ")} } from "touchstone"\n`)
 }
 
 /** The section on testing an implementation of the subject, if it has a kit or an example of an oracle. */

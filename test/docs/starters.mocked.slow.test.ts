@@ -1,8 +1,8 @@
 /**
  * The site's starters accept their reference as a port, and reject the seeded bugs of its suite.
  *
- * A bug is seeded in the starter's own processes. It counts as missed if it needs a role or an option that the starter
- * lacks.
+ * A bug is seeded in the starter's own processes. `starter-bugs.ts` names each one that is not found, with the reason.
+ * CI requires only the known number of finds, and the complete run also fails for a new bug that is missed.
  *
  * @module
  */
@@ -12,9 +12,9 @@ import { suites } from "../../model-check/suites/index.ts"
 import { sabotage, withBug } from "../../model-check/suites/sabotage.ts"
 import { loadBalancing } from "../../spec/balance/load-balancing.ts"
 import { roundRobin, uniformRandom } from "../../src/balance/index.ts"
-import { multiPaxos, type QuorumSystem, singleDecreePaxos, unanimous } from "../../src/consensus/index.ts"
 import { PLANS } from "../fuzz/references.ts"
 import { all } from "../support/replay.ts"
+import { EXPECTATIONS } from "./starter-bugs.ts"
 import { balancerPort, loadStarter, type Port, type Starter, systemPort } from "./starters.ts"
 
 vi.hoisted(() => vi.resetModules())
@@ -25,49 +25,19 @@ vi.mock(import("../../spec/balance/load-balancing.ts"), async (importOriginal) =
   return { ...original, loadBalancing: vi.fn<typeof loadBalancing>(original.loadBalancing) as typeof loadBalancing }
 })
 
-/** How many of a starter's 100 runs the slow tier makes, and how many bugs those must find at least. */
-const TARGETS: Record<string, readonly [runs: number, bugs: number]> = {
-  "balance/round-robin": [10, 6],
-  "balance/uniform-random": [10, 4],
-  "commit/two-phase-commit": [25, 11],
-  "consensus/multi-paxos": [5, 9],
-  "consensus/single-decree-paxos": [12, 18],
-  "lock/optimistic-lock": [10, 4],
-  "lock/pessimistic-lock": [10, 8],
-  "replication/failover": [3, 1],
-  "replication/raft-cluster": [5, 1],
-  "replication/redundant-workers": [10, 2],
-  "service/circuit-breaker": [15, 3],
-  "service/deadline": [15, 1],
-  "service/idempotency-key": [15, 7],
-  "service/retry-budget": [15, 2],
-  "service/saga": [15, 8],
-  "service/transactional-outbox": [15, 6],
-}
+type Row = Suite["configurations"][number]
 
-const PAXOS: Record<string, (options: any) => Pick<Starter, "definition">> = {
-  "consensus/multi-paxos": multiPaxos,
-  "consensus/single-decree-paxos": singleDecreePaxos,
-}
+/** A few bugs are found by most seeds only. If a change to a protocol changes the runs, they get a second chance. */
+const SEEDS = [1, 2]
 
-const smaller = (quorums: QuorumSystem["phase1"]) => quorums.map((quorum) => quorum.slice(1))
+const nameOf = ({ name }: Row): string => name.slice("sabotage-".length)
 
-/** The bugs that the suites of Paxos seed through an option. */
-const PAXOS_OPTIONS: Record<string, (quorums: QuorumSystem) => object> = {
-  "sabotage-promise-missing": (quorums) => ({ quorums: { ...quorums, phase1: smaller(quorums.phase1) } }),
-  "sabotage-vote-missing": (quorums) => ({ quorums: { ...quorums, phase2: smaller(quorums.phase2) } }),
-  "sabotage-all-awaited": ({ members }) => ({ quorums: unanimous(members) }),
-  "sabotage-silent-refusal": () => ({ sendsNacks: false }),
-}
-
-const portWith = (protocol: string, row: Suite["configurations"][number], { definition }: Starter): Port => {
+const portWith = (protocol: string, row: Row, { definition }: Starter): Port => {
+  const seeding = EXPECTATIONS[protocol].seeded?.[nameOf(row)]
+  if (seeding !== undefined) return systemPort(seeding(definition!))
   vi.clearAllMocks()
   row.model(row.constants)
   if (definition === undefined) return balancerPort(vi.mocked(loadBalancing).mock.lastCall![0].balancer)
-  if (protocol in PAXOS && row.name in PAXOS_OPTIONS) {
-    const options = definition.options as { readonly quorums: QuorumSystem }
-    return systemPort(PAXOS[protocol]({ ...options, ...PAXOS_OPTIONS[row.name](options.quorums) }).definition!)
-  }
   const bug = vi.mocked(sabotage).mock.lastCall?.[1] ?? vi.mocked(withBug).mock.lastCall?.[1]
   return systemPort({ ...definition, processes: withBug(definition.processes, bug) })
 }
@@ -75,20 +45,29 @@ const portWith = (protocol: string, row: Suite["configurations"][number], { defi
 it.each(suites.filter(({ name }) => name in PLANS))("the starter of $name finds seeded bugs", {
   timeout: 600_000,
 }, async ({ configurations, name }) => {
-  const [runs, least] = TARGETS[name]
-  const starter = await loadStarter(name, 1, all ? 100 : runs)
-  const { definition, rejects } = starter
-  const balancer = name.endsWith("round-robin") ? roundRobin : uniformRandom
-  expect(await rejects(definition === undefined ? balancerPort(balancer) : systemPort(definition))).toBe(false)
-  for (const output of definition === undefined ? [] : ["sends", "replies", "timers"]) {
-    expect(await rejects(systemPort(definition!, { [output]: null })), `a port without ${output}`).toBe(true)
+  const { found, inapplicable = {}, missed = {} } = EXPECTATIONS[name]
+  const excused = new Set([...Object.values(inapplicable).flat(), ...Object.keys(missed)])
+  const bugs = configurations.filter((row) => row.name.startsWith("sabotage-") && !excused.has(nameOf(row)))
+  /** The bugs that have not been found, each with the reason. */
+  const open = new Map(bugs.map((row) => [row, "no output differs"]))
+  for (const seed of SEEDS) {
+    const starter = await loadStarter(name, seed)
+    const { definition, rejects } = starter
+    const balancer = name.endsWith("round-robin") ? roundRobin : uniformRandom
+    expect(await rejects(definition === undefined ? balancerPort(balancer) : systemPort(definition))).toBe(false)
+    for (const output of definition === undefined ? [] : ["sends", "replies", "timers"]) {
+      expect(await rejects(systemPort(definition!, { [output]: null })), `a port without ${output}`).toBe(true)
+    }
+    for (const row of open.keys()) {
+      try {
+        if (await rejects(portWith(name, row, starter))) open.delete(row)
+      } catch (error) {
+        open.set(row, String(error))
+      }
+    }
+    if (open.size === 0) break
   }
-  const bugs = configurations.filter((row) => row.name.startsWith("sabotage"))
-  const missed: Array<string> = []
-  for (const row of bugs) {
-    // A bug in a variant of the protocol throws, since it uses a field or a handler that the starter's processes lack.
-    const isFound = await Promise.resolve().then(() => rejects(portWith(name, row, starter))).catch(() => false)
-    if (!isFound) missed.push(row.name)
-  }
-  expect(bugs.length - missed.length, `missed: ${missed.join(", ")}`).toBeGreaterThanOrEqual(least)
+  const misses = Array.from(open, ([row, reason]) => `${nameOf(row)}: ${reason}`)
+  expect(bugs.length - open.size, `missed: ${misses.join("; ")}`).toBeGreaterThanOrEqual(found)
+  expect(all ? misses : [], "strengthen the starter, or give a reason in starter-bugs.ts").toEqual([])
 })

@@ -11,7 +11,7 @@ import { compileFunction } from "node:vm"
 import ts from "typescript"
 import { starterOf } from "../../docs/generator/kit-section.ts"
 import * as arbitraries from "../../model-check/testing/fast-check/index.ts"
-import { backends, type Balancer, sampleChoice } from "../../src/balance/balancer.ts"
+import { type Backend, type Balancer, sampleChoice } from "../../src/balance/balancer.ts"
 import type { Processes, SystemDefinition } from "../../src/system/blueprint.ts"
 import { entryPointSources } from "../package/entry-points.ts"
 import { naiveProcess } from "../support/naive-process.ts"
@@ -19,11 +19,13 @@ import { naiveProcess } from "../support/naive-process.ts"
 /** The exports of `./port.ts`. */
 export type Port = { readonly [name: string]: (...args: Array<any>) => unknown }
 
+type Property = [arbitrary: fc.Arbitrary<unknown>, predicate: (run: unknown) => Promise<void>]
+
 /** A starter whose runs have been generated. */
 export interface Starter {
   /** The reference system; `undefined` for a balancer. */
   readonly definition: SystemDefinition<Processes> | undefined
-  /** Whether a test of the starter fails with this port. An error that the port throws is passed on. */
+  /** Whether some output of this port differs. If none does, the first error that the port has thrown is passed on. */
   readonly rejects: (port: Port) => Promise<boolean>
 }
 
@@ -45,14 +47,14 @@ export const systemPort = ({ clock, processes }: SystemDefinition<Processes>, om
 
 /** A port that runs this balancer. */
 export const balancerPort = (balancer: Balancer<any, any>): Port => ({
-  createBalancer: (names: ReadonlyArray<string>) => {
-    const backendsOf = (some: ReadonlyArray<string>) => backends(Object.fromEntries(some.map((name) => [name, 1])))
-    let state = balancer.start(backendsOf(names))
+  createBalancer: (pool: ReadonlyArray<Backend>) => {
+    let state = balancer.start(pool)
     return {
       join: (name: string) => state = balancer.join(state, name),
       leave: (name: string) => state = balancer.leave(state, name),
       choose: (healthy: ReadonlyArray<string>, random = 0) => {
-        const request = { key: "k", candidates: backendsOf(healthy.filter((name) => state.members.includes(name))) }
+        const candidates = pool.filter(({ name }) => healthy.includes(name) && state.members.includes(name))
+        const request = { key: "k", candidates }
         const chosen = balancer.choose(state, request, sampleChoice(balancer.chances(state, request), random))
         state = chosen.state
         return chosen.backend
@@ -62,21 +64,21 @@ export const balancerPort = (balancer: Balancer<any, any>): Port => ({
 })
 
 /** Loads the starter of a protocol, and generates the runs of each of its tests. */
-export const loadStarter = async (protocol: string, seed: number, numRuns: number): Promise<Starter> => {
+export const loadStarter = async (protocol: string, seed: number): Promise<Starter> => {
   const code = starterOf(protocol)
   const tests: Array<() => Promise<void>> = []
   const trials: Array<() => Promise<void>> = []
   const current: Port = {}
   let definition: Starter["definition"]
   const test = Object.assign((_: string, body: () => Promise<void>) => tests.push(body), {
-    each: (roles: ReadonlyArray<string>) => (_: string, _options: object, body: (role: string) => Promise<void>) =>
+    each: (roles: ReadonlyArray<string>) => (_: string, body: (role: string) => Promise<void>) =>
       tests.push(...roles.map((role) => () => body(role))),
   })
   const expect = (actual: unknown) => ({
     toBe: (expected: unknown) => assert.equal(actual, expected),
     toEqual: (expected: unknown) => assert.deepEqual(actual, expected),
   })
-  const asyncProperty = (arbitrary: fc.Arbitrary<unknown>, predicate: (run: unknown) => Promise<void>) =>
+  const sample = ([arbitrary, predicate]: Property, { numRuns = 100 } = {}) =>
     trials.push(...fc.sample(arbitrary, { seed, numRuns }).map((run) => () => predicate(run)))
   const stepsOf: typeof arbitraries.stepsOf = (system, role, options) => {
     definition = system.definition
@@ -84,7 +86,7 @@ export const loadStarter = async (protocol: string, seed: number, numRuns: numbe
   }
   const modules: { [name: string]: object } = {
     "./port.ts": current,
-    "fast-check": { ...fc, assert: () => {}, asyncProperty },
+    "fast-check": { ...fc, assert: sample, asyncProperty: (...property: Property) => property },
     "touchstone/fast-check": { stepsOf },
     vitest: { expect, test },
   }
@@ -96,13 +98,17 @@ export const loadStarter = async (protocol: string, seed: number, numRuns: numbe
   for (const body of tests) await body()
   const rejects = async (port: Port): Promise<boolean> => {
     Object.assign(current, port)
-    try {
-      for (const trial of trials) await trial()
-      return false
-    } catch (error) {
-      if (error instanceof assert.AssertionError) return true
-      throw error
+    const errors: Array<unknown> = []
+    for (const trial of trials) {
+      try {
+        await trial()
+      } catch (error) {
+        if (error instanceof assert.AssertionError) return true
+        errors.push(error)
+      }
     }
+    if (errors.length > 0) throw errors[0]
+    return false
   }
   return { definition, rejects }
 }
