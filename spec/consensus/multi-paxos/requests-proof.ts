@@ -4,6 +4,7 @@
  * @module
  */
 import { multiPaxosClient } from "../../../src/consensus/multi-paxos/client.ts"
+import { named } from "../../../src/system/blueprint.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { requestsAreAsked } from "../../requests-proof.ts"
 
@@ -14,5 +15,5 @@ import { requestsAreAsked } from "../../requests-proof.ts"
  */
 export const multiPaxosRequestsProof: Proof = proof(
   { name: "consensus/multi-paxos/requests", module: import.meta.url },
-  requestsAreAsked("default", (servers, operations) => multiPaxosClient({ servers, operations })),
+  requestsAreAsked("default", (servers, operations) => [named("client", multiPaxosClient({ servers, operations }))]),
 )

@@ -4,6 +4,7 @@
  * @module
  */
 import { raftClient } from "../../../src/replication/raft-cluster/client.ts"
+import { named } from "../../../src/system/blueprint.ts"
 import { type Proof, proof } from "../../../src/system/proof/proof.ts"
 import { requestsAreAsked } from "../../requests-proof.ts"
 
@@ -15,7 +16,10 @@ import { requestsAreAsked } from "../../requests-proof.ts"
 export const raftClusterRequestsProof: Proof = proof(
   { name: "replication/raft-cluster/requests", module: import.meta.url },
   requestsAreAsked(
-    "default, but sessions may expire",
-    (servers, operations) => raftClient({ servers, operations, requests: "unbounded", maxSessions: 1 }),
+    "default, with or without session expiry",
+    (servers, operations) => [
+      named("client", raftClient({ servers, operations, requests: "unbounded" })),
+      named("expiring", raftClient({ servers, operations, requests: "unbounded", maxSessions: 1 })),
+    ],
   ),
 )
