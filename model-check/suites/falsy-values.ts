@@ -1,6 +1,6 @@
 /**
- * A workload in which an operation, the object's state and a result are `null`. A service must treat all three as
- * opaque, and both `||` and `??` would replace them.
+ * A workload in which an operation, the object's state and a result are `null` or 0. A service must treat all three as
+ * opaque. Only `null` exposes a `??`, and only another falsy value exposes `|| null`.
  *
  * @module
  */
@@ -15,9 +15,15 @@ export const swap: SequentialObject<Schema.Json, Schema.Json, Schema.Json> = {
 }
 
 /** The operations of {@link swap}. */
-export const SWAPS: ReadonlyArray<Schema.Json> = [null, "v1"]
+export const SWAPS: ReadonlyArray<Schema.Json> = [null, 0]
 
 /** A client replaces a falsy operation with a default. */
 export const defaultsOperation: Change = {
-  inputs: { ask: (original, state, { operation }) => original(state, { operation: operation || "v1" }) },
+  inputs: { ask: (original, state, { operation }) => original(state, { operation: operation || null }) },
 }
+
+/** A seeded bug in a copy of the replicated state: a `null` is taken for a missing state, and replaced by the first. */
+export const withDefaultState = <S extends { readonly object: Schema.Json }>(copy: S): S => ({
+  ...copy,
+  object: copy.object ?? swap.initial,
+})

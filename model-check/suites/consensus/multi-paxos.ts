@@ -20,12 +20,13 @@
  */
 import { slotVotes } from "../../../spec/consensus/slot-votes.ts"
 import { majority } from "../../../src/consensus/index.ts"
-import { ignore } from "../../../src/index.ts"
+import { andThen, ignore } from "../../../src/index.ts"
 import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
-import { defaultsOperation } from "../falsy-values.ts"
+import { defaultsOperation, withDefaultState } from "../falsy-values.ts"
 import { becomes } from "../progress.ts"
 import { holds, violated } from "../rows.ts"
+import { next } from "../sabotage.ts"
 import { suite } from "../shipped-suite.ts"
 import { multiPaxosPage } from "./multi-paxos.page.ts"
 import { earlyTimeouts } from "./multi-paxos/early-timeouts.ts"
@@ -75,6 +76,7 @@ const nacked = serve(majority, slotVotes, acceptorsRespond)
 const deployedOnFifo = { negativeAnswers: true, acknowledgedHeartbeats: true, network: "fifo" } as const
 /** The second server takes over the entries of the first. */
 const twoInTurn = { ...changing, servers: 2 }
+const replaying = { ...leadingAgain, servers: 1, requests: 2 }
 
 /** The suite `multi-paxos`. */
 export const multiPaxosSuite: Suite = suite({
@@ -219,12 +221,25 @@ export const multiPaxosSuite: Suite = suite({
       constants: { ...base, servers: 2 }, violates: "everybodyIsAnswered", steps: 4,
       model: lossy({ target: "s", change: { timers: { heartbeat: () => ignore } } }),
     }),
-    holds("falsy-values", "Another server takes over; an operation, the state and a result may be null", {
+    holds("falsy-values", "Another server takes over; an operation, the state and a result may be null or 0", {
       constants: twoInTurn, model: swapping(), ignores: ["decrements"],
     }),
     violated("sabotage-falsy-operation-replaced", "A client replaces a falsy operation with a default", {
-      constants: twoInTurn, model: swapping(defaultsOperation), violates: "validity", steps: 7,
-      ignores: ["decrements"],
+      constants: twoInTurn, violates: "validity", steps: 7, ignores: ["decrements"],
+      model: swapping({ target: "c", property: "validity", change: defaultsOperation }),
+    }),
+    holds("falsy-values-replayed", "The only server restarts, and replays operations that are null or 0", {
+      constants: replaying, model: swapping(), ignores: ["decrements"],
+    }),
+    violated("sabotage-null-state-replaced", "After a restart, a state of null is replaced by the initial one", {
+      constants: replaying, violates: "linearizable", steps: 10, ignores: ["decrements"],
+      model: swapping({
+        target: "s", property: "linearizable",
+        change: {
+          restart: (original) =>
+            andThen(original(), (after) => next({ ...after, applied: withDefaultState(after.applied) })),
+        },
+      }),
     }),
     ...earlyTimeouts,
     ...flowControl,

@@ -250,15 +250,15 @@ export const broken = (
   return violated(name, description, { ...row, model })
 }
 
-/** Builds the model of a service with falsy values, optionally with a bug in the clients. */
-export const swapping = (bug?: Change) => (constants: Constants): AnyModel => {
+/** Builds the model of a service with falsy values, optionally with a seeded bug. */
+export const swapping = (bug?: Sabotage) => (constants: Constants): AnyModel => {
   const definition = definitionOf(constants, majority)
   const swapped = { ...definition, object: swap, operations: SWAPS }
   const service = serviceOf(constants, swapped)
   const all = (made: Service) => propertiesOf(constants, made, swapped, [answering])
   const model = bug === undefined
     ? service.model(all(service))
-    : sabotage(service, { target: "c", change: bug, property: "validity" }, all)
+    : sabotage(service, bug, all)
   return timed(constants, model, definition)
 }
 
