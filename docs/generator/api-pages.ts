@@ -111,7 +111,7 @@ const essentialsOf = ({ name }: ApiModule, entries: ReadonlyArray<Entry>): Reado
   return [...new Set([...listed, ...entries.filter(({ category }) => category === "Essentials")])]
 }
 
-const ABOUT_UNEXPORTED = "Signatures mention these names. You cannot import them, and any release may change them."
+const ABOUT_UNEXPORTED = "Signatures mention these names, but no entry point exports them."
 
 const aboutOf = (api: ApiEntries, { categories }: ApiModule, category: string): string =>
   api.prose(new Map([[UNEXPORTED, ABOUT_UNEXPORTED], ...categories]).get(category) ?? "")

@@ -53,7 +53,7 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
     ["Not guaranteed", page.doesNotPromise],
     ["Cost", page.costs],
   ].flatMap(([term = "", words]) => words === undefined ? [] : [`<dt>${term}</dt><dd>${render(words)}</dd>`])
-  const evidence = evidenceLine(subject)
+  const evidence = evidenceLine(subject, " <br>")
   const good = goodCase(subject)
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
