@@ -76,7 +76,7 @@ export const EXPECTATIONS: { readonly [protocol: string]: Expectation } = {
     },
   },
   "consensus/multi-paxos": {
-    found: 49,
+    found: 50,
     seeded: byOptions(multiPaxos, {
       ...PAXOS,
       "two-promises-of-five": promiseMissing,
@@ -113,7 +113,7 @@ export const EXPECTATIONS: { readonly [protocol: string]: Expectation } = {
     },
   },
   "replication/failover": {
-    found: 13,
+    found: 14,
     seeded: byOptions(failoverByHeartbeats, {
       "deaf-primary-stays": () => ({
         yieldsWhenUnanswered: false,
