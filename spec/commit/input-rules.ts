@@ -41,18 +41,25 @@ export const payloadRules: Rules<{ readonly work: { readonly payload: unknown } 
 }
 
 /** The ghosts that {@link payloadClaims} reads. */
-export const payloadGhosts = (processes: ReadonlyArray<string>) => ({
-  payloadIsGiven: hasHeld(processes, payloadRules["payloadIsGiven"]),
-  onlyAppliedErases: hasHeld(processes, payloadRules["onlyAppliedErases"]),
+export const payloadGhosts = (participants: ReadonlyArray<string>) => ({
+  ...voteGhosts(participants),
+  payloadIsGiven: hasHeld(["coordinator", ...participants], payloadRules["payloadIsGiven"]),
+  onlyAppliedErases: hasHeld(["coordinator", ...participants], payloadRules["onlyAppliedErases"]),
 })
 
-/** {@link payloadRules} as claims. */
-export const payloadClaims = (language: ProofLanguage<any, any>, processes: ReadonlyArray<string>) => ({
+/** {@link voteRules} and {@link payloadRules} as claims. */
+export const payloadClaims = (language: ProofLanguage<any, any>, participants: ReadonlyArray<string>) => ({
+  ...voteClaims(language, participants),
   payloadIsGiven: ruleClaim(
     language,
-    processes,
+    ["coordinator", ...participants],
     "payloadIsGiven",
     "The coordinator logs the argument of transact, and a participant the payload of Prepare.",
   ),
-  onlyAppliedErases: ruleClaim(language, processes, "onlyAppliedErases", "Only the input applied erases a payload."),
+  onlyAppliedErases: ruleClaim(
+    language,
+    ["coordinator", ...participants],
+    "onlyAppliedErases",
+    "Only the input applied erases a payload.",
+  ),
 })

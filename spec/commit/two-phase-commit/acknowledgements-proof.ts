@@ -25,8 +25,7 @@ export const twoPhaseCommitWithAcknowledgementsProof: Proof = proof(
     const participants = any.names("p", "participants")
     const [requests, payloads] = [any.budget("maxDecisionRequests"), ["", ...any.names("v", "payloads")]]
     const processes = twoPhaseCommitWithPayloadProcesses(participants, requests, payloads, Schema.String, true)
-    const all = ["coordinator", ...participants]
-    const ghosts = { replied: repliesOf(processes[0].process), ...payloadGhosts(all) }
+    const ghosts = { replied: repliesOf(processes[0].process), ...payloadGhosts(participants) }
     const language = any.system({ processes, ghosts })
     const { always, lemma } = language
     const hasApplied = (s: ViewOf<typeof always>, p: `p${number}`) =>
@@ -37,7 +36,7 @@ export const twoPhaseCommitWithAcknowledgementsProof: Proof = proof(
 
     return {
       ...payloadStatements(language as ProofLanguage<any, any>, participants),
-      ...payloadClaims(language, all),
+      ...payloadClaims(language, participants),
       finishedIsApplied: always(
         "The coordinator finishes only after every participant has applied the coordinator's outcome.",
         (s) => {

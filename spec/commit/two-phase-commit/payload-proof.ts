@@ -17,7 +17,7 @@ import { twoPhaseCommitStatements } from "../two-phase-commit-proof.ts"
 
 /**
  * The proof that two-phase commit is safe with a payload, and that all participants have the same one. Its
- * `model()` lacks the falsy payload, `payloadIsGiven` and `onlyAppliedErases`.
+ * `model()` lacks the falsy payload, `voteIsGiven`, `payloadIsGiven` and `onlyAppliedErases`.
  *
  * @category Proofs
  */
@@ -28,10 +28,9 @@ export const twoPhaseCommitWithPayloadProof: Proof = extendedProof(
     const requests = any.budget("maxDecisionRequests")
     const payloads = [...isExtended ? [""] : [], ...any.names("v", "payloads")]
     const processes = twoPhaseCommitWithPayloadProcesses(participants, requests, payloads, Schema.String)
-    const all = ["coordinator", ...participants]
-    const watching = isExtended && payloadGhosts(all)
+    const watching = isExtended && payloadGhosts(participants)
     const language = any.system({ processes, ghosts: { replied: repliesOf(processes[0].process), ...watching } })
-    return { ...payloadStatements(language, participants), ...isExtended && payloadClaims(language, all) }
+    return { ...payloadStatements(language, participants), ...isExtended && payloadClaims(language, participants) }
   },
 )
 

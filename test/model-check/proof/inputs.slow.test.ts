@@ -17,6 +17,7 @@ const bugs: ReadonlyArray<readonly [proof: string, claim: string, bug: string, t
   ["commit/three-phase-commit", "voteIsGiven", "a no is sent as a yes", "p", { inputs: { vote: taking({ yes: true }) } }],
   ["commit/presumed-abort", "validity", "a no is sent as a yes", "p", { inputs: { vote: taking({ vote: "yes" }) } }],
   ...[PAYLOAD, "commit/two-phase-commit/acknowledgements"].flatMap((name): typeof bugs => [
+    [name, "voteIsGiven", "a no is sent as a yes", "p", { inputs: { vote: taking({ yes: true }) } }],
     [name, "payloadIsGiven", "a sample is sent", "coordinator", { inputs: { transact: taking({ payload: "v1" }) } }],
     [name, "firstPayloadStays", "a falsy payload is replaced", "coordinator", {
       inputs: { transact: (original, state) => state.work?.payload ? original() : original({ ...state, work: null }) },
