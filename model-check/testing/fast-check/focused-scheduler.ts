@@ -54,6 +54,8 @@ export const focusedScheduler = ({ actions, processes = [] }: AnyModel, walker: 
   const names = Object.keys(actions)
   const faults = names.filter((name) => actions[name].fault !== undefined)
   const inputs = names.filter((name) => name.includes(".") && actions[name].fault === undefined)
+  // A broken connection stays unusable until its ends have noticed.
+  const recoveries = "closed" in actions ? [...RECOVERIES, "closed"] : RECOVERIES
   const [deliveries, duplicates, losses] = ["deliver", "redeliver", "lose"].map((name) => walker.candidatesOf(name))
   const state: AnyState = walker.state.view
   const hitsRole = ({ parameters }: DirectStep): boolean => parameters["process"] === role
@@ -131,7 +133,7 @@ export const focusedScheduler = ({ actions, processes = [] }: AnyModel, walker: 
     }
 
     const takeStep = (): boolean =>
-      (random.chance(rates.recovery) && any(RECOVERIES)) ||
+      (random.chance(rates.recovery) && any(recoveries)) ||
       (random.chance(rates.crash) && first("crash", 0, hitsRole)) ||
       (random.chance(rates.fault) && any(faults)) ||
       (random.chance(rates.stale) && first("deliver", undefined, reachesRole)) ||
@@ -140,7 +142,7 @@ export const focusedScheduler = ({ actions, processes = [] }: AnyModel, walker: 
       scan(deliveries.count(), offset(), deliver) ||
       (random.chance(rates.stale) && anyDelivery()) ||
       (random.chance(rates.patience) && time()) ||
-      input() || time() || anyDelivery() || any(RECOVERIES) || any(faults)
+      input() || time() || anyDelivery() || any(recoveries) || any(faults)
 
     while (walker.path.length < length && state.status[role] !== "stopped") {
       if (walker.path.length >= phaseEnd) {

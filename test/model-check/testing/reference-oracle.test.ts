@@ -5,7 +5,7 @@ import { type RoleStep, stepsOf } from "../../../model-check/testing/fast-check/
 import { assertConforms } from "../../../model-check/testing/testing.ts"
 import { twoPhaseCommit } from "../../../src/commit/index.ts"
 import { majority, singleDecreePaxos } from "../../../src/consensus/index.ts"
-import { fifo, ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
+import { connections, fifo, ignore, machine, named, names, react, system, unordered } from "../../../src/index.ts"
 import { optimisticLock, optimisticStore, pessimisticLock } from "../../../src/lock/index.ts"
 import { callsThroughBreaker } from "../../../src/service/index.ts"
 import { reaching } from "../../support/reaching.ts"
@@ -46,6 +46,18 @@ describe("stepsOf", () => {
     expect(runs.unseen.actions).toEqual(["restart"])
     expect(runs.unseen.milestones).not.toContain("Commit is sent")
     expect(fc.sample(runsOf({}), { seed: 1, numRuns: 30 })).toEqual(sample)
+  })
+
+  it.each(["swarm", "focused"] as const)("%s tells a process that its connection has closed", (scheduler) => {
+    const { next, process, send } = machine({ messages: Schema.TaggedUnion({ Hello: {} }) })
+    const greet = () => next({}, send("p", { _tag: "Hello" }))
+    const processes = [
+      named("p", process({ initial: {}, receive: { Hello: () => ignore } })),
+      named("q", process({ initial: {}, start: greet, receive: { Hello: () => ignore }, closed: greet })),
+    ]
+    const reconnecting = system({ name: "reconnecting", processes, network: connections({ disconnects: 1 }) })
+    const steps = fc.sample(stepsOf(reconnecting, "q", { depth: 9, scheduler }), { seed: 1, numRuns: 10 }).flat()
+    expect(steps.map(({ event }) => event)).toContainEqual({ _tag: "Closed", from: "p" })
   })
 
   it("names the action whose handler throws in a focused run", () => {
