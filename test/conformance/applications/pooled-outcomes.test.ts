@@ -207,12 +207,19 @@ describe("finds every outcome of random requests", () => {
   const small = smallProgram()
   const withLevel = (level: string) =>
     smallProgram({ length: 4 }).filter(({ requests }) => requests.flat().some((block) => block.level === level))
+  // A lock outlasts its statement only in a transaction. These statements write nothing, so only it can cause a race.
+  const withLock = (statement: RegExp) =>
+    withLevel(LEVELS[0]).filter(({ requests }) =>
+      requests.flat().every(({ statements }) => statements.every((one) => statement.test(one)))
+    )
 
   // A single generator would need many long searches to reach all of these.
   it.for<readonly [string, typeof small, string?]>([
     ...Object.keys(THEMES).map((name) => [`the theme ${name}`, small.filter(({ theme }) => theme === name)] as const),
     ...LEVELS.map((name) => [`the level ${name}`, withLevel(name)] as const),
     ...DRIVERS.map((name) => [`the driver ${name}`, small.filter(({ driver }) => driver === name)] as const),
+    ["a held row lock", withLock(/ for update/)],
+    ["a held advisory lock", withLock(/advisory/)],
     ["a pool of one", small.filter(({ max }) => max === 1)],
     ["three requests", smallProgram({ count: 3 })],
     ["an unreduced reference", small.filter(hasUnreducedReference)],
