@@ -621,7 +621,7 @@ describe("hints", () => {
     [chained("{}", "s.state('a').m < 3"), /bound is false after "a input up".*violates it in 3 steps/s],
     [chained("{ uses: ['bound'] }", "s.state('a').m >= -1"), /claim is false after "a input up".*m = -1/s],
   ])("select the lemmas, and a false or weak one still gets its counterexample: %#", async (text, report) => {
-    expect(proofText(await plainResultFor(text))).toMatch(report)
+    expect(proofText(await usersResultOf((await proofsOf(text))[0]))).toMatch(report)
   })
 
   it("do not hide a wrong path among those that share a query", async () => {
