@@ -53,8 +53,8 @@
  * three acceptors (four in a grid, two with many ballots, five with a single proposer). They allow one crash of any
  * process, or one permanent crash of an acceptor (any two of five), or one lost message (two with a single proposer);
  * with unbounded or no duplication; on unordered or FIFO channels. The invariants are also checked with two proposers
- * and five acceptors (seven without nacks), under a crash and a loss together. Fuzzing covers seven acceptors, three
- * proposers, six crashes and six lost messages.
+ * and five acceptors (seven without nacks), under a crash and a loss together. Beyond the suite, a long test fuzzes
+ * seven acceptors, three proposers, six crashes and six lost messages.
  *
  * **Differences from the paper.** An acceptor promises a ballot that *equals* `promised` again, since its first promise
  * may have been lost; the paper asks for a greater one. So two proposers that share a ballot can choose two values,
