@@ -26,7 +26,8 @@ export const apply = (operator: string, ...operands: ReadonlyArray<Formula>): Fo
   operator,
   operands,
   bound: [],
-  text: operands.length === 0 ? operator : `(${operator} ${operands.map(({ text }) => text).join(" ")})`,
+  // Unlike `join`, concatenation does not copy the texts, most of which are never read.
+  text: operands.length === 0 ? operator : `${operands.reduce((all, { text }) => `${all} ${text}`, `(${operator}`)})`,
 })
 
 export const TRUE = apply("true")
@@ -48,11 +49,17 @@ export const partsOf = (junction: Junction, formula: Formula): ReadonlyArray<For
 }
 
 const join = (junction: Junction, formulas: ReadonlyArray<Formula>): Formula => {
-  const parts = new Map<string, Formula>()
-  for (const formula of formulas) for (const part of partsOf(junction, formula)) parts.set(part.text, part)
   const absorbing = truth(junction === "or")
-  if (parts.has(absorbing.text)) return absorbing
-  return parts.size > 1 ? apply(junction, ...parts.values()) : parts.values().next().value ?? truth(junction === "and")
+  // A Map would hash each long text, whereas a comparison mostly ends at the lengths.
+  const parts: Array<Formula> = []
+  for (const formula of formulas) {
+    for (const part of partsOf(junction, formula)) {
+      if (part.text === absorbing.text) return absorbing
+      const index = parts.findIndex(({ text }) => text === part.text)
+      parts[index < 0 ? parts.length : index] = part
+    }
+  }
+  return parts.length > 1 ? apply(junction, ...parts) : parts[0] ?? truth(junction === "and")
 }
 
 export const and = (...formulas: ReadonlyArray<Formula>): Formula => join("and", formulas)

@@ -32,14 +32,16 @@ const MAX_REPEATED_PATHS = 12
 
 interface Decision {
   readonly condition: Formula
+  /** The canonical text of the condition. */
+  readonly key: string
   readonly answer: boolean
 }
 
-/** The values of some conditions, by their canonical texts. */
-export type Knowledge = ReadonlyMap<string, boolean>
+/** The values of some conditions. Each decision makes a copy, which is far cheaper for an array than for a Map. */
+export type Knowledge = ReadonlyArray<Decision>
 
 interface Run {
-  /** The answers so far by condition, including those of the enclosing runs. */
+  /** The answers so far, including those of the enclosing runs. */
   known: Knowledge
   /** The decisions to repeat. All later ones are answered `true`. */
   readonly script: ReadonlyArray<Decision>
@@ -82,35 +84,32 @@ export const activeRun = (): Run => {
   return run!
 }
 
-const keys = new WeakMap<Formula, string>()
+const keyOf = ({ operator, text }: Formula): string =>
+  ["exists", "and", "or"].includes(operator) ? canonical(text) : text
 
-const keyOf = (condition: Formula): string => {
-  if (!["exists", "and", "or"].includes(condition.operator)) return condition.text
-  const key = keys.get(condition) ?? canonical(condition.text)
-  keys.set(condition, key)
-  return key
-}
+const decisionOn = (key: string, decisions: Knowledge = []): Decision | undefined =>
+  decisions.find((decision) => decision.key === key)
+
+const valueOf = (key: string): boolean | undefined =>
+  key === TRUE.text || key === FALSE.text ? key === TRUE.text : decisionOn(key, run?.known)?.answer
 
 /** The value of a condition on this path, if it is known. */
-export const decided = (condition: Formula): boolean | undefined => {
-  if (condition.text === TRUE.text || condition.text === FALSE.text) return condition.text === TRUE.text
-  return run?.known.get(keyOf(condition))
-}
+export const decided = (condition: Formula): boolean | undefined => valueOf(keyOf(condition))
 
 /** Forks the run on a condition. */
 export const branch = (condition: Formula): boolean => {
   if (condition.operator === "not") return !branch(condition.operands[0])
-  const known = decided(condition)
+  const key = keyOf(condition)
+  const known = valueOf(key)
   if (known !== undefined) return known
   if (run === undefined) return refuse("a symbolic value outside of a proof")
   // `alternatives` may have made the run forget a decision, which must then be repeated.
-  const { answer } = run.decisions.find((earlier) => keyOf(earlier.condition) === keyOf(condition)) ??
-    decide(run, condition)
-  run.known = new Map(run.known).set(keyOf(condition), answer)
-  return answer
+  const decision = decisionOn(key, run.decisions) ?? decide(run, condition, key)
+  run.known = [...run.known, decision]
+  return decision.answer
 }
 
-const decide = (run: Run, condition: Formula): Decision => {
+const decide = (run: Run, condition: Formula, key: string): Decision => {
   if (run.decisions.length >= MAX_DECISIONS) {
     return refuse(
       `a path with more than ${MAX_DECISIONS} decisions`,
@@ -120,8 +119,9 @@ const decide = (run: Run, condition: Formula): Decision => {
   const { answer, condition: expected } = run.script[run.decisions.length] ?? { condition, answer: true }
   // The tree of decisions covers all executions only if each run repeats the conditions of its script.
   if (expected.text !== condition.text) return refuse("code that behaves differently when it is run again")
-  run.decisions.push({ condition, answer })
-  return { condition, answer }
+  const decision = { condition, key, answer }
+  run.decisions.push(decision)
+  return decision
 }
 
 /** The number of this run's decisions whose conditions have a quantifier. */
@@ -145,7 +145,7 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
     const decisions: Array<Decision> = []
     let result: A
     run = {
-      known: outer?.known ?? new Map(),
+      known: outer?.known ?? [],
       script,
       decisions,
       merges,
@@ -161,9 +161,9 @@ export const explore = <A>(body: () => A, join: (condition: Formula, yes: A, no:
     }
     if (decisions.length < script.length) refuse("code that behaves differently when it is run again")
     for (let index = decisions.length - 1; index >= script.length; index--) {
-      const { condition } = decisions[index]
+      const negated = { ...decisions[index], answer: false }
       const shared = new Map(merges.entries().filter(([, [before]]) => before <= index))
-      result = join(condition, result, from([...decisions.slice(0, index), { condition, answer: false }], shared))
+      result = join(negated.condition, result, from([...decisions.slice(0, index), negated], shared))
     }
     return result
   }

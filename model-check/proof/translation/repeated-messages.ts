@@ -39,9 +39,9 @@ export class MessageCounts {
       suffice: (comparison) => {
         // Each comparison on a path needs its own symbol, and the same one when the path is run again.
         const { known } = activeRun()
-        let symbol = `#repeats${JSON.stringify([tag, known.size, comparison.text])}`
+        let symbol = `#repeats${JSON.stringify([tag, known.length, comparison.text])}`
         // An earlier comparison inside a quantifier may have had a path of the same length.
-        while (known.keys().some((condition) => condition.includes(symbol))) symbol += "'"
+        while (known.some(({ key }) => key.includes(symbol))) symbol += "'"
         if (!this.#refusals.has(symbol)) this.#refusals.set(symbol, refusalFor(sender, tag))
         return apply(symbol)
       },
