@@ -38,7 +38,9 @@ const POOLS = {
     return { query: async (sql) => (await db.raw(sql)).rows, transact: (sql) => db.transaction((tx) => tx.raw(sql)) }
   },
   Sequelize: (max) => {
-    const db = new Sequelize(real.postgresUrl, { logging: false, pool: { max }, databaseVersion: "15.0.0" })
+    // Sequelize's types omit `databaseVersion`, so a literal argument would not compile.
+    const options = { logging: false, pool: { max }, databaseVersion: "15.0.0" }
+    const db = new Sequelize(real.postgresUrl, options)
     return {
       query: async (sql) => (await db.query(sql))[0],
       transact: (sql) => db.transaction((transaction) => db.query(sql, { transaction })),
