@@ -50,6 +50,10 @@ export class FieldTimes {
   readonly times: Array<ExactTime> = []
   readonly #parse: (written: unknown) => ExactTime | undefined
   readonly #order: Order
+  #hasInvocations = false
+  /** By process: its last time, as long as only invocations or only responses have this field. */
+  readonly #last = new Map<string, ExactTime>()
+  #decreases = false
   #responded: ExactTime = -Infinity
   #latest: Stamp | undefined
   /** By process: the latest event above its pending invocation. */
@@ -66,6 +70,18 @@ export class FieldTimes {
     this.#order = order
   }
 
+  /**
+   * Whether only invocations or only responses have this field, and it decreases within a process. Joining logs never
+   * causes that, so it holds something else, such as a deadline or a duration.
+   */
+  get isNoClock(): boolean {
+    return this.#decreases && this.#isOneSided
+  }
+
+  get #isOneSided(): boolean {
+    return !this.#hasInvocations || !this.hasResponses
+  }
+
   /** Adds the next event, with the value that it has in this field. */
   add({ _tag, process }: TimedEvent, written: unknown, line: number): void {
     const time = written === undefined ? undefined : this.#parse(written)
@@ -73,6 +89,11 @@ export class FieldTimes {
       this.span.add(time)
       this.count++
       this.hasResponses ||= _tag === "Ok" || _tag === "Failed"
+      this.#hasInvocations ||= _tag === "Invoked"
+      if (this.#order === undefined && this.#isOneSided) {
+        this.#decreases ||= time < (this.#last.get(process) ?? time)
+        this.#last.set(process, time)
+      }
     } else if (written !== undefined && written !== null) this.hasOtherValues = true
     if (this.#order === "lines" || this.error !== undefined) return
     if (this.#order === "time") {
