@@ -6,7 +6,7 @@
  */
 import { becomesFree, fencedLeaseWaits, fencingTokens, mutualExclusion, noDeadlock } from "../../../spec/lock/index.ts"
 import { tokensDiffer } from "../../../spec/lock/token-lock.ts"
-import { type Faults, type Properties, unordered } from "../../../src/index.ts"
+import { type Faults, names, type Properties, unordered } from "../../../src/index.ts"
 import { minLease, tokenLock } from "../../../src/lock/index.ts"
 import type { ConstantsOf } from "../../suite-definition/constant.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
@@ -82,8 +82,9 @@ export const tokenLockSuite: Suite = suite({
   constants,
   unreachable: {
     timeoutAndCrash: "no timer sends a message, so there is no step to interrupt",
-    "c1 receives Released": "a client ignores the response to its release",
-    "c2 receives Released": "a client ignores the response to its release",
+    ...Object.fromEntries(
+      names("c", 7).map((c) => [`${c} receives Released`, "a client ignores the response to its release"]),
+    ),
   },
   pairwise: { progress: becomes(({ phase }) => phase === "holding") },
   // dprint-ignore
