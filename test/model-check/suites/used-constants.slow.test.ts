@@ -12,12 +12,15 @@ import { long } from "../../support/slow.ts"
 const STATES = 160
 
 /**
- * By suite, the constants that some rows use without an effect on a short search. Either their effect lies deeper, or
- * they qualify something that the row has none of, as the requests per client do without clients.
+ * By suite or by row, the constants that are used without an effect on a short search. Either their effect lies deeper,
+ * or they qualify something that the row has none of, as the requests per client do without clients.
  */
-const WITHOUT_EFFECT: { readonly [suite: string]: ReadonlyArray<string> } = {
+const WITHOUT_EFFECT: { readonly [suiteOrRow: string]: ReadonlyArray<string> } = {
   "consensus/single-decree-paxos": ["retrying", "crashing"],
   "consensus/multi-paxos": ["crashing"],
+  // These rows have one server, so both values name the same contacts.
+  "consensus/multi-paxos/falsy-values-replayed": ["contacts"],
+  "consensus/multi-paxos/sabotage-null-state-replaced": ["contacts"],
   "lock/pessimistic-lock": ["requests", "extensions"],
   "lock/maekawa": ["requestSets"],
   "lock/semaphore": ["permits"],
@@ -77,9 +80,10 @@ describe.each(suites)("each row of $name", (suite) => {
       const { constants, used } = tracked(row.constants)
       const model = row.model(constants)
       const shape = shapeOf(model)
+      const exempt = new Set([suite.name, `${suite.name}/${row.name}`].flatMap((key) => WITHOUT_EFFECT[key] ?? []))
       let behaviour: string | undefined
       return Object.keys(used()).filter((name) => {
-        const other = WITHOUT_EFFECT[suite.name]?.includes(name) ? undefined : modelWithAnother(suite, row, name)
+        const other = exempt.has(name) ? undefined : modelWithAnother(suite, row, name)
         if (other === undefined || shapeOf(other) !== shape) return false
         behaviour ??= inspect(probe(model, {}, STATES))
         return inspect(probe(other, {}, STATES)) === behaviour
