@@ -86,18 +86,28 @@ const loadsTools = (name: string): boolean => /\b(docs|proof|report|mutation|pac
 /** `suites.slow.test.ts` makes the same checks on every configuration. */
 const QUICK_ONLY = "test/model-check/suites.test.ts"
 
+/**
+ * In the complete run, a shared worker grows to gigabytes, and then spends up to half its time on garbage collection.
+ * So each slow file has a process of its own there.
+ */
+const isIsolated = (name: string): boolean => isLongRun && isSlow(name)
+const sharingFiles = slowFiles.filter((name) => !isIsolated(name))
+
 /** The two projects of a tier: `NAME` and `NAME-vite`. */
-const tier = (name: string, include: Array<string>, env = {}): Array<TestProjectInlineConfiguration> => [
-  { extends: true, test: { name, env, include: include.filter((file) => !needsVite(file)), ...NATIVE } },
-  { extends: true, test: { name: `${name}-vite`, env, include: include.filter(needsVite) } },
+const tier = (name: string, include: Array<string>, options = {}): Array<TestProjectInlineConfiguration> => [
+  { extends: true, test: { name, include: include.filter((file) => !needsVite(file)), ...options, ...NATIVE } },
+  { extends: true, test: { name: `${name}-vite`, include: include.filter(needsVite), ...options } },
 ]
 
 export default defineConfig({
   test: {
     projects: [
-      ...tier("quick", files.filter((name) => !isSlow(name)), { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" }),
-      ...tier("slow", slowFiles.filter((name) => !loadsTools(name))),
-      ...tier("slow-tools", slowFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      ...tier("quick", files.filter((name) => !isSlow(name)), {
+        env: { TOUCHSTONE_SLICE: "true", TOUCHSTONE_RESULTS: "" },
+      }),
+      ...tier("slow", sharingFiles.filter((name) => !loadsTools(name))),
+      ...tier("slow-tools", sharingFiles.filter((name) => loadsTools(name) && name !== QUICK_ONLY)),
+      ...tier("slow-isolated", slowFiles.filter(isIsolated), { isolate: true }),
       { extends: true, test: { name: "slow-mocked", include: all.filter(mocks), ...MOCKING } },
       { extends: true, test: { name: "browser", include: all.filter(needsBrowser), ...NATIVE } },
       { extends: true, test: { name: "package", include: PACKAGE } },
