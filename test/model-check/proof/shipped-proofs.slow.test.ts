@@ -96,11 +96,12 @@ const withSeededBugs = (proof: Proof): Promise<ReadonlyArray<Proof>> => {
       .map(([name, , { bug, quorums, target = "a" }]) => ({ name, target, change: bug, quorums }))
       .filter(({ change, quorums }) => change !== undefined && quorums === undefined)
       .map(({ change, name, target }) => {
-        const broken = (process, name) =>
-          typeof change === "function" ? { ...process, ...change(process, name) } : changed(process, change)
-        const sabotaged = ({ name, process }) => named(name, isMeant(target, name, process) ? broken(process, name) : process)
+        const broken = (process, name, all) =>
+          typeof change === "function" ? { ...process, ...change(process, name, all) } : changed(process, change)
         const rebuilt = (system) => {
-          const processes = system.processes.map(sabotaged)
+          const all = system.processes.map(({ name }) => name)
+          const processes = system.processes.map(({ name, process }) =>
+            named(name, isMeant(target, name, process) ? broken(process, name, all) : process))
           if (system.ghosts?.replied === undefined) return { ...system, processes }
           return { ...system, processes, ghosts: { ...system.ghosts, replied: repliesOf(processes[0].process) } }
         }
@@ -214,6 +215,7 @@ describe("a seeded bug in the source", () => {
   // dprint-ignore
   it.each([
     { name: "lock/optimistic-lock/once", bug: "a restarted client updates again", handler: "c restarts", goal: "readsOnce", right: `next({ ...state, phase: "unknown" })`, wrong: `next(state, send(store, { _tag: "Read" }))` },
+    { name: "consensus/single-decree-paxos", bug: "the proposers share ballots", handler: "p restarts", goal: "ballotsAreOwn", right: "index + Math.ceil((state.highest + 1 - index) / proposers) * proposers", wrong: "state.highest + 1" },
     { name: "balance/uniform-random", bug: "a backend of weight 0 is a candidate", handler: "router input route", goal: "onlyHealthy", path: "src/balance/balancer.ts", users: ["src/balance/built-in.ts"], right: "({ weight }) => weight > 0) }", wrong: "({ weight }) => weight >= 0) }" },
     { name: "service/transactional-outbox/orders", bug: "a sample is opened instead of the order", handler: "service input begin", goal: "asGiven", right: "{ id, order }] }", wrong: "{ id, order: orders[0] }] }" },
     { name: "service/circuit-breaker/cool-down", bug: "it cools down for its timeout", handler: "breaker receives Failed", goal: "coolDownLasts", right: `setTimer("rest", coolDown)`, wrong: `setTimer("rest", timeout)` },
