@@ -143,13 +143,14 @@ describe("stepsOf", () => {
   slow("often lets a timer overtake the last of the messages that would cancel it", () => {
     const network = unordered({ loss: "unbounded", duplication: "unbounded" })
     const lossy = twoPhaseCommit({ participants: 3, maxDecisionRequests: 2, network })
-    const late = fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 400 }).filter((steps) => {
+    const late = fc.sample(stepsOf(lossy, "coordinator"), { seed: replay.seed, numRuns: 1_600 }).filter((steps) => {
       const votes = steps.flatMap(({ event }) =>
         event._tag === "Message" && event.message._tag === "Yes" ? [event.from] : []
       )
       return new Set(votes).size === 3 && !steps.at(-1)!.state.committed
     })
-    expect(late.length).toBeGreaterThan(15)
+    // The mean is about 105, and the standard deviation 10.
+    expect(late.length).toBeGreaterThan(60)
   })
 
   slow("shows a Paxos proposer two different votes for one ballot, the older one first", () => {
