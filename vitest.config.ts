@@ -88,7 +88,7 @@ const QUICK_ONLY = "test/model-check/suites.test.ts"
 
 /**
  * In the complete run, a shared worker grows to gigabytes, and then spends up to half its time on garbage collection.
- * So each slow file has a process of its own there.
+ * So with `TOUCHSTONE_ALL`, each slow file has a process of its own.
  */
 const isIsolated = (name: string): boolean => isLongRun && isSlow(name)
 const sharingFiles = slowFiles.filter((name) => !isIsolated(name))

@@ -35,7 +35,7 @@ describe("the README", () => {
 
   it("counts the suites that have proofs", () => {
     const proved = suites.filter(({ name }) => proofsOfSuite(name).length > 0)
-    expect([/Only (\w+) suites have proofs/.exec(readme)?.[1], proved.length]).toEqual(["20", 20])
+    expect([/Only (\w+) suites have safety proofs/.exec(readme)?.[1], proved.length]).toEqual(["20", 20])
   })
 })
 
