@@ -70,6 +70,7 @@ export const MISSED_AT_FIVE_NODES: ReadonlyArray<string> = [
   "commit/three-phase-commit/sabotage-silent-restart",
   "commit/three-phase-commit/sabotage-unaware-of-crash",
   "commit/two-phase-commit/asked-too-early-2",
+  "commit/two-phase-commit/sabotage-acknowledged-once",
   "commit/two-phase-commit/sabotage-asked-once",
   "consensus/multi-paxos/sabotage-answered-once",
   "consensus/multi-paxos/sabotage-votes-volatile",
