@@ -8,11 +8,12 @@
  */
 import { Schema } from "effect"
 import { keyValueStore } from "../../../model-check/oracle/index.ts"
+import { defaultsOperation, swap, SWAPS } from "../../../model-check/suites/falsy-values.ts"
 import { raftSabotage } from "../../../model-check/suites/replication/raft-cluster/sabotage.ts"
 import { basicRaft } from "../../../model-check/suites/replication/raft-cluster/service.ts"
 import { raftReadsSabotage } from "../../../model-check/suites/replication/raft-reads/sabotage.ts"
 import { type Change, type SeededChange, withBug } from "../../../model-check/suites/sabotage.ts"
-import { named, names, sampled, unordered } from "../../../src/index.ts"
+import { named, names, sampled, type SequentialObject, unordered } from "../../../src/index.ts"
 import { raftClient, raftCluster } from "../../../src/replication/index.ts"
 import type { Schedule } from "./schedule.ts"
 import type { Envelope, ScheduledRun } from "./scheduled-run.ts"
@@ -22,10 +23,15 @@ const Operation = Schema.TaggedUnion({
   Put: { key: Schema.String, value: Schema.String },
   Append: { key: Schema.String, value: Schema.String },
 })
-const operations = sampled(Operation, [{ _tag: "Get", key: "x" }])
 
-const object = keyValueStore()
-const rules = { ...raftSabotage(object), ...raftReadsSabotage(object) }
+/** The replicated object, and the operations that clients may request. */
+interface Workload {
+  readonly object: SequentialObject<any, any, any>
+  readonly operations: Parameters<typeof raftClient>[0]["operations"]
+}
+
+const keyValue: Workload = { object: keyValueStore(), operations: sampled(Operation, [{ _tag: "Get", key: "x" }]) }
+const rules = { ...raftSabotage(keyValue.object), ...raftReadsSabotage(keyValue.object) }
 
 type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
 
@@ -36,12 +42,13 @@ type Options = Partial<Omit<Parameters<typeof raftCluster>[0], "servers">>
  */
 const store = (
   contacts: ReadonlyArray<string>,
-  { change, mistake = {}, servers = 3, target = "s", ...options }:
+  { change, mistake = {}, servers = 3, target = "s", workload: { object, operations } = keyValue, ...options }:
     & {
       readonly change?: SeededChange["change"]
       readonly mistake?: Options
       readonly servers?: number
       readonly target?: string
+      readonly workload?: Workload
     }
     & Options = {},
 ): Pick<Schedule, "system" | "object" | "processes"> => ({
@@ -88,7 +95,7 @@ export const elect = async (run: ScheduledRun, server: string, term: number): Pr
   await run.until(server, ({ currentTerm, role }) => currentTerm === term && role._tag === "Leader")
 }
 
-const request = (run: ScheduledRun, client: string, operation: typeof Operation.Type): Promise<unknown> =>
+const request = (run: ScheduledRun, client: string, operation: Schema.Json): Promise<unknown> =>
   run.record(client, operation, () => run.call(client, "request", "ask", { operation }))
 const get = (run: ScheduledRun, client: string) => request(run, client, { _tag: "Get", key: "x" })
 const put = (run: ScheduledRun, client: string, value = "1") => request(run, client, { _tag: "Put", key: "x", value })
@@ -347,6 +354,15 @@ export const raftSchedules: { readonly [configuration: string]: Schedule } = {
       await put(run, "c2")
       await run.restart("c1", { losesDisk: true })
       await get(run, "c1")
+    },
+  },
+  // The client swaps in 0, and its next swap returns null.
+  "replication/raft-cluster/sabotage-falsy-operation-replaced": {
+    ...store(["s1"], { change: defaultsOperation, target: "c", workload: { object: swap, operations: SWAPS } }),
+    script: async (run) => {
+      await elect(run, "s1", 1)
+      await request(run, "c1", 0)
+      await request(run, "c1", null)
     },
   },
   // The first server removes both others, and forms a majority alone.

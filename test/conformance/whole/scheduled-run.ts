@@ -159,11 +159,7 @@ export class ScheduledRun implements AsyncDisposable {
   }
 
   /** Runs and records a client's operation. The returned promise may safely be ignored. */
-  record(
-    client: string,
-    operation: { readonly _tag: string; readonly [field: string]: unknown },
-    work: () => Promise<unknown>,
-  ): Promise<unknown> {
+  record(client: string, operation: unknown, work: () => Promise<unknown>): Promise<unknown> {
     const late = pause(this.#timeout, undefined, { ref: false }).then(() => {
       throw new Error(`${client} is not answered: ${JSON.stringify(operation)}`)
     })

@@ -15,7 +15,7 @@ export const schedules: { readonly [configuration: string]: Schedule } = {
   ...shopSchedules,
 }
 
-/** For each other violation, why no history reveals it, as explained in the runtime guide. */
+/** For each other violation, why no history reveals it. */
 export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-nobody-told": "clients wait forever for a response",
   "replication/raft-cluster/sabotage-removed-never-campaigns": "no leader is elected, so requests go unanswered",
@@ -37,6 +37,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "replication/raft-cluster/sabotage-session-opened-early": "a request expires needlessly, which any request may",
   "replication/raft-cluster/sabotage-no-retention": "a follower never catches up, which only costs availability",
   "replication/raft-cluster/sabotage-change-repeated": "a member is removed, which only costs availability",
+  "replication/raft-cluster/sabotage-other-removed": "the wrong member is removed, which only costs availability",
   "replication/raft-cluster/sabotage-not-consistent-logs": "clients see no logs; see sabotage-not-consistent",
   "replication/raft-reads/sabotage-reads-restart": "reads go unanswered",
   "replication/raft-reads/sabotage-read-stranded": "a read goes unanswered",
@@ -44,6 +45,7 @@ export const unobservable: { readonly [configuration: string]: string } = {
   "lock/pessimistic-lock/paused-2": "a lease may end while its owner is paused, so that is right",
   "lock/pessimistic-lock/starves-2": "a client is rejected repeatedly, but only while the lock is held",
   "lock/pessimistic-lock/sabotage-no-expiry-after-crash": "the lock stays locked, as it may",
+  "lock/pessimistic-lock/sabotage-no-expiry-after-crash-7": "the lock stays locked, as it may",
   "lock/pessimistic-lock/sabotage-no-lease": "the lock stays locked, as it may",
   "lock/pessimistic-lock/sabotage-revived": "a client unknowingly reacquires the lock, which only delays others",
   "lock/pessimistic-lock/sabotage-extends-once": "a holder loses the lock at the end of its term, as it may",

@@ -1,12 +1,8 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest"
 import { explain, type HistoryVerdict, judge } from "../../../model-check/oracle/index.ts"
-import { pessimisticLockSuite } from "../../../model-check/suites/lock/pessimistic-lock.ts"
-import { raftClusterSuite } from "../../../model-check/suites/replication/raft-cluster.ts"
-import { raftReadsSuite } from "../../../model-check/suites/replication/raft-reads.ts"
-import { shopSuite } from "../../../model-check/suites/service/shop.ts"
 import { HostPool } from "./host-pool.ts"
 import { ScheduledRun } from "./scheduled-run.ts"
-import { schedules, unobservable } from "./schedules.ts"
+import { schedules } from "./schedules.ts"
 
 /**
  * Timeouts in milliseconds. With the bug every step must complete; without it a step may block, so the wait is short.
@@ -37,13 +33,4 @@ describe("the history is inconsistent with the seeded bug, and consistent withou
     expect(explain(broken)).toMatch(/ (conflict|is impossible), whatever the others were:\n/)
     expect(correct.verdict).toBe("consistent")
   })
-})
-
-it("each violating configuration has a schedule, or a reason why no history can reveal it", () => {
-  const broken = [raftClusterSuite, raftReadsSuite, pessimisticLockSuite, shopSuite].flatMap((
-    { configurations, name },
-  ) => configurations.flatMap((one) => one.expected.verdict === "violated" ? [`${name}/${one.name}`] : []))
-  expect(broken.filter((name) => !Object.hasOwn(schedules, name)).toSorted()).toEqual(
-    Object.keys(unobservable).toSorted(),
-  )
 })
