@@ -6,8 +6,8 @@
  *
  * @module
  */
+import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Configuration, Suite } from "../../model-check/suite-definition/suite.ts"
-import { kindOf } from "./failure-kind.ts"
 import { modelOf } from "./subject.ts"
 
 /** By suite, the constants of which a greater value can rule a violation out, as more permits do in a semaphore. */

@@ -6,10 +6,10 @@
 import { showConstants } from "../../model-check/report/text/configuration.ts"
 import { escaped } from "../../model-check/report/text/markup.ts"
 import { extentOf } from "../../model-check/suite-definition/extent.ts"
+import { FAILURE_KINDS, type FailureKind, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
-import { FAILURE_KINDS, type FailureKind, kindOf } from "./failure-kind.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantsOf, inWords, modelOf, type Subject } from "./subject.ts"
 

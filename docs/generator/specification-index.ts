@@ -4,12 +4,13 @@
  * @module
  */
 import { escaped } from "../../model-check/report/text/markup.ts"
+import { FAILURE_KINDS, type FailureKind, kindOf } from "../../model-check/suite-definition/failure-kind.ts"
 import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { COMPARISON } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { ADVANCED } from "./entry-points.ts"
 import { evidenceLine } from "./evidence.ts"
-import { FAILURE_KINDS, type FailureKind, kindBadge, kindOf } from "./failure-kind.ts"
+import { kindBadge } from "./kind-label.ts"
 import { advancedSection, inline, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
 import { PROBLEMS } from "./problems.ts"

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ConfigurationDescription, ProtocolPage } from "../../model-check/suite-definition/protocol-page.ts"
+import type { ConfigurationDescription, ProtocolPage } from "./protocol-page.ts"
 
 /** The reason for a violation. */
 export type FailureKind = NonNullable<ConfigurationDescription["kind"]>
@@ -27,11 +27,3 @@ export const kindOf = (page: ProtocolPage | undefined, configuration: string): F
   const { kind, story } = page?.configurations[configuration] ?? {}
   return kind ?? (configuration.startsWith("sabotage") ? "seeded" : story?.rule === undefined ? "limitation" : "flawed")
 }
-
-/** The label of a configuration's story. */
-export const storyLabel = (page: ProtocolPage | undefined, configuration: string): string =>
-  page?.configurations[configuration]?.story?.reaches ? "Correct run" : FAILURE_KINDS[kindOf(page, configuration)].label
-
-/** The kind's label, as HTML. */
-export const kindBadge = (kind: FailureKind): string =>
-  `<span class="badge ${kind}">${FAILURE_KINDS[kind].label}</span>`
