@@ -67,7 +67,7 @@ export class AdaptiveFuzzer {
 
   /** @throws a ModelError. */
   constructor(model: AnyModel, walkers: RenewingWalker, onCall?: WalkerOptions["onCall"]) {
-    this.profiles = new ProfileFuzzer(model, walkers, onCall, FAULTY_SHARE)
+    this.profiles = new ProfileFuzzer(model, walkers, { onCall, faultyShare: FAULTY_SHARE })
     this.#guided = new Fuzzer(model, walkers)
     this.#walkers = walkers
     this.#witnesses = Object.keys(model.properties).filter((name) => model.properties[name].kind === "reachable")

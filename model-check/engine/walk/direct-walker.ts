@@ -123,7 +123,7 @@ export class DirectWalker {
   constructor(model: AnyModel, onCall?: (call: ModelCall) => void) {
     const obstacle = obstacleToDirectWalks(model)
     if (obstacle !== undefined) {
-      const reason = `the scheduler "profiles" cannot fuzz ${model.name}, which ${obstacle}; use "swarm"`
+      const reason = `the schedulers "profiles" and "rounds" cannot fuzz ${model.name}, which ${obstacle}; use "swarm"`
       throw new InvalidDefinition({ reason })
     }
     const transitions = compile({ ...model, actions: {} })
@@ -183,6 +183,16 @@ export class DirectWalker {
     } else this.path.pop()
     state.commit()
     return isTaken
+  }
+
+  /** Takes the first possible step of an action, if any. The scan starts at index `start`, and wraps around. */
+  takeFirst(action: string, start: number, isFault: boolean, isWanted?: (step: DirectStep) => boolean): boolean {
+    const { at, count } = this.candidatesOf(action)
+    for (let offset = 0, all = count(); offset < all; offset++) {
+      const step = at((start + offset) % all)
+      if (step !== undefined && isWanted?.(step) !== false && this.attempt(step, isFault)) return true
+    }
+    return false
   }
 
   /** Takes steps of an earlier walk, skipping those that are not possible now. */

@@ -18,7 +18,7 @@ import { perWalker, type RenewingWalker } from "./renewing-walker.ts"
 import { NO_STEP, type Scheduler } from "./scheduler.ts"
 import { StepTraits } from "./step-traits.ts"
 import { swarm } from "./swarm.ts"
-import type { Walk } from "./walk.ts"
+import { isAboutProgress, type Walk } from "./walk.ts"
 import type { Walker } from "./walker.ts"
 
 /** The share of guided walks that use bursts. */
@@ -63,8 +63,7 @@ export class Fuzzer {
     this.#walkers = walkers
     this.#traitsOf = perWalker(({ transitions }) => new StepTraits(model, transitions))
     this.#bursts = new BurstWalker(walkers)
-    const isAboutProgress = Object.values(model.properties).some(({ about }) => about === "ends" || about === "cycles")
-    this.#fairSuffixShare = isAboutProgress ? 0.5 : 0.25
+    this.#fairSuffixShare = isAboutProgress(model) ? 0.5 : 0.25
     this.#minSteps = Object.values(model.properties).some(({ about }) => about === "cycles") ? 0 : 1
   }
 

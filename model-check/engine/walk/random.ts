@@ -39,4 +39,11 @@ export class Random {
   oneOf<const A>(options: ReadonlyArray<A>): A {
     return options[this.below(options.length)]
   }
+
+  /** The items in a random order. */
+  shuffled<A>(items: ReadonlyArray<A>): ReadonlyArray<A> {
+    const result: Array<A> = []
+    for (const item of items) result.splice(this.below(result.length + 1), 0, item)
+    return result
+  }
 }

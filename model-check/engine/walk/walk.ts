@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Property } from "../../../src/model/model.ts"
+import type { AnyModel, Property } from "../../../src/model/model.ts"
 import type { Trace } from "../../../src/model/trace.ts"
 
 /**
@@ -42,3 +42,7 @@ export interface WalkPath {
 
 /** Whether a finite path can decide a property. Liveness needs a lasso (`lasso-finder.ts`). */
 export const isDecidedByWalks = ({ about }: Property): boolean => about !== "graph" && about !== "cycles"
+
+/** Whether a model has a deadlock or liveness property. Their violations show in the fair suffix of a walk. */
+export const isAboutProgress = ({ properties }: AnyModel): boolean =>
+  Object.values(properties).some(({ about }) => about === "ends" || about === "cycles")
