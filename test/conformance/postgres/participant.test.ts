@@ -1,5 +1,5 @@
 import { Deferred, Effect, Fiber, Layer, Schema, type Scope } from "effect"
-import { Pool, type PoolClient } from "pg"
+import { Pool, type PoolClient, Query } from "pg"
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from "vitest"
 import { twoPhaseCommitWithPayload } from "../../../src/commit/index.ts"
 import { sampled, unordered } from "../../../src/index.ts"
@@ -23,16 +23,20 @@ const milliseconds = 600_000
 const used = new AsyncDisposableStack()
 let port: number
 let admin: Pool
-const poolOf = (database = "postgres", at = port) =>
-  new Pool({ host: "127.0.0.1", port: at, user: "postgres", database })
+const poolOf = (database = "postgres", at = port, user = "app") =>
+  new Pool({ host: "127.0.0.1", port: at, user, database })
 const column = async (text: string, on = admin) => (await on.query({ text, rowMode: "array" })).rows.flat()
 const entries = () => column("select n from entries order by n")
 const prepared = () => column("select gid from pg_prepared_xacts")
 
 beforeAll(async () => {
   port = used.use(await postgresServer({ settings: { max_prepared_transactions: 10 } })).port
-  admin = used.adopt(poolOf().on("error", () => {}), (pool) => pool.end())
-  await admin.query("create table entries (n int)")
+  admin = used.adopt(poolOf("postgres", port, "postgres").on("error", () => {}), (pool) => pool.end())
+  // A superuser could finish the transactions, and end the sessions, of any role.
+  await admin.query(
+    `create role tenant; create role "Pool's ""own"""; create role app login in role tenant, "Pool's ""own""";
+    create table entries (n int); grant all on entries to public`,
+  )
 })
 beforeEach(async () => void await admin.query("delete from entries"))
 afterAll(() => used.disposeAsync())
@@ -108,7 +112,7 @@ describe("the name of a prepared transaction", () => {
   })
 
   it("differs between two databases of one server", async () => {
-    await admin.query("create database west")
+    await admin.query("create database west owner app")
     const west = used.adopt(poolOf("west").on("error", () => {}), (pool) => pool.end())
     await west.query("create table entries (n int)")
     const outcome = await run(Effect.gen(function*() {
@@ -138,6 +142,9 @@ describe("a vote", () => {
     ["throws", (client, n) => insert(client, n).then(() => Promise.reject(new Error("no")))],
     ["catches an error of its transaction", then("select 1 / 0")],
     ["rolls its transaction back", then("rollback")],
+    ["commits, and ignores the error", then("select 1; commit")],
+    ["commits, and starts another transaction", then("commit and chain")],
+    ["prepares its transaction itself", then("prepare transaction 'own'")],
     ["loses its connection", then("select pg_terminate_backend(pg_backend_pid())")],
     ["uses a temporary table, which cannot be prepared", then("create temporary table scratch ()")],
   ])("is no if prepare %s, and leaves nothing to the next one", async (_, first) => {
@@ -157,12 +164,85 @@ describe("a vote", () => {
   })
 })
 
+describe("the client of a vote", () => {
+  const outcomeOf = (changes: Changes, log = collectedLog()) =>
+    run(Effect.andThen(database(changes), Effect.flatMap(others(), (it) => it("t1", 1))), log)
+
+  const styles: Record<string, (client: PoolClient, text: string) => Promise<unknown>> = {
+    "a promise": (client, text) => client.query({ text }).then(() => null, (error) => error),
+    "a callback": (client, text) => new Promise((resolve) => client.query(text, resolve)),
+    "a query object": (client, text) =>
+      new Promise((resolve) => client.query(new Query(text)).on("error", resolve).on("end", () => resolve(null))),
+  }
+
+  describe.each(Object.entries(styles))("with %s", (_, errorOf) => {
+    it("refuses a commit, and says what to write", async () => {
+      const [log, errors] = [collectedLog(), new Array<unknown>()]
+      const prepare = async (client: PoolClient, n: number) =>
+        await insert(client, n) && errors.push(await errorOf(client, "COMMIT")) > 0
+      expect([await outcomeOf({ prepare }, log), await entries()]).toEqual(["aborted", []])
+      expect(errors).toMatchObject([{ _tag: "InvalidDefinition", message: expect.stringContaining("use a SAVEPOINT") }])
+      expect(log.lines).toEqual([expect.stringContaining("p1 votes no on t1")])
+    })
+
+    it("works only until prepare returns", async () => {
+      let kept: PoolClient
+      const write = () => errorOf(kept, "insert into entries values (1)")
+      const prepare = async (client: PoolClient) => (kept = client, await write() === null)
+      const late = Effect.promise(async () => expect(String(await write())).toContain("after prepare had returned"))
+      expect([await run(Effect.andThen(database({ prepare }), inDoubt(late))), await entries()]).toEqual(["committed", [
+        1,
+      ]])
+    })
+  })
+
+  it.each([
+    "savepoint a; insert into entries values (2); rollback to a; rollback work to savepoint a; release a",
+    "declare rows cursor for table entries; fetch rows",
+    `select '; commit', $a$; commit $a$ as "; commit", 1 as commit /* /* */ ; commit */ -- ; commit`,
+  ])("runs %s", async (text) => {
+    const prepare = (client: PoolClient, n: number) => client.query(text).then(() => insert(client, n))
+    expect([await outcomeOf({ prepare }), await entries()]).toEqual(["committed", [1]])
+  })
+
+  it("may have its query wrapped", async () => {
+    const query = vi.fn<PoolClient["query"]>()
+    const prepare = (client: PoolClient, n: number) =>
+      insert(Object.assign(client, { query: query.mockImplementation(client.query.bind(client)) }), n)
+    expect([await outcomeOf({ prepare }), query.mock.calls.length]).toEqual(["committed", 1])
+  })
+
+  it("votes no if the transaction was rolled back behind it", async () => {
+    let real: PoolClient
+    const pool = () => poolOf().on("acquire", (client) => real = client)
+    expect(await outcomeOf({ pool, prepare: () => real.query("rollback").then(() => true) })).toBe("aborted")
+  })
+
+  it.each([["none", "app"], [`"Pool's ""own"""`, `Pool's "own"`]])(
+    "may set a role, which its deferred triggers keep, if the pool's role is %s",
+    async (role, owner) => {
+      await admin.query(`drop table if exists audited; create table audited (); grant all on audited to tenant;
+        create or replace function audit() returns trigger language plpgsql
+          as 'begin insert into entries select 1 where current_user = ''tenant''; return null; end';
+        create constraint trigger audit after insert on audited initially deferred for each row execute function audit()`)
+      const started = database({
+        pool: () => poolOf().on("connect", (client) => void client.query(`set role ${role}`)),
+        prepare: (client) => client.query("set local role tenant; insert into audited default values").then(() => true),
+      })
+      const isOwned = Effect.promise(() =>
+        expect(column("select owner from pg_prepared_xacts")).resolves.toEqual([owner])
+      )
+      expect([await run(Effect.andThen(started, inDoubt(isOwned))), await entries()]).toEqual(["committed", [1]])
+    },
+  )
+})
+
 describe("an outcome", () => {
   it("is applied while votes that wait for its rows hold every connection", async () => {
     await admin.query("insert into entries values (0)")
     const outcomes = await run(Effect.gen(function*() {
       yield* database({
-        pool: () => new Pool({ ...admin.options, max: 1 }),
+        pool: () => new Pool({ ...admin.options, user: "app", max: 1 }),
         prepare: (client, n) => client.query("update entries set n = n + $1", [n]).then(() => true),
       })
       const transfer = yield* others()
@@ -206,7 +286,7 @@ describe("the start", () => {
   it("fails on a server without prepared transactions, and then without a server, and ends its pools", async () => {
     const pools: Array<Pool> = []
     const plain = await postgresServer()
-    const pool = () => pools[pools.push(poolOf("postgres", plain.port)) - 1]
+    const pool = () => pools[pools.push(poolOf("postgres", plain.port, "postgres")) - 1]
     const fails = Effect.map(Effect.flip(database({ pool })), (error) => [error, pools.map(({ ended }) => ended)])
     expect(await run(fails).finally(() => plain[Symbol.asyncDispose]())).toMatchObject([
       { _tag: "InvalidDefinition", message: expect.stringContaining("set max_prepared_transactions") },

@@ -30,12 +30,16 @@ export interface PostgresResource<A, S extends Session> {
    * the rows of a prepared transaction, so outcomes have their own connections.
    *
    * Set `lock_timeout`, which breaks a deadlock between two databases by a vote of no. Without it, the transactions wait
-   * for the coordinator's timeout. Keep the database and the role while any transaction is unfinished.
+   * for the coordinator's timeout. Set `query_timeout` too, or a connection that falls silent blocks its transaction's
+   * outcome. Keep the database and the role while any transaction is unfinished.
    */
   readonly pool: () => SessionPool<S>
   /**
-   * Runs the SQL of one transaction, and returns `true` to vote yes. An error is logged, and counts as a no. The transaction
-   * has already started; do not end it, release the client, or change `application_name`.
+   * Runs the SQL of one transaction, and returns `true` to vote yes. An error is logged, and counts as a no.
+   *
+   * The client is already in the transaction, and works only until this returns. Its `release` does nothing. A statement
+   * that would end the transaction is not sent, and makes the vote a no. You may use savepoints, `SET TRANSACTION` and
+   * `SET LOCAL ROLE`, but must not change `application_name`.
    */
   readonly prepare: (client: S, payload: A, id: string) => PromiseLike<boolean>
 }
@@ -132,7 +136,10 @@ export const postgresParticipant = <const L extends Processes, S extends Session
       store: Layer.succeedContext(log),
       concurrency: "unbounded",
       prepare: (id, payload) =>
-        Effect.flatMap(sessionOf(votes), (session) => prepare(session, gidOf(id), () => work(session, payload, id))),
+        Effect.flatMap(
+          sessionOf(votes),
+          (session) => prepare(session, gidOf(id), (client) => work(client, payload, id)),
+        ),
       commit: Effect.fnUntraced(function*(id) {
         if (yield* commit(yield* sessionOf(outcomes), gidOf(id))) return
         yield* Effect.logWarning(

@@ -7,14 +7,20 @@
 import { Effect, Predicate } from "effect"
 import type { InvalidDefinition } from "../../../model/errors.ts"
 import { invalid } from "../../../model/validation/definition.ts"
-import { type PostgresFailed, query, request, type Session } from "./sessions.ts"
+import { lend } from "./borrowed-client.ts"
+import { type PostgresFailed, query, type Session } from "./sessions.ts"
 
 /** The first version whose `pg_terminate_backend` can wait, as `server_version_num` has it. */
 const OLDEST_VERSION = 140_000
 /** The SQLSTATE for an unknown `gid`. One that is busy, or belongs to another role or database, has another code. */
 const UNDEFINED_OBJECT = "42704"
+/** The SQLSTATEs for a statement that needs a transaction, if that has ended or failed. */
+const NO_USABLE_TRANSACTION = ["25P01", "25P02"]
 /** In milliseconds. */
 const TERMINATION_TIMEOUT = 10_000
+
+const hasCode = (...codes: ReadonlyArray<unknown>) => ({ cause }: PostgresFailed): boolean =>
+  Predicate.hasProperty(cause, "code") && codes.includes(cause.code)
 
 /** Rejects a server on which every vote or every rollback would fail. */
 export const checkServer = Effect.fnUntraced(
@@ -34,26 +40,36 @@ export const checkServer = Effect.fnUntraced(
 )
 
 /** Runs `work` in a transaction, and prepares that if it returns `true`. Returns whether it is prepared. */
-export const prepare = Effect.fnUntraced(function*(session: Session, gid: string, work: () => PromiseLike<boolean>) {
-  // The name lets `rollback` find this session. SET takes no snapshot, so the work can still choose its isolation level.
-  yield* query(session, `begin; set local application_name = '${gid}'`)
-  if ((yield* request(work)) !== true) return yield* Effect.as(query(session, "rollback"), false)
-  // If the transaction has failed or ended, this reports no error, but responds with ROLLBACK.
-  const { command } = yield* query(session, `prepare transaction '${gid}'`)
-  if (command === "PREPARE") return true
-  return yield* invalid(
-    "prepare has returned true after its transaction failed or ended; let errors pass, and never commit",
+export const prepare = Effect.fnUntraced(function*<S extends Session>(
+  session: S,
+  gid: string,
+  work: (client: S) => PromiseLike<boolean>,
+) {
+  // The name lets `rollback` find this session. Nothing takes a snapshot, so the work can choose its isolation level.
+  const { rows: [{ role }] } = yield* query(session, `begin; set local application_name = '${gid}'; show role`)
+  if ((yield* lend(session, work)) !== true) return yield* Effect.as(query(session, "rollback"), false)
+  const statements = [
+    // This fails if the transaction has failed or ended, which PREPARE would not.
+    "savepoint vote; release vote",
+    // Deferred triggers must still run with the role that the work has set.
+    "set constraints all immediate",
+    // Only the role that prepares a transaction may finish it. RESET would also drop a role that the pool has set.
+    `set role "${role.replaceAll(`"`, `""`)}"`,
+    `prepare transaction '${gid}'`,
+  ]
+  yield* Effect.catchIf(
+    query(session, statements.join("; ")),
+    hasCode(...NO_USABLE_TRANSACTION),
+    () => invalid("prepare has returned true after its transaction failed or ended; let errors pass, and never commit"),
   )
+  return true
 })
 
 /** Returns whether the transaction was prepared. */
 const finish = (session: Session, verb: "commit" | "rollback", gid: string): Effect.Effect<boolean, PostgresFailed> =>
   query(session, `${verb} prepared '${gid}'`).pipe(
     Effect.as(true),
-    Effect.catchIf(
-      ({ cause }) => Predicate.hasProperty(cause, "code") && cause.code === UNDEFINED_OBJECT,
-      () => Effect.succeed(false),
-    ),
+    Effect.catchIf(hasCode(UNDEFINED_OBJECT), () => Effect.succeed(false)),
   )
 
 /** Commits a prepared transaction. Returns `false` if there is none, as after an earlier attempt whose response was lost. */
