@@ -12,7 +12,7 @@ import { show } from "../../model/values/show.ts"
 import type { Processes } from "../../system/blueprint.ts"
 import type { LocalState, StateOf } from "../../system/process/process.ts"
 import { retried } from "../node/callbacks.ts"
-import { attempt } from "../node/node-parts.ts"
+import { attempt, MAIN } from "../node/node-parts.ts"
 import type { NodeOptions, RunnableSystem } from "../options.ts"
 import type { ListenFailed, StoreFailed, Transport } from "../ports.ts"
 import type { StoreMismatch } from "../storage/log.ts"
@@ -148,6 +148,8 @@ export const participant = <const L extends Processes, P = never, C = never, R =
     const started = yield* Deferred.make<ServedNode>()
     const slots = yield* Semaphore.make(concurrency === "unbounded" ? Infinity : concurrency)
     const background = yield* FiberSet.make()
+    /** The transactions to end once their outcomes are applied. */
+    const toEnd = new Set<string>()
     let isClosing = false
 
     const vote = (id: string, payload: any) =>
@@ -175,7 +177,7 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       ...Struct.omit(options, ["prepare", "commit", "rollback", "concurrency", "endFinished"]),
       inputs: { vote: (id, { work }) => vote(id, work.payload) },
       changed: Effect.fnUntraced(function*(id, state) {
-        if (endFinished && state.decision !== "none" && state.work === null) {
+        if (state.decision !== "none" && state.work === null && (toEnd.delete(id) || endFinished)) {
           // Waiting for each write would end only one transaction per group commit.
           yield* FiberSet.run(background, Effect.ignore(Effect.flatMap(Deferred.await(started), ({ end }) => end(id))))
         }
@@ -192,5 +194,13 @@ export const participant = <const L extends Processes, P = never, C = never, R =
       isClosing = true
       return knownOutcomesApplied(node)
     })
-    return node
+    // An outcome counts as applied only after its callback, so a call from that callback must neither fail nor wait.
+    const end: ServedNode["end"] = (id = MAIN) =>
+      Effect.suspend(() => {
+        const { instances, queue } = partsOf(node)!
+        const state = instances.latestStateOf(id)
+        const isApplying = state !== undefined && isUnapplied(state) && !Deferred.isDoneUnsafe(queue.stopped)
+        return isApplying ? Effect.sync(() => void toEnd.add(id)) : node.end(id)
+      })
+    return { ...node, end }
   })

@@ -92,8 +92,11 @@ export interface ProcessNode<S = any, R = any> {
    *
    * A participant of a commit protocol, and the coordinator of two-phase commit or presumed abort, also keep the outcome,
    * and still answer decision requests and acknowledge. They refuse to end an unfinished transaction, with a StoreFailed
-   * whose `doing` is `end`: one that is prepared or undecided, that a {@link participant} has not applied, or for which
-   * the coordinator awaits acknowledgements. If your own callback applies the outcome, call `end` only after it has.
+   * whose `doing` is `end`: one that is prepared or undecided, that still awaits the input `applied`, or for which the
+   * coordinator awaits acknowledgements. If your own callback applies the outcome, call `end` only after it has.
+   *
+   * If a {@link participant} knows the outcome but has not applied it, as in `commit` or `rollback`, this returns
+   * immediately, and the transaction ends once it is applied. A restart before that forgets the call.
    */
   readonly end: (instance?: string) => Effect.Effect<void, NodeStopped | StoreFailed>
   /** Writes a consistent copy of the log to a new file, while the node runs. Only a SQLite store can. */

@@ -111,17 +111,41 @@ describe("acknowledgements", () => {
 })
 
 describe("end", () => {
-  it("refuses a commit that is not applied, at its participant and at the coordinator", () =>
+  it("keeps a commit that is not applied, at its participant and at the coordinator", () =>
     inMemory(Effect.fn(function*(storeOf) {
       const { applied, branch, coordinator } = setUp(storeOf)
       const [[node], [p2, crash]] = [yield* coordinator, yield* branch("p2", { commit: () => Effect.fail("down") })]
       yield* Effect.all([branch("p1"), transact(node, "t", 1), Effect.sleep(500)])
-      expect(yield* Effect.forEach([p2, node], ({ end }) => Effect.flip(end("t")))).toMatchObject([
-        { doing: "end", message: expect.stringContaining("p2 cannot end t, since it has not applied the outcome yet") },
-        { doing: "end", message: expect.stringContaining("since it awaits the acknowledgement of p2") },
-      ])
+      yield* p2.end("t")
+      expect(yield* Effect.flip(node.end("t")))
+        .toMatchObject({ doing: "end", message: expect.stringContaining("since it awaits the acknowledgement of p2") })
       yield* Effect.all([crash, branch("p2"), transact(node, "t", 1, APPLIED), node.end("t")])
       expect(applied).toEqual(["p1 commits t", "p2 commits t"])
+    })))
+
+  it.each([true, false])(
+    "may be called in commit and rollback (acknowledgements: %s)",
+    (acknowledgements) =>
+      inMemory(Effect.fn(function*(storeOf) {
+        const { branch, coordinator } = setUp(storeOf, { acknowledgements })
+        const calls: Array<string> = []
+        const finish = (id: string): Effect.Effect<void, unknown> => (calls.push(id), p1.end(id))
+        const [p1] = yield* branch("p1", { commit: finish, rollback: finish })
+        const [node] = yield* coordinator
+        yield* Effect.all([branch("p2"), transact(node, "a", 1), transact(node, "b", 0), Effect.sleep(1_000)])
+        expect([calls, yield* p1.state("a"), yield* p1.state("b")]).toEqual([["a", "b"], undefined, undefined])
+      })),
+  )
+
+  it("refuses a prepared transaction whose outcome is unknown", () =>
+    inMemory(Effect.fn(function*(storeOf) {
+      const { branch, coordinator } = setUp(storeOf)
+      const [[node], [p1]] = [yield* coordinator, yield* branch("p1")]
+      yield* Effect.forkChild(transact(node, "t", 1))
+      yield* p1.until(({ vote }) => vote === "yes", "t")
+      expect((yield* Effect.flip(p1.end("t"))).message).toContain(
+        "p1 cannot end t, since it has not applied the outcome",
+      )
     })))
 
   it("keeps the outcome for participants that have missed it, without acknowledgements", () => {
