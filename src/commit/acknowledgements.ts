@@ -104,6 +104,9 @@ export const awaitingAcknowledgements = (rules: AnyProcess, participants: Readon
       ...added.timers,
     },
     restart: added.restart,
+    // It would otherwise finish a commit that a removed participant has not applied.
+    beforeChange: ({ committed, finished }) =>
+      committed && !finished ? "wait until every participant has acknowledged its commits" : undefined,
     ending: {
       ...rules.ending!,
       unfinished: (state) =>

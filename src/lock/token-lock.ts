@@ -15,6 +15,7 @@ import type { Clock } from "../system/environment/clock.ts"
 import type { AnyNetwork } from "../system/environment/network.ts"
 import { atMost, type Budget } from "../system/faults/budget.ts"
 import type { Faults } from "../system/faults/fault.ts"
+import { withLeases } from "../system/process/leases.ts"
 import { ignore } from "../system/process/process.ts"
 import { machine, type MachineState } from "../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../system/process/subjects.ts"
@@ -22,7 +23,7 @@ import { wholeTicks } from "../system/process/ticks.ts"
 import { system } from "../system/system.ts"
 import { FencedLeaseMessage } from "./fenced-lease/message.ts"
 import { fencedLeaseServer } from "./fenced-lease/server.ts"
-import { type Lease, LEASE_KEYS, validateLease } from "./lease.ts"
+import { type Lease, LEASE_KEYS, minLease, validateLease } from "./lease.ts"
 import { LockPhase } from "./phase.ts"
 
 /** A client that holds the lock until its application releases it, or until its term ends. */
@@ -83,7 +84,9 @@ const tokenLockClient = (server: string, term: number, requests: Budget) => {
     },
     observed: ["phase"],
   })
-  return withSubjects(rules, byTag)
+  return withLeases(withSubjects(rules, byTag), {
+    terms: [{ grantors: [server], minLease: (clock) => minLease(term, clock) }],
+  })
 }
 
 /**

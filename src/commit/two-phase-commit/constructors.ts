@@ -45,6 +45,9 @@ export const twoPhaseCoordinator = (participants: ReadonlyArray<string>) => {
   return withSafetyParameters(
     withEnding(withSubjects(rules, byTag), coordinatorEnding),
     () => ({ participants: setOf(participants) }),
+    // A restart announces each commit again, and an added participant would apply one on which it has not voted.
+    ({ committed }) =>
+      committed ? "call end at the coordinator for each commit that all participants have applied" : undefined,
   )
 }
 
@@ -75,10 +78,12 @@ export const twoPhaseParticipant = (
   maxDecisionRequests: Budget = Infinity,
 ) => {
   const rules = twoPhaseParticipantRules(coordinator, peers, maxDecisionRequests)
-  // An added peer has not voted, and would answer a request for the decision of a committed transaction with `Abort`.
   return withSafetyParameters(
     withEnding(withSubjects(rules, byTag), participantEnding),
     () => ({ peers: setOf(peers) }),
+    // An added peer has not voted, and would answer a request for the decision of a committed transaction with `Abort`.
+    ({ decision, vote }) =>
+      vote === "yes" && decision === "none" ? "wait until every participant knows its outcomes" : undefined,
   )
 }
 

@@ -6,10 +6,12 @@
 import { Schema } from "effect"
 import { knownOptions } from "../../model/validation/options.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
+import { withLeases } from "../../system/process/leases.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
+import { minLease } from "../lease.ts"
 import { LockPhase } from "../phase.ts"
 import { FencedLeaseMessage } from "./message.ts"
 
@@ -112,5 +114,7 @@ export const fencedLeaseClient = (
     },
     observed: ["phase"],
   })
-  return withSubjects(rules, byTag)
+  return withLeases(withSubjects(rules, byTag), {
+    terms: [{ grantors: [names.server], minLease: (clock) => minLease(term, clock) }],
+  })
 }

@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { withLeases } from "../../system/process/leases.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
@@ -68,5 +69,5 @@ export const fencedLeaseServer = (lease: number) => {
     restart: (state) => state.owner === null ? next(state) : next(state, setTimer("expire", lease)),
     observed: ["owner", "token"],
   })
-  return withSubjects(rules, byTag)
+  return withLeases(withSubjects(rules, byTag), { granted: lease })
 }

@@ -11,13 +11,14 @@ import type { Clock } from "../../system/environment/clock.ts"
 import type { AnyNetwork } from "../../system/environment/network.ts"
 import { atMost, type Budget } from "../../system/faults/budget.ts"
 import { type Faults, plan } from "../../system/faults/fault.ts"
+import { withLeases } from "../../system/process/leases.ts"
 import type { AnyProcess } from "../../system/process/process.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { system } from "../../system/system.ts"
-import { type Lease, LEASE_KEYS, validateLease } from "../lease.ts"
+import { type Lease, LEASE_KEYS, minLease, validateLease } from "../lease.ts"
 import { pessimisticLockClientRules, pessimisticLockServerRules } from "../pessimistic-lock.ts"
 
 /**
@@ -43,7 +44,7 @@ import { pessimisticLockClientRules, pessimisticLockServerRules } from "../pessi
  */
 export const pessimisticLockServer = (lease: number) => {
   wholeTicks("a lease", lease, 1)
-  return withSubjects(pessimisticLockServerRules(lease), byTag)
+  return withLeases(withSubjects(pessimisticLockServerRules(lease), byTag), { granted: lease })
 }
 
 /**
@@ -97,7 +98,9 @@ export const pessimisticLockClient = (
     : 0
   const rules = pessimisticLockClientRules(server, term, requests, extensions, maxResent)
   return withSettings(
-    withSubjects(rules, byTag),
+    withLeases(withSubjects(rules, byTag), {
+      terms: [{ grantors: [server], minLease: (clock) => minLease(term, clock) }],
+    }),
     settings,
     (earlier): AnyProcess => pessimisticLockClient(server, term, { ...limits, ...earlier }),
   )

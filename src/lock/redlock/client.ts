@@ -12,6 +12,7 @@ import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
+import { minLease } from "../lease.ts"
 import { LockPhase } from "../phase.ts"
 import { RedlockMessage } from "./message.ts"
 
@@ -138,6 +139,7 @@ export const redlockClient = (
   // The key of a superseded `Del` expires.
   const timed: typeof rules = {
     ...withSafetyParameters(withSubjects(rules, byTag), () => ({ quorums: anyOf(quorum, nodes) })),
+    leases: { terms: [{ grantors: nodes, minLease: (clock) => minLease(term, clock) }] },
     minTicks: { next: Math.min(share, 0.5) },
     hasQuorumWithout: ({ size }) => nodes.length - size >= quorum,
   }

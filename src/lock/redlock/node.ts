@@ -5,6 +5,7 @@
  */
 import { Schema } from "effect"
 import { recoveringWithin } from "../../system/process/data-loss.ts"
+import { withLeases } from "../../system/process/leases.ts"
 import { ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
@@ -93,5 +94,7 @@ export const redlockNode = (lease: number, persistence: RedlockPersistence) => {
     },
     observed: ["owner"],
   })
-  return withSubjects(persistence === "delayedRestart" ? recoveringWithin(node, lease) : node, byTag)
+  return withLeases(withSubjects(persistence === "delayedRestart" ? recoveringWithin(node, lease) : node, byTag), {
+    granted: lease,
+  })
 }

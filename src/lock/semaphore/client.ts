@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { withLeases } from "../../system/process/leases.ts"
 import { type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
@@ -11,6 +12,7 @@ import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
 import { LockPhase } from "../phase.ts"
+import { minLeaseGranted } from "./lease.ts"
 import { SharedLockMessage, type SharedLockMode } from "./message.ts"
 
 /**
@@ -98,7 +100,12 @@ export const sharedLockClient = (
     observed: ["phase"],
   })
   return withSettings(
-    withSubjects(rules, byTag),
+    withLeases(withSubjects(rules, byTag), {
+      terms: [{
+        grantors: [server],
+        minLease: (clock, delay = { min: 0, max: 0 }) => minLeaseGranted(term, clock, delay),
+      }],
+    }),
     settings,
     (earlier): AnyProcess => sharedLockClient(server, mode, term, requests, earlier),
   )

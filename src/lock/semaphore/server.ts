@@ -4,6 +4,7 @@
  * @module
  */
 import { Schema } from "effect"
+import { withLeases } from "../../system/process/leases.ts"
 import { andThen, type AnyProcess, ignore } from "../../system/process/process.ts"
 import { machine, type MachineState } from "../../system/process/shipped-machine.ts"
 import { byTag, withSubjects } from "../../system/process/subjects.ts"
@@ -140,7 +141,7 @@ export const sharedLockServer = (
       ),
   })
   return withSettings(
-    withSubjects(rules, byTag),
+    withLeases(withSubjects(rules, byTag), { granted: lease }),
     settings,
     (earlier): AnyProcess => sharedLockServer(clients, admits, lease, earlier),
   )

@@ -24,7 +24,8 @@ const ORPHAN_TIMEOUT = 5_000
  */
 export class LeaseEnded extends Data.TaggedError("LeaseEnded")<{ readonly node: string; readonly lock: string }> {
   override get message(): string {
-    return `the lease of ${this.node} on the lock ${this.lock} has ended; use a longer term, or extendEvery if the lock has extensions`
+    return `the lease of ${this.node} on the lock ${this.lock} has ended; use extendEvery if the lock has ` +
+      "extensions, or deploy a longer lease at every server, and only then a longer term at the clients"
   }
 }
 

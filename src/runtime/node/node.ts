@@ -102,9 +102,9 @@ export const startNode = Effect.fnUntraced(function*(
   const environment = yield* Environment
   const clock = yield* Clock.Clock
   const header = yield* readHeader(definition.name, name)
-  const parameters = yield* verifyParameters(runnable, options)
-  const stamps = new Map<string, Stamp>((yield* notesOf("stamp")).map(([from, text]) => [from, JSON.parse(text)]))
   const stored = yield* storedInstances
+  const parameters = yield* verifyParameters(runnable, options, stored)
+  const stamps = new Map<string, Stamp>((yield* notesOf("stamp")).map(([from, text]) => [from, JSON.parse(text)]))
   const storedNames = [...stored.keys()]
   // It listens before it asks its peers, so that processes that start together answer each other and lose no message.
   const ready = yield* Deferred.make<void>()

@@ -32,10 +32,10 @@ export const verifyPeerParameters = (
       const changes = expected.filter(([parameter, value]) => (actual?.[parameter] ?? value) !== value)
         .map(([parameter, value]) => `${parameter}: ${actual?.[parameter]} (here ${value})`)
       if (changes.length === 0) return
-      return yield* invalid(
-        `${name} cannot start, since ${peer} runs with ${changes.join("; ")}. The protocol is not safe across such a ` +
-          "change; give all processes the earlier definition, or start a separate system",
-      )
+      const advice = process.beforeChange === undefined
+        ? "The protocol is not safe across such a change; give all processes the earlier definition"
+        : "Keep the logs, and stop all processes before you start any with another definition"
+      return yield* invalid(`${name} cannot start, since ${peer} runs with ${changes.join("; ")}. ${advice}`)
     }),
     { concurrency: "unbounded", discard: true },
   )

@@ -1,8 +1,9 @@
 /**
  * The real durations of a node's timers, and the checks that they satisfy the assumptions of its protocol.
  *
- * With a clock, the protocol has checked its timeouts in ticks, and the nodes must only agree on the length of a tick.
- * Without one, each timer has its own duration, which the process's timer rules constrain.
+ * With a clock, the protocol has checked its timeouts in ticks, so the nodes must agree on the length of a tick, and each
+ * lease must outlast the terms that rely on it. Without a clock, each timer has its own duration, which the process's
+ * timer rules constrain.
  *
  * @module
  */
@@ -23,7 +24,14 @@ export const TIMING_REQUEST = "timing"
 const Durations = Schema.Record(Schema.String, Schema.Tuple([Schema.Finite, Schema.Finite]))
 type Durations = typeof Durations.Type
 
-const Published = Schema.Struct({ tick: Schema.optionalKey(Schema.Finite), timers: Schema.optionalKey(Durations) })
+const Published = Schema.Struct({
+  tick: Schema.optionalKey(Schema.Finite),
+  timers: Schema.optionalKey(Durations),
+  /** The ticks of the leases that it grants. Releases up to 0.15.0 neither send nor read this field and the next. */
+  lease: Schema.optional(Schema.Finite),
+  /** The shortest lease that it needs from each grantor. */
+  minLeases: Schema.optionalKey(Schema.Array(Schema.Tuple([Schema.String, Schema.Finite]))),
+})
 const readPublished = Schema.decodeUnknownOption(Schema.fromJsonString(Published))
 
 /** The timing of one node. */
@@ -96,7 +104,36 @@ const withoutClock = (process: AnyProcess, options: NodeOptions): Timing => {
   }
 }
 
-const withClock = (system: string, clock: Clock, process: AnyProcess, { milliseconds, name }: NodeOptions): Timing => {
+type Definition = RunnableSystem["definition"]
+
+/** The leases that a process needs. If its own definition has a shorter one, as with `mayOverlap`, that is deliberate. */
+const minLeasesOf = ({ network, processes }: Definition, clock: Clock, { leases }: AnyProcess) =>
+  (leases?.terms ?? []).flatMap(({ grantors, minLease }) => {
+    const least = minLease(clock, network.delay)
+    return processes.filter(({ name, process }) => grantors.includes(name) && least <= (process.leases?.granted ?? 0))
+      .map(({ name }) => [name, least] as const)
+  })
+
+type NodeTiming = readonly [name: string, published: typeof Published.Type]
+
+/** Describes how the term of one node may outlast the lease of another, if it may. */
+const overlap = (
+  [holder, { minLeases = [] }]: NodeTiming,
+  [grantor, { lease = Infinity }]: NodeTiming,
+): string | undefined => {
+  const [, least] = minLeases.find(([name, ticks]) => name === grantor && lease < ticks) ?? []
+  if (least === undefined) return undefined
+  return `the term of ${holder} needs a lease of ${least} ticks, but ${grantor} has one of ${lease}, so the lock could have ` +
+    `two holders; deploy a longer lease at ${grantor} before a longer term at ${holder}, and a shorter term before a shorter lease`
+}
+
+const withClock = (
+  definition: Definition,
+  clock: Clock,
+  process: AnyProcess,
+  { milliseconds, name }: NodeOptions,
+): Timing => {
+  const system = definition.name
   if (!isDuration(milliseconds) || milliseconds === 0) {
     throw invalid(
       `milliseconds of ${name} is ${show(milliseconds)}; give the length of a tick of the clock of ${system}`,
@@ -104,16 +141,17 @@ const withClock = (system: string, clock: Clock, process: AnyProcess, { millisec
   }
   const { horizon, rate } = clockOf(clock)
   const usesTime = horizon !== undefined || Object.keys(process.timers).length > 0
+  const own = { tick: milliseconds, lease: process.leases?.granted, minLeases: minLeasesOf(definition, clock, process) }
   return {
     ticks: (time) => Math.floor(time / milliseconds),
     wait: (timer, ticks) => Effect.succeed((ticks || (process.minTicks?.[timer] ?? 0)) * milliseconds),
     // With a clock, a handler detects an overdue timer with `isDue`.
     deadlines: new Map(),
     warnings: [],
-    published: usesTime ? { tick: milliseconds } : undefined,
-    conflict: (peer, { tick = milliseconds }) =>
+    published: usesTime ? own : undefined,
+    conflict: (peer, { tick = milliseconds, ...other }) =>
       Math.max(tick, milliseconds) * rate.min <= Math.min(tick, milliseconds) * rate.max
-        ? undefined
+        ? overlap([name, own], [peer, other]) ?? overlap([peer, other], [name, own])
         : `a tick takes ${milliseconds} ms at ${name} and ${tick} ms at ${peer}, which is more drift than the clock ` +
           `of ${system} allows; give all processes the same milliseconds`,
   }
@@ -124,11 +162,10 @@ const withClock = (system: string, clock: Clock, process: AnyProcess, { millisec
  *
  * @throws InvalidDefinition if a duration is missing, or violates a safety rule.
  */
-export const timingOf = (
-  { clock, name }: RunnableSystem["definition"],
-  process: AnyProcess,
-  options: NodeOptions,
-): Timing => clock === undefined ? withoutClock(process, options) : withClock(name, clock, process, options)
+export const timingOf = (definition: Definition, process: AnyProcess, options: NodeOptions): Timing =>
+  definition.clock === undefined
+    ? withoutClock(process, options)
+    : withClock(definition, definition.clock, process, options)
 
 /** Logs the warnings of a starting node, and compares its durations with those of the peers that are up. */
 export const verifyTiming = Effect.fnUntraced(function*(

@@ -10,10 +10,15 @@ import type { AnyProcess, SafetyParameters } from "./process.ts"
 
 type Names = ReadonlyArray<string>
 
-/** Adds safety parameters to a process. Only the runtime computes them. */
-export const withSafetyParameters = <P extends AnyProcess>(process: P, parameters: () => SafetyParameters): P => ({
+/** Adds safety parameters to a process. Only the runtime computes them. Without `beforeChange`, they can never change. */
+export const withSafetyParameters = <P extends AnyProcess>(
+  process: P,
+  parameters: () => SafetyParameters,
+  beforeChange?: AnyProcess["beforeChange"],
+): P => ({
   ...process,
   safetyParameters: () => ({ ...process.safetyParameters?.(), ...parameters() }),
+  beforeChange,
 })
 
 /** The text of a set of processes. */
