@@ -14,7 +14,7 @@ const backends = new WeakMap<Network, Backend>()
 /** One teardown serves all clients of an execution, because none may be restored before all deadlines are released. */
 export const backendOf = (network: Network, remote: Actor): Backend => {
   if (backends.has(network)) return backends.get(network)!
-  network.timeline.startAt("present")
+  network.timeline.startAt("present", { mayBeEmpty: true })
   const backend = new Backend(network)
   backends.set(network, backend)
   network.teardown(() => {
@@ -38,6 +38,7 @@ export const clockObserver = (network: Controller, name: string, actor: Actor): 
   return {
     usedClock: () => {
       network.readClock(actor)
+      network.timeline.wasRead = true
       // Even a TTL that the setup has set must be able to end during a delay.
       network.agenda.isClockRead = true
     },

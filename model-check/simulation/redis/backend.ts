@@ -10,6 +10,7 @@ import { invalid, SimulationError } from "../base/simulation-error.ts"
 import type { Network } from "../remote/connection.ts"
 import { EPOCH } from "../scheduling/timeline.ts"
 import type { Wire } from "./driver.ts"
+import { ExistingData } from "./existing-data.ts"
 import { Scripts } from "./scripts.ts"
 import { type Clock, Server } from "./server.ts"
 import type { Session } from "./session.ts"
@@ -26,6 +27,7 @@ export interface Waiter {
  */
 export class Backend {
   readonly scripts = new Scripts()
+  readonly existingData = new ExistingData()
   readonly sessions: Array<Session> = []
   /** In the order of their arrival, in which Redis serves them. */
   readonly waiters = new Set<Waiter>()
@@ -67,6 +69,7 @@ export class Backend {
           { dryRun, isSeeded, isObserved: this.onNextDeadline !== undefined },
           !isSeeded && { seededAt: now },
         )
+        if (network.timeline.mayRewind) await this.existingData.inspect(isSeeded)
         await this.#expire(now)
         await job(now)
         this.onNextDeadline?.(Math.min(...this.#servers.values().map(({ nextDeadline }) => nextDeadline)) - EPOCH)
@@ -93,11 +96,21 @@ export class Backend {
     const now = this.#now
     return outside(async () => {
       await this.#tail
+      await this.#chooseTimeOfDay()
       await Promise.all([
         ...this.sessions.map((session) => session.close()),
         ...this.#servers.values().map((server) => server.release(now)),
       ])
     })
+  }
+
+  /** It waits for the end of an execution, because a setup may rely on the processes to consume what it has seeded. */
+  async #chooseTimeOfDay(): Promise<void> {
+    const { hasSetUp, timeline } = this.#network.fixture
+    if (!hasSetUp || !timeline.mayRewind) return
+    await this.existingData.inspect(true)
+    if (this.existingData.isFound) timeline.keepPresent()
+    else timeline.rewind()
   }
 
   async #expire(now: number): Promise<void> {
