@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { FAILURE_KINDS } from "../suite-definition/failure-kind.ts"
 import { type Element, element, history, location, part } from "./browser/dom.ts"
 import { explore } from "./browser/explore.ts"
 import type { WorkerResponse } from "./request.ts"
@@ -18,7 +19,11 @@ const FIRST = "commit/two-phase-commit"
 /** The configuration of a stored URL that has a path but no query. */
 const FORMERLY_FIRST = "commit/two-phase-commit/blocked-2"
 
-const VERDICTS = { holds: "No violation expected", violated: "Counterexamples" } as const
+/** The groups in the menu of configurations. */
+const GROUPS = [
+  { kind: undefined, label: "No violation expected" },
+  ...Object.entries(FAILURE_KINDS).map(([kind, { label }]) => ({ kind, label: `${label}s` })),
+]
 
 /**
  * Starts the worker and returns a function that sends it requests. Its source is embedded, so the page also works from
@@ -64,9 +69,11 @@ const showChoice = ({ configuration, configurations, constants, suite }: Chosen)
   part("specification").href = `specifications/${suite.replaceAll("/", "-")}.html`
   part("suite").value = suite
   part("configuration").replaceChildren(
-    ...Object.entries(VERDICTS).flatMap(([expected, label]) => {
-      const options = configurations.filter(({ verdict }) => verdict === expected)
-        .map(({ name }) => element("option", {}, name))
+    ...GROUPS.flatMap(({ kind, label }) => {
+      const options = configurations.filter((one) => one.kind === kind)
+        .map(({ name, scenario }) =>
+          element("option", { value: name }, scenario === undefined ? name : `${name}: ${scenario}`)
+        )
       return options.length === 0 ? [] : [element("optgroup", { label }, ...options)]
     }),
   )

@@ -73,7 +73,9 @@ export const forwardOutput = (): void => {
 const COLOURS = /(\u001b\[[\d;]*m)/
 
 const print = (to: "stdout" | "stderr") => (...values: ReadonlyArray<unknown>): void => {
-  const text = values.join(" ").split(COLOURS).map((part, at) => at % 2 === 0 ? legible(part) : part).join("")
+  // Help and lists are coloured. Notes are not, so a colour code in one comes from the user's text.
+  const parts = to === "stdout" ? values.join(" ").split(COLOURS) : [values.join(" ")]
+  const text = parts.map((part, at) => at % 2 === 0 ? legible(part) : part).join("")
   if (parentPort === null) process[to].write(`${text}\n`)
   else publish({ _tag: "Print", to, text: `${text}\n` })
 }

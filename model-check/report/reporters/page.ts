@@ -12,7 +12,7 @@ import { count, counted } from "../text/count.ts"
 import { escaped } from "../text/markup.ts"
 import { legible, legibleData } from "../text/string.ts"
 import { escapedText, failureSummary, type Reported } from "./junit.ts"
-import { aboveTrace, belowTrace, violationsFirst } from "./property-text.ts"
+import { aboveTrace, belowTrace, meaningLines, violationsFirst } from "./property-text.ts"
 import { coverageTable, resultText } from "./text.ts"
 
 /** Extends a renderer so that each trace also has a space-time diagram. */
@@ -39,14 +39,21 @@ const drawnTrace = (heading: string, explanation: string, diagram: SpaceTime): s
     playerMarkup(diagram),
   ].join("\n")
 
+/** A diagram with the lanes and sentences of its story. A page has room for the changes and the state as well. */
+const narrated = (diagram: SpaceTime, story = diagram): SpaceTime => ({
+  ...story,
+  rows: story.rows.map((row, at) => ({ ...row, changes: diagram.rows[at].changes })),
+  state: diagram.state,
+})
+
 const traceOf = (property: TextProperty, { report }: TextOutcome): string => {
   const { kind, name, parameters = "", trace, verdict } = property
   if (trace?.diagram === undefined) return ""
   const of = parameters === "" ? "" : ` for ${parameters}`
   return drawnTrace(
     `${verdict} ${name} (${kind}${of})`,
-    [...aboveTrace(property), ...belowTrace(property, report, Infinity)].join("\n"),
-    trace.diagram,
+    [...meaningLines(property), ...aboveTrace(property), ...belowTrace(property, report, Infinity)].join("\n"),
+    narrated(trace.diagram, trace.story),
   )
 }
 
@@ -75,7 +82,7 @@ const section = (reported: Reported, isOpen: boolean): string => {
       escaped(showConstants(outcome.constants))
     }</summary>`,
     // The traces are drawn below.
-    `<pre>${escapedText(reported, { untraced: true }).trim()}</pre>`,
+    `<pre>${escapedText(reported, { untraced: true, describes: true }).trim()}</pre>`,
     ...errorDiagram === undefined ? [] : [drawnTrace("trace to the error", "", errorDiagram)],
     ...violationsFirst(report.properties).map((property) => traceOf(property, outcome)),
     coverageOf(outcome),

@@ -61,16 +61,22 @@ export const progressLine = (name: string, progress: Progress, run?: RunProgress
   const { depth, distinct, generated, memoryBytes, phase, queue, seconds, walks } = progress
   // Symbolic search has no queue, and counts transitions only when it ends.
   const isSymbolic = progress.distinctExact !== undefined
-  const rate = magnitude(seconds > 0 ? generated / seconds : 0)
-  const fields = [
-    ...(run === undefined ? [] : runFields(run)),
-    ...(phase === undefined ? [] : [phase]),
+  // Until a search first reports, its counts are unknown, and zeros would look like a hang.
+  const hasCounts = distinct > 0 || generated > 0
+  const hasRate = !isSymbolic && generated > 0 && seconds > 0
+  const counts = [
     walks === undefined ? `${magnitude(distinct)} distinct` : `${magnitude(walks)} walks`,
-    ...(isSymbolic ? [] : [`${rate} ${walks === undefined ? "generated" : "steps"}/s`]),
-    name,
+    ...(hasRate ? [`${magnitude(generated / seconds)} ${walks === undefined ? "generated" : "steps"}/s`] : []),
+  ]
+  const sizes = [
     ...(isSymbolic && depth > 0 ? [`depth ${depth}`] : []),
     ...(walks === undefined && !isSymbolic ? [`depth ${depth}`, `queue ${magnitude(queue)}`] : []),
     showByteSize(memoryBytes),
+  ]
+  const fields = [
+    ...(run === undefined ? [] : runFields(run)),
+    ...(phase === undefined ? [] : [phase]),
+    ...(hasCounts ? [...counts, name, ...sizes] : ["starting", name]),
   ]
   return fields.reduce((line, field) => {
     const longer = line === "" ? field : `${line} · ${field}`

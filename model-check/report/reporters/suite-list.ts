@@ -4,12 +4,14 @@
  * @module
  */
 import type { Expected } from "../../suite-definition/expected.ts"
-import type { Suite } from "../../suite-definition/suite.ts"
+import type { Configuration, Suite } from "../../suite-definition/suite.ts"
 import { showConstants } from "../text/configuration.ts"
 import { count, counted } from "../text/count.ts"
+import { descriptionOf, labelledText } from "../text/description.ts"
 import type { Paint } from "../text/paint.ts"
-import { shortened } from "../text/string.ts"
+import { indented, shortened } from "../text/string.ts"
 import { columns } from "../text/table.ts"
+import { wrapText } from "../text/wrap.ts"
 
 /**
  * One line per suite, sorted by name and so grouped by family.
@@ -42,8 +44,25 @@ const showExpected = (expected: Expected): string => {
   return expected.search === undefined ? "holds" : "holds, by symbolic search"
 }
 
+const HEAD = ["  configuration", "constants", "expected"]
+
+const cellsOf = ({ constants, expected, long = false, name }: Configuration): ReadonlyArray<string> => [
+  `  ${name}`,
+  showConstants(constants),
+  `${showExpected(expected)}${long ? "; long-running" : ""}`,
+]
+
+const suiteText = ({ constants, description, name, source }: Suite, paint: Paint, configurations: string): string =>
+  [
+    `${paint("bold", name)}  ${description}`,
+    ...(source === "" ? [] : [paint("dim", `  ${source}`)]),
+    ...Object.entries(constants).map(([name, { description }]) => `  --set ${name}=…  ${description}`),
+    configurations,
+    "",
+  ].join("\n")
+
 /**
- * Formats suites with their configurations, constants and expected verdicts, as `touchstone list` does.
+ * Formats suites with their configurations, constants and expected verdicts.
  *
  * @example
  * ```ts
@@ -55,19 +74,36 @@ const showExpected = (expected: Expected): string => {
  * @category Reports
  */
 export const listText = (suites: ReadonlyArray<Suite>, paint: Paint): string =>
-  suites.map((suite) =>
-    [
-      `${paint("bold", suite.name)}  ${suite.description}`,
-      ...(suite.source === "" ? [] : [paint("dim", `  ${suite.source}`)]),
-      ...Object.entries(suite.constants).map(([name, { description }]) => `  --set ${name}=…  ${description}`),
-      columns(
-        ["  configuration", "constants", "expected"],
-        suite.configurations.map(({ constants, expected, long = false, name }) => [
-          `  ${name}`,
-          showConstants(constants),
-          `${showExpected(expected)}${long ? "; long-running" : ""}`,
-        ]),
-      ),
-      "",
-    ].join("\n")
-  ).join("\n")
+  suites.map((suite) => suiteText(suite, paint, columns(HEAD, suite.configurations.map(cellsOf)))).join("\n")
+
+/** A table with one line per configuration, whose last column has its kind and its description. */
+const describedTable = ({ configurations, page }: Suite): string =>
+  columns(
+    [...HEAD, "description"],
+    configurations.map((configuration) => {
+      const { kind, scenario } = descriptionOf(page, configuration)
+      return [...cellsOf(configuration), labelledText(kind, scenario)]
+    }),
+  )
+
+/** A paragraph per configuration, since that table is too wide for a terminal. */
+const describedParagraphs = ({ configurations, page }: Suite, paint: Paint): string =>
+  configurations.flatMap((configuration) => {
+    const [name, constants, expected] = cellsOf(configuration)
+    const { kind, scenario } = descriptionOf(page, configuration)
+    const details = [labelledText(kind, scenario), constants && paint("dim", constants)]
+    return ["", `${paint("bold", name)}  ${expected}`, ...indented(details.filter((line) => line !== ""), 4)]
+  }).join("\n")
+
+/**
+ * As {@link listText}, with the kind and the description of each configuration whose suite has a page.
+ *
+ * @param width - the width of the terminal, if the list is for one.
+ */
+export const describedListText = (suites: ReadonlyArray<Suite>, paint: Paint, width?: number): string =>
+  suites.map((suite) => {
+    if (suite.page === undefined) return listText([suite], paint)
+    return width === undefined
+      ? suiteText(suite, paint, describedTable(suite))
+      : wrapText(suiteText(suite, paint, describedParagraphs(suite, paint)), width)
+  }).join("\n")

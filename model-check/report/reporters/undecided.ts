@@ -46,3 +46,16 @@ export const undecidedLines = (outcome: TextOutcome): ReadonlyArray<string> => {
   const unreached = open.filter((name) => properties.find((one) => one.name === name)!.kind === "reachable")
   return outside === 0 ? [] : sentence(unreached, "a witness may lie beyond the constraint; relax the constraint")
 }
+
+/** The properties that are undecided only because the search stopped at a violation. */
+export const cutShort = ({ report }: TextOutcome): ReadonlyArray<string> =>
+  report.stopped === "violation" ? incomplete(report).filter((name) => !report.undecided?.includes(name)) : []
+
+/** The line that stands for these properties in a concise report. */
+export const cutShortLines = (names: ReadonlyArray<string>): ReadonlyArray<string> => {
+  if (names.length === 0) return []
+  const subject = names.length > 2 ? `${names.length} properties` : names.join(" and ")
+  return [
+    `the search stopped, so ${subject} ${names.length === 1 ? "is" : "are"} undecided; check with --keep-going`,
+  ]
+}

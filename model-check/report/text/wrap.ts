@@ -8,14 +8,22 @@ import { wrapAnsi } from "fast-wrap-ansi"
 /** The hanging indent, in columns. */
 const HANGING_INDENT = 4
 
-const wrapLine = (line: string, width: number): string => {
-  if (!wrapAnsi(line, width, { hard: true, trim: false }).includes("\n")) return line
-  const indentWidth = line.length - line.trimStart().length
-  const indent = " ".repeat(Math.min(indentWidth + HANGING_INDENT, Math.floor(width / 2)))
-  const [first = "", ...rest] = wrapAnsi(line.trimStart(), width - indent.length, { hard: true }).split("\n")
-  return [" ".repeat(indentWidth) + first, ...rest.map((part) => indent + part)].join("\n")
+/** The indentation of a line, with any colour codes before or within it. */
+// oxlint-disable-next-line no-control-regex -- a colour code begins with a control character
+const MARGIN = /^(?: |\u001b\[[\d;]*m)*/
+
+/** Wraps a line, which may contain colour codes, to at most `width` columns. */
+export const wrappedLines = (line: string, width: number, hanging = HANGING_INDENT): ReadonlyArray<string> => {
+  const wrapped = (text: string, room: number, trim: boolean): ReadonlyArray<string> =>
+    wrapAnsi(text, Math.max(1, room), { hard: true, trim }).split("\n")
+  if (width === Infinity || wrapped(line, width, false).length === 1) return [line]
+  const text = line.replace(MARGIN, (margin) => margin.replaceAll(" ", ""))
+  const indentWidth = line.length - text.length
+  const indent = " ".repeat(Math.min(indentWidth + hanging, Math.max(0, Math.floor(width / 2))))
+  const [first = "", ...rest] = wrapped(text, width - indent.length, true)
+  return [" ".repeat(indentWidth) + first, ...rest.map((part) => indent + part)]
 }
 
-/** Wraps text, which may contain colour codes, to at most `width` columns. */
+/** Wraps each line of a text. */
 export const wrapText = (text: string, width: number): string =>
-  text.split("\n").map((line) => wrapLine(line, width)).join("\n")
+  text.split("\n").flatMap((line) => wrappedLines(line, width)).join("\n")

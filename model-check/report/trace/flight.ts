@@ -91,17 +91,19 @@ export const flightsOf = (model: AnyModel, trace: Trace): ReadonlyArray<Flight> 
   const all: Array<Flight & { readonly ends: Array<End> }> = []
   /** The messages still in flight. */
   let open: typeof all = []
+  const incarnations = new Map(processes.map((process) => [process, 1]))
   trace.steps.forEach((step, at) => {
     const former = trace.steps[at - 1]?.state
+    for (const [process, number] of incarnations) {
+      if (isAlive(step.state, process) && !isAlive(former ?? step.state, process)) incarnations.set(process, number + 1)
+    }
     const { channel, envelope: about = channel } = former === undefined ? {} : withAffectedMessage(former, step)
     const envelope = partOf(about)
     const how = ENDS[eventOf(step)]
     if (how !== undefined && envelope?._tag === "Envelope") {
       const equal = open.filter((flight) => encode(flight.envelope) === encode(asSent(envelope)))
       // Prefer a message of exactly this age. There may be none, since ages saturate at their maximum.
-      const ofAge = equal.filter(({ sentAt }) =>
-        ticksBetween(trace, sentAt, at) === ("age" in envelope ? envelope.age : undefined)
-      )
+      const ofAge = equal.filter(({ sentAt }) => "age" in envelope && ticksBetween(trace, sentAt, at) === envelope.age)
       const likely = ofAge.length > 0 ? ofAge : equal
       const flight = how === "never sent" ? likely.at(-1) : likely[0]
       const isAgain = how === "arrives" && flight?.ends.length !== 0
@@ -114,7 +116,7 @@ export const flightsOf = (model: AnyModel, trace: Trace): ReadonlyArray<Flight> 
     for (const { ends } of gone) ends.push({ at, how: "gone" })
     open = open.filter((flight) => !gone.includes(flight))
     const sent = without(now, open.map(({ envelope }) => envelope))
-      .map((envelope) => ({ envelope, sentAt: at, incarnation: incarnationOf(trace, envelope.from, at), ends: [] }))
+      .map((envelope) => ({ envelope, sentAt: at, incarnation: incarnations.get(envelope.from) ?? 1, ends: [] }))
     open.push(...sent)
     all.push(...sent)
   })

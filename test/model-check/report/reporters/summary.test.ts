@@ -28,6 +28,22 @@ it("counts each configuration in one column, by family", () => {
   ])
 })
 
+it("counts a configuration as its page classifies it", () => {
+  const kinds: { readonly [suite: string]: string } = { "commit/s12": "flawed", "commit/s13": "seeded" }
+  const classified = outcomes.map((one) => one.configuration === "blocked" ? { ...one, kind: kinds[one.suite] } : one)
+  expect(summaryText(classified)).toMatch(/limitations +flawed +bugs caught .*\n.*\ncommit\/ +12 +4 +1 +13 /)
+  expect(nextStepsText(classified)).toContain("commit/s14/blocked")
+  expect(summaryText(classified.filter(({ suite }) => suite === "commit/s12"))).toMatch(
+    /blocked +violated \(flawed variant\)/,
+  )
+})
+
+it.each([50, 80])("has a legend for each column that fits into %i columns", (width) => {
+  const [table, legend] = summaryText(outcomes, width).split("\n\n").map((part) => part.split("\n"))
+  expect(legend.map((line) => line.split(":")[0])).toEqual(table[0].split(/ {2,}/).slice(1))
+  expect(legend.join()).not.toContain("undefined")
+})
+
 it("counts a seeded bug that is missed as unexpected only", () => {
   const missed = [...outcomes, outcome("lock/new", "sabotage-three", violated, reportOf("holds"))]
   expect(summaryText(missed)).toMatch(/\nlock\/ +1 +24 +12 +24 /)

@@ -3,10 +3,10 @@
  *
  * @module
  */
-import type { AnyModel } from "../../src/model/model.ts"
-import { narrationOf } from "../report/diagram/narration.ts"
-import type { Narration } from "../report/diagram/space-time.ts"
-import type { ProtocolPage, Story } from "../suite-definition/protocol-page.ts"
+import type { AnyModel } from "../../../src/model/model.ts"
+import type { ProtocolPage, Story } from "../../suite-definition/protocol-page.ts"
+import { narrationOf } from "./narration.ts"
+import type { Narration } from "./space-time.ts"
 
 /** A configuration of a suite that has a specification page. */
 export interface Narrated {
