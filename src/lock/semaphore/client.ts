@@ -11,6 +11,7 @@ import { byTag, withSubjects } from "../../system/process/subjects.ts"
 import { wholeTicks } from "../../system/process/ticks.ts"
 import { withSettings } from "../../system/process/with-settings.ts"
 import { resolveSettings } from "../../system/rules/settings.ts"
+import { minLease } from "../lease.ts"
 import { LockPhase } from "../phase.ts"
 import { minLeaseGranted } from "./lease.ts"
 import { SharedLockMessage, type SharedLockMode } from "./message.ts"
@@ -103,7 +104,7 @@ export const sharedLockClient = (
     withLeases(withSubjects(rules, byTag), {
       terms: [{
         grantors: [server],
-        minLease: (clock, delay = { min: 0, max: 0 }) => minLeaseGranted(term, clock, delay),
+        minLease: (clock, delay) => delay === undefined ? minLease(term, clock) : minLeaseGranted(term, clock, delay),
       }],
     }),
     settings,

@@ -67,7 +67,7 @@ describe("the transfer of the runtime's guide", () => {
   it("ends the session of a killed participant that could still prepare", async () => {
     const { column } = bank.databases.p1
     await column("create function stall() returns trigger language plpgsql as 'begin perform pg_sleep(600); end'")
-    // A deferred trigger runs within PREPARE TRANSACTION.
+    // A deferred trigger runs within the request that prepares.
     await column(
       "create constraint trigger stall after update on accounts initially deferred for each row execute function stall()",
     )
