@@ -30,8 +30,8 @@ const configurations = suites.flatMap((suite) =>
 )
 
 describe.each(configurations)("no walk violates a property of $name", ({ model, own }) => {
-  const schedulers = (["swarm", "uniform", "profiles"] as const)
-    .filter((scheduler) => scheduler !== "profiles" || obstacleToDirectWalks(model) === undefined)
+  const direct = obstacleToDirectWalks(model) === undefined ? ["profiles", "rounds"] as const : []
+  const schedulers = ["swarm", "uniform", ...direct] as const
 
   it.each(schedulers)("with the scheduler %s", { timeout: 3_600_000 }, async (scheduler) => {
     // The number of walks was chosen for the configuration's own scheduler. Another may be much slower.

@@ -14,6 +14,8 @@ export interface Effort {
   readonly enough?: number
   readonly depth: number
   readonly seed: number
+  /** Default: guided walks of the scheduler `swarm`. */
+  readonly scheduler?: "rounds"
   /** Whether a counterexample is shrunk. Default: false. */
   readonly shrinks?: boolean
 }
@@ -27,12 +29,12 @@ export interface Fuzzed {
   readonly unreached: ReadonlyArray<string>
 }
 
-/** Searches for a violation with guided walks. */
+/** Searches for a violation. */
 export const search = (
   model: AnyModel,
-  { depth, enough = Infinity, seed, shrinks = false, walks }: Effort,
+  { depth, enough = Infinity, scheduler, seed, shrinks = false, walks }: Effort,
 ): Fuzzed => {
-  const arbitrary = behaviours(model, { depth, guided: true })
+  const arbitrary = behaviours(model, scheduler === undefined ? { depth, guided: true } : { depth, scheduler })
   const unreached = () => Object.keys(arbitrary.reachedBy).filter((name) => arbitrary.reachedBy[name] === 0)
   let made = 0
   let hasFailed = false

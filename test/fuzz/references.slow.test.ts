@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest"
+import { obstacleToDirectWalks } from "../../model-check/engine/walk/direct-walker.ts"
 import { suites } from "../../model-check/suites/index.ts"
-import { replay } from "../support/replay.ts"
+import { models, replay } from "../support/replay.ts"
 import { search } from "./fuzz.ts"
 import { fuzzedModel, fuzzedProperties, fuzzedSize, PLANS, RUNS } from "./references.ts"
 
@@ -30,3 +31,13 @@ describe.each(Object.entries(PLANS))("fuzzing %s with fast-check", (name, { dept
     expect(counterexample?.violation?.property).toBe(property)
   })
 })
+
+const systems = suites.filter((suite) => suite.name in PLANS && obstacleToDirectWalks(fuzzedModel(suite)) === undefined)
+
+it.each(systems.map((suite) => [suite.name, suite] as const))(
+  "fuzzing %s in rounds finds no violation",
+  (name, suite) => {
+    const effort = { walks: models(RUNS), depth: PLANS[name].depth, seed: replay.seed, shrinks: true }
+    expect(search(fuzzedModel(suite), { ...effort, scheduler: "rounds" }).counterexample?.toString()).toBeUndefined()
+  },
+)

@@ -185,6 +185,9 @@ export const CheckResult = Schema.Struct({
       "the number of levels, with the initial states as level 1; for random walks, the number of states in the longest walk; 0 if symbolic search did not proceed level by level",
   }),
   walks: Schema.optionalKey(Count).annotate({ description: "for random walks: the number of walks" }),
+  extraWalks: Schema.optionalKey(Count).annotate({
+    description: "for random walks: the number of walks in rounds that the default scheduler added to those",
+  }),
   seconds: NonNegative,
   userCalls: Count.annotate({ description: "the number of calls to model functions" }),
   peakMemoryBytes: Count,

@@ -36,7 +36,7 @@ export const renderedResult = (outcome: OutcomeAsJson): CheckResult => {
     ...pick(report, "vacuous", "caught", "remarks", "assumptions"),
     ...appliedRulesOf(report),
     ...pick(report, "unaudited", "sampledAudits", "auditCost", "undecided"),
-    ...pick(report, "distinct", "distinctExact", "generated", "depth", "walks", "seconds", "userCalls"),
+    ...pick(report, "distinct", "distinctExact", "generated", "depth", "walks", "extraWalks", "seconds", "userCalls"),
     ...pick(report, "peakMemoryBytes", "collisionProbability", "stopped", "growing", "profile"),
     ...(error !== undefined && { error }),
   }

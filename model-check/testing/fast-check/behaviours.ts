@@ -7,10 +7,11 @@
 import * as fc from "fast-check"
 import { type AnyModel, isModel, type PlainStateOf } from "../../../src/model/model.ts"
 import type { PlainState, Trace } from "../../../src/model/trace.ts"
-import { invalid, withKnownKeys } from "../../../src/model/validation/definition.ts"
+import { invalid, oneOf, withKnownKeys } from "../../../src/model/validation/definition.ts"
 import { validateFlags } from "../../../src/model/validation/flags.ts"
 import { Fuzzer } from "../../engine/walk/fuzzer.ts"
 import { type LassoFinder, lassoFinders } from "../../engine/walk/lasso-finder.ts"
+import { ProfileFuzzer } from "../../engine/walk/profile-fuzzer.ts"
 import { RenewingWalker } from "../../engine/walk/renewing-walker.ts"
 import { validateWalks } from "../../engine/walk/walk-search.ts"
 import type { Violation, Walk, WalkPath } from "../../engine/walk/walk.ts"
@@ -50,6 +51,11 @@ export interface BehaviourOptions {
    * Default: false.
    */
   readonly guided?: boolean
+  /**
+   * `swarm`, the default, varies the rates of faults and timeouts. `rounds` lets bare majorities of a system take turns,
+   * and cannot be `guided`. Each finds bugs that the other misses, so test a protocol with quorums under both.
+   */
+  readonly scheduler?: "swarm" | "rounds"
   /**
    * The goals that the behaviours must be able to reach; none by default. An arbitrary cannot know when its test ends.
    * So it makes up to 100 trial runs from fixed seeds when it is created, and throws `NotAsExpected` if they miss a goal.
@@ -123,14 +129,15 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
 
   constructor(model: AnyModel, options: BehaviourOptions, variation: Variation = {}) {
     super()
-    const { depth = 100, guided = false, mustReach } = options
+    const { depth = 100, guided = false, mustReach, scheduler = "swarm" } = options
     const { scope, stutters = false, walkOf } = variation
     validateWalks({ depth })
     this.#model = model
     this.#walkers = new RenewingWalker(model, { stutters })
     const fuzzer = new Fuzzer(model, this.#walkers)
+    const rounds = scheduler === "rounds" ? new ProfileFuzzer(model, this.#walkers, { scheduler }) : undefined
     this.#walk = (seed) =>
-      walkOf?.(this.#walkers.next(), seed, depth) ??
+      walkOf?.(this.#walkers.next(), seed, depth) ?? rounds?.replayed(seed, depth) ??
         (guided ? fuzzer.guided(seed, depth) : fuzzer.independent(seed, depth))
     this.#lassosOf = lassoFinders(model)
     this.reachedBy = Object.fromEntries(
@@ -139,7 +146,7 @@ export class BehaviourArbitrary extends fc.Arbitrary<FuzzedBehaviour> implements
     this.#coverage = new WalkCoverage(model, () => this.#walkers.milestones, scope)
     assertReachable(model, { depth, mustReach }, this.unseen, () => {
       // Guided walks depend on earlier ones, so the trials have an arbitrary of their own.
-      const trials = new BehaviourArbitrary(model, { depth, guided }, variation)
+      const trials = new BehaviourArbitrary(model, { depth, guided, scheduler }, variation)
       return (seed) => {
         trials.#coveredWalk(seed)
         return trials.unseen
@@ -218,8 +225,12 @@ export const validateArguments = (caller: string, model: unknown, options: Behav
   if (!isModel(model)) {
     throw invalid(`${caller}(…) takes a model; for a system, pass system.model(properties)`)
   }
-  withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided", "mustReach"])
+  withKnownKeys(`the options of ${caller}(…)`, options, ["depth", "guided", "mustReach", "scheduler"])
   validateFlags({ guided: options.guided ?? false }, ["guided"])
+  oneOf("scheduler", options.scheduler ?? "swarm", ["swarm", "rounds"])
+  if (options.guided === true && options.scheduler === "rounds") {
+    throw invalid(`the scheduler "rounds" of ${caller}(…) cannot be guided; remove one of the two options`)
+  }
 }
 
 /**

@@ -248,9 +248,10 @@ export const stepsOf = <const L extends Processes, N extends L[number]["name"]>(
   const model = asIndependentAs(given, clock === undefined ? logged : withTimeSkip(logged, clock, network))
   const scope = scopeOf(logged, role, processes[names.indexOf(role)].process)
   const project = () => projection(definition, role) as Projection<any>
-  if (scheduler === "focused") return new DirectRuns(model, options, { role, scope, project })
+  const { scheduler: _, ...limits } = options
+  if (scheduler === "focused") return new DirectRuns(model, limits, { role, scope, project })
   const walkOf = roleWalks(model, role, clock)
-  return new BehaviourArbitrary(model, options, { stutters: true, walkOf, scope }).mapCovering(({ steps }) => {
+  return new BehaviourArbitrary(model, limits, { stutters: true, walkOf, scope }).mapCovering(({ steps }) => {
     const { add, value } = project()
     steps.forEach((step, at) => add(step, steps[at - 1]?.state, step.state))
     return value
