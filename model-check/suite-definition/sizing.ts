@@ -57,6 +57,8 @@ export interface SizedConfiguration extends Configuration, Pick<SizedCheck, "bou
   /** The name of its check. A check that is limited to a smaller size has a second configuration, which is fuzzed. */
   readonly check: string
   readonly size: number
+  /** The properties that the table lists even if they are not violated. Default: all. */
+  readonly listed?: ReadonlyArray<string>
   /** The size constant, and the constants of the configuration from which this one was derived. */
   readonly origin: { readonly constant: string; readonly constants: ConstantsOf }
 }

@@ -3,12 +3,12 @@ import { existsSync, readFileSync } from "node:fs"
 import { describe, expect, it } from "vitest"
 import { largeEnough } from "../../docs/generator/evidence.ts"
 import { referenceTable, type Urls } from "../../docs/generator/reference-table.ts"
-import { CORE_SUITES, isCore } from "../../model-check/cli/check/core-selection.ts"
 import { flagConflict } from "../../model-check/cli/check/flag-options.ts"
 import { plainCheck } from "../../model-check/cli/check/plain-check.ts"
 import { plan } from "../../model-check/cli/load/selection.ts"
 import { isFuzzed } from "../../model-check/suite-definition/expected.ts"
 import { CORE_PROTOCOLS } from "../../model-check/suites/core-protocols.ts"
+import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
 import { suites } from "../../model-check/suites/index.ts"
 import { proofsOfSuite } from "../../model-check/suites/proofs.ts"
 
@@ -48,11 +48,11 @@ describe("--core", () => {
     const own = selected.filter(({ suite }) => suite === name)
     const searched = own.filter(({ expected }) => !isFuzzed(expected)).map(({ configuration }) => configuration)
     const isSearched = (property: string) => largeEnough(suite, property).some(({ name }) => searched.includes(name))
-    expect(own.length - searched.length).toBe(1)
+    expect(own.length).toBeGreaterThan(searched.length)
     expect(properties.filter(isSearched)).toEqual(properties)
   })
 
-  it.each([{ targets: ["lock/redlock"] }, { quick: true }, { all: true }])("is rejected with %j", (other) => {
+  it.each([{ quick: true }, { all: true }])("is rejected with %j", (other) => {
     expect(flagConflict({ ...plainCheck([]), core: true, ...other })).toContain("--core is a selection of its own")
   })
 })

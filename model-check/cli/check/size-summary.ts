@@ -4,6 +4,7 @@
  * @module
  */
 import { Effect, Struct } from "effect"
+import type { AnyState } from "../../../src/model/actions/action.ts"
 import type { AnyModel } from "../../../src/model/model.ts"
 import type { SizedRun, SizeSummary } from "../../report/reporters/size-table.ts"
 import { showConstants } from "../../report/text/configuration.ts"
@@ -14,11 +15,17 @@ import { loadedFiles } from "../load/module-loader.ts"
 import type { Selected } from "../load/selection.ts"
 import type { SizedSuite } from "../load/sized-selection.ts"
 
+/** The processes that may lose their disks, unless all may. Few protocols survive that at a server. */
+const diskOwners = ({ initial: [first], processes = [] }: AnyModel): ReadonlyArray<string> => {
+  const owners = processes.filter((name) => (first as AnyState).leftOf?.replacement[name] !== 0)
+  return owners.length < processes.length ? owners : []
+}
+
 /** A system has fault budgets. Any other model can only mark actions as faults. */
 const faultsOf = (model: AnyModel): string =>
   model.processes === undefined
     ? Object.keys(model.actions).filter((name) => model.actions[name].fault).join(", ")
-    : faultsText(budgetsOf(model))
+    : faultsText(budgetsOf(model), { replacement: diskOwners(model) })
 
 const invariantsOf = ({ properties }: AnyModel): ReadonlyArray<string> =>
   Object.keys(properties).filter((name) => {
@@ -41,11 +48,11 @@ const provedIn = async (suite: string): Promise<SizeSummary["proved"]> => {
  * @param hasSettings - whether `--set` is given, which may contradict the bounds that a check states in words.
  */
 export const sizeSummary = (
-  { configurations, name, size: { constant, unit = constant } }: SizedSuite,
+  { configurations, isShipped, name, preliminary, size: { constant, unit = constant } }: SizedSuite,
   selected: ReadonlyArray<Selected>,
   hasSettings: boolean,
 ): Effect.Effect<SizeSummary> => {
-  const runs = configurations.flatMap(({ bounds, check, name: configuration, size }): ReadonlyArray<SizedRun> => {
+  const runs = configurations.flatMap(({ bounds, check, listed, name: configuration, size }): Array<SizedRun> => {
     const found = selected.find((one) => one.suite === name && one.configuration === configuration)
     return found === undefined ? [] : [{
       configuration,
@@ -55,9 +62,19 @@ export const sizeSummary = (
       bounds: hasSettings || bounds === undefined
         ? showConstants(Struct.omit(found.usedConstants(), [constant]))
         : bounds,
-      invariants: invariantsOf(found.model),
+      listed,
+      invariants: invariantsOf(found.model).filter((one) => listed?.includes(one) ?? true),
     }]
   })
   const size = Math.max(...configurations.map((one) => one.size))
-  return Effect.promise(async () => ({ suite: name, size, constant, unit, runs, proved: await provedIn(name) }))
+  return Effect.promise(async () => ({
+    suite: name,
+    isShipped,
+    size,
+    constant,
+    unit,
+    preliminary: preliminary.map((one) => one.name),
+    runs,
+    proved: await provedIn(name),
+  }))
 }

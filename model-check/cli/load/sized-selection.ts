@@ -5,8 +5,9 @@
  */
 import { Console, Effect } from "effect"
 import { shellWord } from "../../report/text/shell-word.ts"
-import { configurationsAt, type SizedConfiguration, type Sizing } from "../../suite-definition/sizing.ts"
+import { configurationsAt, type Sizing } from "../../suite-definition/sizing.ts"
 import type { Suite } from "../../suite-definition/suite.ts"
+import { cheapestFirst, type SizePlan, sizePlan } from "../../suites/size-plan.ts"
 import { UsageError } from "../usage-error.ts"
 import { fileIn } from "./argument.ts"
 import { reasonOf } from "./reason.ts"
@@ -16,9 +17,9 @@ import { suiteNamed } from "./suite-names.ts"
 type Settings = { readonly [name: string]: string }
 
 /** A suite with its configurations for one size. */
-export interface SizedSuite extends Suite {
+export interface SizedSuite extends Omit<Suite, "configurations">, SizePlan {
   readonly size: Sizing
-  readonly configurations: ReadonlyArray<SizedConfiguration>
+  readonly isShipped: boolean
 }
 
 /** The suites that a target names. It must not name a single configuration. */
@@ -35,21 +36,29 @@ const wholeSuites = Effect.fnUntraced(
   },
 )
 
-const resized = Effect.fnUntraced(function*(suite: Suite, sizing: Sizing, size: number, settings: Settings) {
+const resized = Effect.fnUntraced(function*(
+  suite: Suite,
+  sizing: Sizing,
+  size: number,
+  settings: Settings,
+  isShipped: boolean,
+) {
   const { constant, smallest = 1 } = sizing
   const invalid = (reason: string) => new UsageError(`--size ${size}: ${suite.name}: ${reason}`)
   if (Object.hasOwn(settings, constant)) return yield* invalid(`--size sets ${constant}; remove --set ${constant}`)
   if (size < smallest) return yield* invalid(`its checks need a size of at least ${smallest}`)
-  const [configurations, read] = yield* Effect.try({
+  const [checks, read] = yield* Effect.try({
     try: () =>
       [
-        configurationsAt(suite, sizing, size),
+        isShipped
+          ? sizePlan(suite, sizing, size, Object.keys(settings).length > 0)
+          : { preliminary: [], configurations: configurationsAt(suite, sizing, size) },
         suite.constants[constant].read(String(sizing.valueAt?.(size) ?? size)),
       ] as const,
     catch: (cause) => invalid(reasonOf(cause)),
   })
   if ("refused" in read) return yield* invalid(`${constant}: ${read.refused}`)
-  const sized: SizedSuite = { ...suite, size: sizing, configurations }
+  const sized: SizedSuite = { ...suite, ...checks, size: sizing, isShipped }
   return sized
 })
 
@@ -71,7 +80,7 @@ export const planAt = Effect.fnUntraced(function*(size: number | undefined, ...s
     if (sized.some(({ name }) => name === suite.name)) {
       return yield* new UsageError(`two suites are named ${suite.name}; rename one, or check them separately`)
     }
-    sized.push(yield* resized(suite, suite.size, size, settings))
+    sized.push(yield* resized(suite, suite.size, size, settings, suites.includes(suite)))
   }
   if (sized.length === 0) {
     const given = targets.map((target) => shellWord(target)).join(" ")
@@ -80,7 +89,8 @@ export const planAt = Effect.fnUntraced(function*(size: number | undefined, ...s
         `pick a configuration from "touchstone list ${given}", and change its constants with --set`,
     )
   }
-  const found = yield* plan(sized, sized.map(({ name }) => name), settings, true)
+  const ordered = sized.map((suite) => suite.isShipped ? { ...suite, configurations: cheapestFirst(suite) } : suite)
+  const found = yield* plan(ordered, sized.map(({ name }) => name), settings, true)
   const printNotes = unsized.length === 0 ? found.printNotes : Effect.andThen(
     Console.error(`touchstone: skipped for lack of a size: ${unsized.join(", ")}`),
     found.printNotes,

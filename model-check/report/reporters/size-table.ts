@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isAsExpected } from "../outcome/judgement.ts"
 import type { RenderedOutcome, TextOutcome, TextProperty } from "../outcome/rendered.ts"
 import { counted } from "../text/count.ts"
 import type { Paint } from "../text/paint.ts"
@@ -19,18 +20,23 @@ export interface SizedRun {
   readonly size: number
   readonly faults: string
   readonly bounds: string
-  /** Its invariants and step properties. */
+  /** The properties to list even if they are not violated. Default: all. */
+  readonly listed: ReadonlyArray<string> | undefined
+  /** Its listed invariants and step properties. */
   readonly invariants: ReadonlyArray<string>
 }
 
 /** The checks of one suite at the requested size. */
 export interface SizeSummary {
   readonly suite: string
+  readonly isShipped: boolean
   readonly size: number
   /** The name of the size constant. */
   readonly constant: string
   /** The plural noun for what the size counts. */
   readonly unit: string
+  /** The configurations that only look for bugs, and are no evidence for the size. */
+  readonly preliminary: ReadonlyArray<string>
   readonly runs: ReadonlyArray<SizedRun>
   /** The claims of the suite's proofs, and their main restriction. */
   readonly proved: { readonly claims: ReadonlyArray<string>; readonly only: string | undefined } | undefined
@@ -48,6 +54,10 @@ const finished = <O extends RenderedOutcome<unknown, unknown>>(
     const outcome = outcomes.find((one) => one.suite === suite && one.configuration === run.configuration)
     return outcome === undefined ? [] : [{ run, outcome, usesSize: Object.hasOwn(outcome.constants, constant) }]
   })
+
+/** Whether an outcome is that of a preliminary check of this suite. */
+export const isPreliminary = (summary: SizeSummary, outcome: RenderedOutcome<unknown, unknown>): boolean =>
+  outcome.suite === summary.suite && summary.preliminary.includes(outcome.configuration)
 
 const sizeText = (size: number, unit: string): string => size === 1 ? `${unit}=1` : `${size} ${unit}`
 
@@ -80,11 +90,26 @@ type Entry = ReturnType<typeof finished<TextOutcome>>[number] & { readonly prope
 
 const evidenceText = (entry: Entry, { constant, unit }: SizeSummary): string => {
   const { outcome: { report }, property: { kind, verdict }, run: { size }, usesSize } = entry
-  const { stopped, walks } = report
+  const { assumptions = [], stopped, walks } = report
   const [result, scope] = verdict === "incomplete" && walks !== undefined && stopped === "max-walks"
     ? [`${kind === "reachable" ? "not reached" : "no violation"} in ${counted(walks, "walk")}`, size]
     : [verdictText({ ...report, verdict }), sizeText(size, unit)]
-  return usesSize ? `${result} with ${scope}` : `${result} without using ${constant}`
+  const text = usesSize ? `${result} with ${scope}` : `${result} without using ${constant}`
+  const isRestricted = verdict === "holds" && assumptions.some((one) => one.kind === "guard")
+  return isRestricted ? `${text}, in restricted orders` : text
+}
+
+/** The violations of a preliminary check, as rows of the table. */
+const violationRows = ({ configuration, report }: TextOutcome): ReadonlyArray<ReadonlyArray<string>> =>
+  report.properties.flatMap(({ name, verdict }) => verdict === "violated" ? [[name, verdict, configuration, ""]] : [])
+
+const preliminaryNotes = (
+  { preliminary: { length } }: SizeSummary,
+  outcomes: ReadonlyArray<TextOutcome>,
+): Array<string> => {
+  const passed = outcomes.filter(isAsExpected).length
+  const share = passed === length ? "" : `${passed} of `
+  return length === 0 ? [] : [`${share}${counted(length, "preliminary check")} passed; --verbose shows them`]
 }
 
 /** Formats the table of one suite. */
@@ -92,6 +117,8 @@ export const sizeTable = (summary: SizeSummary, outcomes: ReadonlyArray<TextOutc
   const { proved, suite, unit } = summary
   const runs = finished(summary, outcomes)
   const entries = runs.flatMap((one) => one.outcome.report.properties.map((property) => ({ ...one, property })))
+    .filter(({ property, run }) => property.verdict === "violated" || (run.listed?.includes(property.name) ?? true))
+  const preliminary = outcomes.filter((outcome) => isPreliminary(summary, outcome))
   // A witness that was reached is no result of its own, so the notes list it.
   const isReached = ({ property }: Entry) => property.kind === "reachable" && property.verdict === "holds"
   const byProperty = Map.groupBy(entries.filter((entry) => !isReached(entry)), ({ property }) => property.name)
@@ -113,9 +140,13 @@ export const sizeTable = (summary: SizeSummary, outcomes: ReadonlyArray<TextOutc
   const scope = proved?.only === undefined ? "" : ` (${proved.only})`
   return [
     paint("bold", legible(`${suite} with ${sizeText(summary.size, unit)}`)),
-    columns(["property", "evidence", "check", "faults"], rows.map((row) => row.map((cell) => legible(cell, true)))),
+    columns(
+      ["property", "evidence", "check", "faults"],
+      [...preliminary.flatMap(violationRows), ...rows].map((row) => row.map((cell) => legible(cell, true))),
+    ),
     "",
     ...notes,
+    ...preliminaryNotes(summary, preliminary),
     ...claims.length === 0
       ? []
       : [`a proof for any size${scope} covers ${claims.join(", ")}: touchstone prove ${suite}`],

@@ -21,10 +21,18 @@ const NOUNS: { readonly [kind: string]: readonly [one: string, many: string] } =
   wrongSuspicions: ["wrong suspicion", "wrong suspicions"],
 } satisfies Record<BudgetName, readonly [string, string]>
 
-/** The faults that some budgets allow: `a loss, unbounded duplicates, 2 crashes`. */
-export const faultsText = (budgets: ReadonlyMap<string, Budget>): string =>
+/**
+ * The faults that some budgets allow: `a loss, unbounded duplicates, 2 crashes`.
+ *
+ * @param only - the processes to name, by fault kind.
+ */
+export const faultsText = (
+  budgets: ReadonlyMap<string, Budget>,
+  only: { readonly [kind: string]: ReadonlyArray<string> | undefined } = {},
+): string =>
   Array.from(budgets, ([kind, budget]) => {
-    const [one, many] = NOUNS[kind]
+    const where = only[kind]?.length ? ` (only ${only[kind].join(", ")})` : ""
+    const [one, many] = NOUNS[kind].map((noun) => noun + where)
     if (typeof budget !== "number") return `unbounded ${many}`
     return budget === 1 ? `a ${one}` : counted(budget, one, many)
   }).join(", ") || "none"

@@ -145,6 +145,9 @@ export const multiPaxosSuite: Suite = suite({
     }),
     holds("stop", "A server crashes permanently", { constants: { ...base, leaders: 2, stops: 1 }, model: answered }),
     holds("five-servers", "Two of five servers crash permanently", { constants: fiveServers, model: answered }),
+    holds("five-servers-elect", "A candidate collects the promises of five servers, which may be duplicated", {
+      constants: { ...base, servers: 5, requests: 0 }, model: serve(majority, lemmas),
+    }),
     holds("five-servers-leader-change", "Two of five servers lead in turn", {
       constants: { ...base, servers: 5, leaders: 2 }, model: unannounced(agreed), long: true,
     }),
@@ -160,12 +163,16 @@ export const multiPaxosSuite: Suite = suite({
     holds("client-crashes", "A client crashes and retries", {
       constants: clientCrashing, model: serve(majority, slotVotes, answering, leaderProgress, consistentRetries),
     }),
+    holds("dropped-once", "A message is lost", { constants: oneLoss, model: answeredAndLearnt }),
     holds("dropped", "Two messages are lost", { constants: { ...oneLoss, losses: 2 }, model: answeredAndLearnt }),
     holds("fifo", "One lost message on FIFO channels", {
       constants: { ...oneLoss, requests: 2, network: "fifo" }, model: answeredAndLearnt,
     }),
     holds("fifo-leader-change", "Another server takes over, and a message is lost", {
       constants: { ...oneLoss, leaders: 2, network: "fifo" }, model: serve(majority, slotVotes, lemmas),
+    }),
+    holds("step-lemmas", "The rules of single steps, while two servers compete", {
+      constants: pair, model: serve(majority, slotVotes, lemmas, ownContacts),
     }),
     // On this network, only a loss permits a heartbeat, so the progress after a server's restart is not checked.
     holds("fifo-crash", "Two entries compete, and the server that cast the only vote restarts", {
@@ -183,6 +190,10 @@ export const multiPaxosSuite: Suite = suite({
     }),
     holds("outbid-crash-loss", "Two servers that both lead, with nacks, one crash and one lost message", {
       constants: { ...withNacks, servers: 2, leaders: 2, crashes: 1, crashing: 2, losses: 1 }, model: nacked,
+    }),
+    holds("outbid-crash-loss-idle", "Two servers that both lead, with one crash and one lost message, but no request", {
+      constants: { ...withNacks, servers: 2, leaders: 2, requests: 0, crashes: 1, crashing: 2, losses: 1 },
+      model: nacked,
     }),
     // All servers can lead and there are no requests, so only the ballots are exercised.
     holds("outbid-ballots", "Three candidates, with nacks", {

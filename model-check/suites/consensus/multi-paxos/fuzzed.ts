@@ -113,6 +113,11 @@ export const fuzzedServices = (bug?: SeededChange) => [
     constants: allFaults, model: modelOf({ batchBytes: 1 }, bug), fuzz: effort,
     covers: ["leaderChange + crashStop + crashRecovery"],
   }),
+  // A search with three leaders and two competing entries would take minutes.
+  fuzzed("rounds-5", "Bare majorities of five servers take turns, under every kind of fault", {
+    constants: allFaults, model: modelOf({ batchBytes: 1 }, bug),
+    fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
+  }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
     constants: { ...allFaults, servers: 3, stops: 0 }, fuzz: effort, covers: ["leaderChange + crashRecovery"],
     model: modelOf({ batchBytes: 250, object: account, operations: [1, -1] }, bug),

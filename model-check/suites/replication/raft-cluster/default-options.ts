@@ -283,6 +283,11 @@ export const withDefaultOptions = [
     constants: { ...base, terms: [0, 4, 0] },
     model: modelWith({ ...defaults, past: diverged }, safe, lemmas, settled, makesProgress),
   }),
+  // A heartbeat can then bring a commit index that covers entries which the follower has yet to replace.
+  holds("defaults-diverged-lost", "Logs have diverged, and a message is lost", {
+    constants: { ...idle, terms: [4, 0, 0] },
+    model: modelWith({ ...defaults, past: diverged, network: fifo({ loss: 1 }) }, safe, lemmas),
+  }),
   holds("defaults-lost", "A message is lost", {
     constants: ofThree, model: modelWith({ ...defaults, network: fifo({ loss: 1 }) }, safe, lemmas),
   }),

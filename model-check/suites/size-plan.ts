@@ -1,0 +1,113 @@
+/**
+ * What `--size` checks of a shipped suite, beyond its sizing.
+ *
+ * A search reaches five nodes by giving up contention, but most bugs need a second ballot or request rather than a
+ * further node. So the suite's small configurations run first, and its walks keep the lemmas, which fail long before a
+ * main property does.
+ *
+ * @module
+ */
+import type { AnyModel } from "../../src/model/model.ts"
+import { isFuzzed, withoutCounts } from "../suite-definition/expected.ts"
+import { configurationsAt, type SizedConfiguration, type Sizing } from "../suite-definition/sizing.ts"
+import type { Configuration, Suite } from "../suite-definition/suite.ts"
+import { withoutProperties } from "../suite-definition/witness.ts"
+import { isCore, isSmall } from "./core-selection.ts"
+import { leavingOneCopy } from "./replication/failover/one-copy.ts"
+
+/** A check that only looks for bugs. It is no evidence for the size, so the table lists only its violations. */
+export interface PreliminaryCheck extends Configuration {
+  /** A bug can make a search infinite, which must not hold up the later checks. */
+  readonly maxStates?: number
+}
+
+/** The checks of a suite at a size. */
+export interface SizePlan {
+  readonly preliminary: ReadonlyArray<PreliminaryCheck>
+  readonly configurations: ReadonlyArray<SizedConfiguration>
+}
+
+/** The additions that are particular to one suite. */
+interface Additions {
+  /** Further preliminary configurations, which are too slow for `--core`. */
+  readonly plus?: ReadonlyArray<string>
+  /** The number of preliminary walks in which bare majorities take turns. */
+  readonly rounds?: number
+  /** Keeps the faults of the walks within those that the protocol tolerates at a size. */
+  readonly tolerated?: (model: AnyModel, size: number) => AnyModel
+}
+
+const ADDITIONS: { readonly [suite: string]: Additions | undefined } = {
+  "consensus/single-decree-paxos": { rounds: 400 },
+  "consensus/multi-paxos": { rounds: 80 },
+  "replication/raft-cluster": { rounds: 75 },
+  "replication/failover": { tolerated: leavingOneCopy },
+}
+
+const ROUND_STEPS_PER_NODE = 40
+
+/** Far more states than the correct protocol has. */
+const stateLimit = (distinct: number): number => 20_000 + 10 * distinct
+
+/** Keeps the properties that a walk can violate, and these witnesses. Whether it reaches others depends on luck. */
+const forWalks = (model: AnyModel, witnesses: ReadonlyArray<string> = []): AnyModel =>
+  withoutProperties(
+    model,
+    Object.entries(model.properties)
+      .filter(([name, { about, sought }]) => about === "graph" || (sought === "example" && !witnesses.includes(name)))
+      .map(([name]) => name),
+  )
+
+/** A configuration of a suite as a preliminary check. */
+export const asPreliminary = (row: Configuration): PreliminaryCheck =>
+  "distinct" in row.expected
+    ? { ...row, expected: withoutCounts(row.expected), maxStates: stateLimit(row.expected.distinct) }
+    : { ...row, model: (constants) => forWalks(row.model(constants)) }
+
+/** The configurations of a suite that run first. Searches precede walks, since their counterexamples are shorter. */
+const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<PreliminaryCheck> =>
+  configurations
+    .filter(({ expected, long, name: configuration }) => {
+      const row = { suite, configuration, expected }
+      const isChosen = isCore(row) || isSmall(row) || ADDITIONS[suite]?.plus?.includes(configuration) === true
+      return isChosen && expected.verdict === "holds" && long !== true
+    })
+    .map(asPreliminary)
+    .toSorted((one, other) => (one.maxStates ?? Number.MAX_VALUE) - (other.maxStates ?? Number.MAX_VALUE))
+
+/**
+ * Plans the checks of a shipped suite, whose sizing has a check `walks`.
+ *
+ * @param hasSettings - whether `--set` is given. Other constants may break the assumptions of the small configurations
+ *   and the lemmas, so these are then left out.
+ */
+export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings = false): SizePlan => {
+  const { rounds, tolerated = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
+  const sized = configurationsAt(suite, sizing, size)
+  const { configuration, properties = [] } = sizing.checks!["walks"]
+  const plain = sized.find(({ name }) => name === "walks")!
+  const { model } = hasSettings ? plain : suite.configurations.find(({ name }) => name === configuration)!
+  const walks: SizedConfiguration = {
+    ...plain,
+    listed: properties,
+    model: (constants) => forWalks(tolerated(model(constants), size), properties),
+  }
+  const inRounds = (count: number): PreliminaryCheck =>
+    asPreliminary({
+      name: "rounds",
+      constants: walks.constants,
+      model: walks.model,
+      expected: { verdict: "holds", fuzz: { walks: count, depth: ROUND_STEPS_PER_NODE * size, scheduler: "rounds" } },
+    })
+  return {
+    preliminary: hasSettings ? [] : [...smallRows(suite), ...rounds === undefined ? [] : [inRounds(rounds)]],
+    configurations: sized.map((one) => one === plain ? walks : one),
+  }
+}
+
+/** The checks in the order of a run. The large searches come last. */
+export const cheapestFirst = ({ configurations, preliminary }: SizePlan): ReadonlyArray<PreliminaryCheck> => [
+  ...preliminary,
+  ...configurations.filter(({ expected }) => isFuzzed(expected)),
+  ...configurations.filter(({ expected }) => !isFuzzed(expected)),
+]
