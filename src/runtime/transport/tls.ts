@@ -146,7 +146,7 @@ export const tlsSettings = (
  * @param socket - on a server, the second argument of `tlsClientError`: only it knows why a certificate was rejected.
  */
 export const handshakeFailure = ({ kind }: TlsSettings, error: Error, socket?: TLSSocket): string => {
-  const { code = "" } = error as NodeJS.ErrnoException
+  const { code = "", syscall } = error as NodeJS.ErrnoException
   // OpenSSL's messages are "thread:error:code:library:function:reason:file:line".
   const reason = /:SSL routines:[^:]*:([^:]+)/.exec(error.message)?.[1] ?? error.message
   const shared = kind === "secret" ? "secret" : "certificate authority"
@@ -156,8 +156,12 @@ export const handshakeFailure = ({ kind }: TlsSettings, error: Error, socket?: T
   }
   if (code === "ERR_TLS_HANDSHAKE_TIMEOUT") return "the peer did not complete the TLS handshake in time"
   if (code === "ECONNRESET" || code === "EPIPE") {
-    return `the peer closed the connection during the TLS handshake; check that both sides have the same ${shared}`
+    // A wrong secret causes an alert, but a client that rejects a certificate only closes the connection.
+    const distrust = kind === "secret" ? "" : ", or may not trust this certificate"
+    return `the peer closed the connection during the TLS handshake; it may have timed out or stopped${distrust}`
   }
+  // Node reports an error of OpenSSL during a write as EPROTO. Any other failed system call is the network's doing.
+  if (syscall !== undefined && code !== "EPROTO") return `the connection failed during the TLS handshake (${reason})`
   return `${kind === "secret" ? "the peer does not have the same secret" : "the certificates do not match"} (${reason})`
 }
 

@@ -2,7 +2,7 @@ import { Effect, Exit, Scope } from "effect"
 import { execFileSync } from "node:child_process"
 import { once } from "node:events"
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs"
-import { type AddressInfo, createServer, Server } from "node:net"
+import { type AddressInfo, connect, createServer, Server } from "node:net"
 import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, describe, expect, it, vi } from "vitest"
@@ -73,6 +73,14 @@ describe("authentication", () => {
     expect(both).toEqual([["first", "second"], ["first", "second"]])
     expect(await Promise.all([first, second].map(checked))).toEqual([12, 12])
     expect([...first.notices, ...stranger.notices].join()).not.toContain(secret)
+  })
+
+  it("does not blame the secret if a peer gives up on the handshake", async () => {
+    const [self] = await addresses(1)
+    const runner = await joined({ runners: [self], self, secret })
+    connect(Number(self.split(":")[1]), "127.0.0.1").on("error", () => {}).resume().end()
+    await notices(runner, "during the TLS handshake")
+    expect(runner.notices.join()).not.toContain("secret")
   })
 
   it("takes the secret from a file or the environment", async () => {

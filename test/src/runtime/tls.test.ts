@@ -4,7 +4,7 @@ import { tmpdir } from "node:os"
 import { join } from "node:path"
 import { afterAll, afterEach, expect, it, vi } from "vitest"
 import { type TcpOptions, tcpTransport, Transport } from "../../../src/runtime/index.ts"
-import { isLoopback, type SecurityOptions, tlsSettings } from "../../../src/runtime/transport/tls.ts"
+import { handshakeFailure, isLoopback, type SecurityOptions, tlsSettings } from "../../../src/runtime/transport/tls.ts"
 import { collectedLog } from "./logged.ts"
 
 const folder = mkdtempSync(join(tmpdir(), "touchstone-secret-"))
@@ -74,4 +74,9 @@ it("warns when listening beyond loopback without a secret", () => {
   expect([warnings({}), warnings({ listen: "0.0.0.0", secret })]).toEqual([[], []])
   vi.stubEnv("TOUCHSTONE_SECRET", secret)
   expect(warnings({ listen: "0.0.0.0" })).toEqual([])
+})
+
+it.each(["ECONNRESET", "ETIMEDOUT"])("does not blame the secret for %s during a handshake", (code) => {
+  const error = Object.assign(new Error(`read ${code}`), { code, syscall: "read" })
+  expect(handshakeFailure(tlsSettings("runtime", { secret })!, error)).not.toContain("secret")
 })
