@@ -12,7 +12,8 @@ import { plainCheck } from "./check/plain-check.ts"
 const execute = Effect.fnUntraced(function*(args: ReadonlyArray<string>) {
   const [command, ...words] = args
   if (command !== "check" || words.some((word) => word.startsWith("-"))) {
-    return yield* (yield* Effect.promise(() => import("./cli.ts"))).parseAndRun(args)
+    const { parseAndRun } = yield* Effect.promise(() => import("./cli.ts"))
+    return yield* parseAndRun(command === "help" ? [...words, "--help"] : args)
   }
   yield* (yield* Effect.promise(() => import("./check/checking.ts"))).checkAll(plainCheck(words))
   return ExitStatus.asExpected

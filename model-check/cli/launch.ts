@@ -11,7 +11,7 @@ endWhenOutputCloses()
 
 const words = process.argv.slice(2)
 const hasAny = (...wanted: ReadonlyArray<string>): boolean => words.some((word) => wanted.includes(word))
-const mayStartThread = isMainThread && !hasAny("--help", "-h", "--version", "--completions")
+const mayStartThread = isMainThread && words[0] !== "help" && !hasAny("--help", "-h", "--version", "--completions")
 
 if (mayStartThread && words[0] === "judge") {
   const { judgeInProcess, loadsUserFile } = await import("./judge/judge-process.ts")

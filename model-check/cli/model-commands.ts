@@ -50,9 +50,12 @@ const checkCommand = (target: Argument.Argument<string>) =>
   ).pipe(
     Command.withDescription("Model-checks suites, single configurations, or the models exported by your files"),
     Command.withExamples([
-      { command: "touchstone check", description: "check all built-in suites" },
+      { command: "touchstone check --core", description: "check the core reference implementations" },
       { command: "touchstone check paxos --size 5", description: "check Paxos with five acceptors" },
-      { command: "touchstone check two-phase --set rms=6", description: "check one suite with different constants" },
+      {
+        command: "touchstone check two-phase-commit/blocked-2 --set participants=3",
+        description: "check one configuration with another constant",
+      },
       { command: "touchstone check ./my-protocol.ts", description: "check the models that a file exports" },
       { command: "touchstone check .", description: "check all models in this folder" },
     ]),

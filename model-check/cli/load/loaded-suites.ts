@@ -8,6 +8,7 @@ import { readdirSync } from "node:fs"
 import { isSuite, type Suite } from "../../suite-definition/suite.ts"
 import { withoutAudits } from "../../suites/audit-exemption.ts"
 import { isPathLike } from "./argument.ts"
+import { fallbackFor } from "./suite-names.ts"
 
 const FOLDER = new URL("../../suites/", import.meta.url)
 
@@ -40,5 +41,8 @@ export const suitesFor = (targets: ReadonlyArray<string>): Effect.Effect<Readonl
       Array.from(new Set(meant.flat()), (file) => import(new URL(file, FOLDER).href) as Promise<object>),
     )
     return modules.flatMap((module) => Object.values(module).filter(isSuite)).map(withoutAudits)
-  })
+  }).pipe(Effect.flatMap((suites) => {
+    const missing = named.flatMap((target) => fallbackFor(suites, target) ?? []).filter((name) => !named.includes(name))
+    return missing.length === 0 ? Effect.succeed(suites) : suitesFor([...named, ...missing])
+  }))
 }

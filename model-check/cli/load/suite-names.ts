@@ -12,6 +12,21 @@ import { isPathLike } from "./argument.ts"
 /** A suite, and the name under which a target refers to it. The rest of the target names a configuration. */
 type Match = readonly [suite: Suite, name: string]
 
+/** A specification, and the reference implementation that has the same common name. */
+interface Namesakes {
+  readonly kind: string
+  readonly specification: string
+  readonly reference: string
+}
+
+/** The aliases that select the specification of such a pair. */
+const NAMESAKES: ReadonlyMap<string, Namesakes> = new Map([
+  ["two-phase", { kind: "TLA+ port", specification: "tla/two-phase", reference: "commit/two-phase-commit" }],
+  ["paxos", { kind: "TLA+ port", specification: "tla/paxos", reference: "consensus/single-decree-paxos" }],
+  ["paxos-commit", { kind: "TLA+ port", specification: "tla/paxos-commit", reference: "commit/paxos-commit" }],
+  ["raft", { kind: "abstract model", specification: "replication/raft", reference: "replication/raft-cluster" }],
+])
+
 const shortName = ({ name }: Suite): string => name.slice(name.lastIndexOf("/") + 1)
 
 const refersTo = (target: string, name: string): boolean => target === name || target.startsWith(`${name}/`)
@@ -31,10 +46,27 @@ export const shortNamed = (suites: ReadonlyArray<Suite>, target: string): Readon
     ? []
     : suites.map((suite): Match => [suite, shortName(suite)]).filter(([, name]) => refersTo(target, name))
 
+const hasConfiguration = ([{ configurations }, name]: Match, target: string): boolean =>
+  configurations.some((configuration) => target === `${name}/${configuration.name}`)
+
+/** The name of the reference implementation, if a target asks a specification's alias for a configuration that it lacks. */
+export const fallbackFor = (suites: ReadonlyArray<Suite>, target: string): string | undefined => {
+  const match = declaredSuite(suites, target)
+  if (match === undefined || match[1] === target || hasConfiguration(match, target)) return undefined
+  return NAMESAKES.get(match[1])?.reference
+}
+
 /** The suite that a target refers to; `undefined` if there is none, or if its short name is ambiguous. */
 export const suiteNamed = (suites: ReadonlyArray<Suite>, target: string): Match | undefined => {
-  const matches = shortNamed(suites, target)
-  return declaredSuite(suites, target) ?? (matches.length === 1 ? matches[0] : undefined)
+  const declared = declaredSuite(suites, target)
+  if (declared === undefined) {
+    const matches = shortNamed(suites, target)
+    return matches.length === 1 ? matches[0] : undefined
+  }
+  const [, alias] = declared
+  const fallback = fallbackFor(suites, target)
+  const reference = suites.find(({ name }) => name === fallback)
+  return reference !== undefined && hasConfiguration([reference, alias], target) ? [reference, alias] : declared
 }
 
 /** All names that refer to a suite, for completions and suggestions. */
@@ -50,18 +82,21 @@ export const familyNamed = (suites: ReadonlyArray<Suite>, target: string): Reado
     ? []
     : suites.filter(({ name }) => name.startsWith(target.replace(/\/?$/, "/")))
 
-/** The aliases that select a specification, although a reference implementation has the same common name. */
-const SPECIFICATIONS: ReadonlyMap<string, readonly [selected: string, implementation: string]> = new Map([
-  ["paxos", ["the TLA+ port tla/paxos", "consensus/single-decree-paxos"]],
-  ["paxos-commit", ["the TLA+ port tla/paxos-commit", "commit/paxos-commit"]],
-  ["raft", ["the abstract model replication/raft", "replication/raft-cluster"]],
-])
-
-/** The reference implementation if a target is such an alias, and otherwise the target. */
-export const implementationOf = (target: string): string => SPECIFICATIONS.get(target)?.[1] ?? target
+/** The reference implementation if a target is the alias of its specification, and otherwise the target. */
+export const implementationOf = (target: string): string => NAMESAKES.get(target)?.reference ?? target
 
 /** A note for each target that is such an alias. */
 export const implementationNotes = (targets: ReadonlyArray<string>): ReadonlyArray<string> =>
-  [...SPECIFICATIONS].filter(([alias]) => targets.includes(alias)).map(([alias, [selected, implementation]]) =>
-    `touchstone: ${alias} selects ${selected}; the reference implementation is ${implementation}`
+  [...NAMESAKES].filter(([alias]) => targets.includes(alias)).map(([alias, { kind, reference, specification }]) =>
+    `touchstone: ${alias} selects the ${kind} ${specification}; the reference implementation is ${reference}`
   )
+
+/** Orders suggested suites: a specification follows its reference implementation, and ports and tutorials come last. */
+export const referencesFirst = (names: ReadonlyArray<string>): ReadonlyArray<string> => {
+  const withReferences = names.flatMap((name) => {
+    const pair = NAMESAKES.get(name) ?? NAMESAKES.values().find(({ specification }) => specification === name)
+    return pair === undefined ? [name] : [pair.reference, name]
+  })
+  const rankOf = (name: string): number => Number(/^(tla|stateright|tutorials)\//.test(name))
+  return [...new Set(withReferences)].toSorted((one, other) => rankOf(one) - rankOf(other))
+}

@@ -19,12 +19,16 @@ it.each([
   ["lock", expect.arrayContaining(["lock/redlock", "lock/semaphore"])],
   ["consensus/", ["consensus/single-decree-paxos", "consensus/multi-paxos"]],
   ["consensus", ["tla/consensus"]],
+  ["paxos/sabotage-promise-broken", ["consensus/single-decree-paxos"]],
+  ["paxos/sabotage-promise-forgotten", ["tla/paxos"]],
+  ["two-phase/blocked-2", ["commit/two-phase-commit"]],
+  ["raft/leader-crashes", ["replication/raft-cluster"]],
   ["2pc", ["commit/two-phase-commit"]],
 ])("resolves the target %s", async (target, expected) => {
   expect(await selectedBy(target)).toEqual(expected)
 })
 
-it.each(["paxos", "paxos-commit", "raft"])("names the reference implementation beside the alias %s", async (alias) => {
+it.each(["two-phase", "paxos", "paxos-commit", "raft"])("names the reference beside the alias %s", async (alias) => {
   const [selected, implementation] = implementationNotes([alias]).join().match(/\w+\/[\w-]+/g)!
   expect(await selectedBy(alias)).toEqual([selected])
   expect(await selectedBy(implementation)).toEqual([implementation])
