@@ -22,8 +22,8 @@ const remarkOn = (samples: ReadonlyArray<SampledAudit>, auditAll: boolean): stri
   if (subjects === "") return undefined
   return auditAll
     ? `some calls had too many cases to rule out a dependence on ${subjects}; use set(…) or record(…) variables`
-    : `only a sample of the calls was tested for a dependence on ${subjects}; --audit-all (auditAll) tests ` +
-      "every call, in up to 720 ways each"
+    : `only a sample of the calls was tested for a dependence on ${subjects}; a new check with --audit-all ` +
+      "(auditAll) tests every call, in up to 720 ways each"
 }
 
 /** Adds samples to a report's `sampledAudits`, and a remark if a verdict rests on them. */

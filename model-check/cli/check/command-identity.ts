@@ -20,6 +20,11 @@ export const CONFIGURATION = "the configuration"
 export const FOLDER = "the working directory"
 export const SET = "--set "
 export const FILE = "the file "
+export const REDUCE = "--reduce"
+export const REDUCE_ALL = "--reduce-all"
+
+/** These keys only tell `touchstone resume` how the search was started. Another command may differ in them. */
+const NOTES: ReadonlySet<string> = new Set([FOLDER, REDUCE, REDUCE_ALL])
 
 /** The digest of a file's contents. */
 export const digestOf = (path: string): string => digest(readFileSync(path, "utf8"))
@@ -46,9 +51,20 @@ export const storedIn = (folder: string): SearchIdentity | undefined => {
  * The command's identity as a checkpoint stores it. Paths depend on the working directory and must not affect it, so if
  * the folder already has a search, files and the configuration keep their stored names.
  */
-export const identityForCheckpoint = (folder: string, given: SearchIdentity): SearchIdentity => {
+export const identityForCheckpoint = (
+  folder: string,
+  given: SearchIdentity,
+  { reduce, reduceAll }: CheckFlags,
+): SearchIdentity => {
   const stored = storedIn(folder)
-  if (stored === undefined) return { ...(ownFiles().length > 0 && { [FOLDER]: process.cwd() }), ...given }
+  if (stored === undefined) {
+    return {
+      ...(ownFiles().length > 0 && { [FOLDER]: process.cwd() }),
+      ...(reduce && { [REDUCE]: "true" }),
+      ...(reduceAll && { [REDUCE_ALL]: "true" }),
+      ...given,
+    }
+  }
   const storedFiles = Object.keys(stored).filter((name) => name.startsWith(FILE))
   const storedName = (name: string, text: string): string => {
     const namesake = storedFiles.find((file) => basename(file.slice(FILE.length)) === basename(name.slice(FILE.length)))
@@ -60,7 +76,7 @@ export const identityForCheckpoint = (folder: string, given: SearchIdentity): Se
   const isSame = before === now || (fileIn(now).wanted !== undefined && fileIn(before).wanted === fileIn(now).wanted)
   return {
     // A file that is no longer loaded does not matter if all others are unchanged.
-    ...Object.fromEntries(Object.entries(stored).filter(([name]) => name === FOLDER || name.startsWith(FILE))),
+    ...Object.fromEntries(Object.entries(stored).filter(([name]) => NOTES.has(name) || name.startsWith(FILE))),
     ...Object.fromEntries(Object.entries(given).filter(([name]) => !name.startsWith(FILE))),
     ...Object.fromEntries(files.filter(([name, text]) => stored[name] !== text)),
     [CONFIGURATION]: isSame ? before : now,

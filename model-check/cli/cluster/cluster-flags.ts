@@ -39,7 +39,7 @@ export const clusterFlags = {
     Flag.withDescription("writes this runner's checkpoints to its own folder; rerun the same command to resume"),
   ),
   ...sharedFlags("set", ...optionsWith("cluster")),
-  ...sharedFlags("full", "reporter", "json", "html", "show", "sequence"),
+  ...sharedFlags("verbose", "full", "reporter", "json", "html", "show", "sequence"),
 }
 
 /** The parsed flags of `touchstone cluster`. */

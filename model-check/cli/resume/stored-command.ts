@@ -11,7 +11,7 @@ import { RUNNER } from "../../engine/cluster/cluster-search.ts"
 import { optionsIn, type SearchIdentity } from "../../engine/transfer/identity.ts"
 import { shellWord } from "../../report/text/shell-word.ts"
 import type { CheckFlags } from "../check/check-flags.ts"
-import { CONFIGURATION, digestOf, FILE, FOLDER, SET } from "../check/command-identity.ts"
+import { CONFIGURATION, digestOf, FILE, FOLDER, REDUCE, REDUCE_ALL, SET } from "../check/command-identity.ts"
 import { plainCheck } from "../check/plain-check.ts"
 import { fileIn } from "../load/argument.ts"
 import { UsageError } from "../usage-error.ts"
@@ -81,6 +81,8 @@ export const storedCommand = Effect.fnUntraced(function*({ folder, ...flags }: R
     seed,
     keepGoing,
     auditAll,
+    reduce: REDUCE in search,
+    reduceAll: REDUCE_ALL in search,
     symmetry: Option.fromUndefinedOr(symmetry),
     checkpoint: Option.some(folder),
   }

@@ -169,7 +169,7 @@ describe("a bottleneck", () => {
     const { bottleneck, profile } = checked(timed(800, { count: 30, small: 10 }))
     expect(profile).toBeUndefined()
     expect(hintText({ kind: "bottleneck", profile: bottleneck! })).toMatchInlineSnapshot(
-      `"action count takes 75% of the time, in 25 calls per second, because it reads n, flag.a, pair, queue; make it read less, or split these variables (--profile lists all functions)"`,
+      `"action count takes 75% of the time, in 25 calls per second, because it reads n, flag.a, pair, queue; make it read less, or split these variables (touchstone check --profile lists all functions)"`,
     )
   })
 

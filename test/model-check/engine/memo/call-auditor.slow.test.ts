@@ -45,7 +45,12 @@ describe.each(
       error: "OrderDependent",
       remark: /sample .* insertion order.*--audit-all/,
     },
-    { audit: "identity", name: "property safe", error: "IdentityDependent", remark: /sample .* identity; --audit-all/ },
+    {
+      audit: "identity",
+      name: "property safe",
+      error: "IdentityDependent",
+      remark: /sample .* identity;.*--audit-all/,
+    },
   ] as const,
 )("a late mistake of $audit", ({ audit, error, name, remark }) => {
   it("is among the skipped calls of the report", () => {

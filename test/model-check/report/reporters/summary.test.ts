@@ -60,4 +60,5 @@ it("names a few skipped configurations, and counts many", () => {
   expect(skippedText(["a", "b"])).toContain(": a, b")
   expect(skippedText(["a", "b", "c", "d"])).toContain("skipped 4 long-running")
   expect(skippedText(["a"], { flag: "--quick", by: 2 })).toContain("--quick skipped 3")
+  expect(skippedText(["a"], { flag: "--quick", by: 0 })).not.toContain("--all")
 })
