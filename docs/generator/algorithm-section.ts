@@ -1,6 +1,6 @@
 /**
  * The algorithm on a specification page, after figure 2 of the Raft paper: for each role its state, its messages, and
- * the rule of each handler beside its code. Extensions are folded.
+ * the rule of each handler beside its code. Extensions and variants are folded.
  *
  * @module
  */
@@ -205,6 +205,8 @@ export const algorithmSection = (
   )
   // Beside a server with extensions, a client is a detail.
   const isLarge = roles.some(({ name }) => Object.hasOwn(EXTENSIONS, name))
+  // Only a variant of another role has a title.
+  const isMain = ({ name, title }: Role): boolean => title === undefined && !(isLarge && name.endsWith("Client"))
   const made = section(
     "algorithm",
     "Algorithm",
@@ -212,7 +214,7 @@ export const algorithmSection = (
     own.some(({ messages }) => messages.length > 0) ? `<p class="quiet">${SEMANTICS}</p>` : "",
     own.some(isBalancer) ? `<p class="quiet">${BALANCER_SEMANTICS}</p>` : "",
     own.length === 0 ? "" : `<p class="screen"><label><input type="checkbox" checked> Show the code</label></p>`,
-    own.map((role) => roleMarkup(role, links, !(isLarge && role.name.endsWith("Client")))).join("\n"),
+    own.map((role) => roleMarkup(role, links, isMain(role))).join("\n"),
     variables === "" ? "" : folded(
       "Variables of the properties",
       roles.length === 0 ? "" : "The environment, records of the past, and abbreviations.",

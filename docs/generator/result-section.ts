@@ -10,6 +10,7 @@ import { FAILURE_KINDS, type FailureKind, kindOf } from "../../model-check/suite
 import type { Configuration } from "../../model-check/suite-definition/suite.ts"
 import { ASSUMPTION_KINDS, assumptionsOf } from "../../src/model/properties/assumption.ts"
 import { fuzzedProperties, fuzzedSize, PLANS, RUNS } from "../../test/fuzz/references.ts"
+import { BOUNDS, evidenceWords, headlinesOf, searchWords } from "./evidence.ts"
 import { code, codeMarkup, count, counted, folded, inline, type Section, section, tableMarkup } from "./markup.ts"
 import { constantsOf, inWords, modelOf, type Subject } from "./subject.ts"
 
@@ -19,6 +20,13 @@ const MAX_ROWS = 8
 /** The faults or the change that distinguish a configuration, as HTML. */
 export const scenarioOf = ({ suite }: Subject, { name }: Configuration): string =>
   inline(suite?.page?.configurations[name]?.fails ?? inWords(name))
+
+/** The whole scope of the checks that the top of the page cites. */
+const bounds = ({ suite }: Subject): ReadonlyArray<string> => {
+  const cited = suite === undefined ? [] : headlinesOf(suite)
+  const lines = cited.map((evidence) => `<p><b>${searchWords(evidence)}:</b> ${evidenceWords(evidence)}</p>`)
+  return lines.length === 0 ? [] : [folded("Bounds of the main checks", "", lines.join("\n"), ` id="${BOUNDS}"`)]
+}
 
 const explored = (subject: Subject): ReadonlyArray<string> => {
   const shown = (subject.suite?.configurations ?? []).flatMap((configuration) => {
@@ -127,6 +135,7 @@ export const resultSection = (subject: Subject): Section | undefined =>
   subject.suite && section(
     "checked",
     "Configurations",
+    ...bounds(subject),
     ...explored(subject),
     ...fuzzed(subject),
     ...fastChecked(subject),

@@ -51,6 +51,7 @@ export const sourcePage = (subject: Subject, links: Links): Page => {
       }.html">specification page</a> has the guarantees and the failure scenarios.</p>`,
       ...files.map((file, index) =>
         `<details id="${file.path}"${index === 0 ? " open" : ""}><summary><h2>${file.path}</h2></summary>
+<div class="prose">${proseMarkup(linked(file.prose, links))}</div>
 ${literate(file, links)}
 </details>`
       ),

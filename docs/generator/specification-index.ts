@@ -9,7 +9,7 @@ import type { Group } from "../../model-check/suite-definition/protocol-page.ts"
 import { COMPARISON } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
 import { ADVANCED } from "./entry-points.ts"
-import { evidenceLine } from "./evidence.ts"
+import { evidenceLines } from "./evidence.ts"
 import { kindBadge } from "./kind-label.ts"
 import { advancedSection, inline, textOf } from "./markup.ts"
 import type { NavigationLink } from "./navigation.ts"
@@ -132,7 +132,7 @@ export const specificationIndex = (subjects: ReadonlyArray<Subject>): Page => {
   const groups = all.filter((group) => !isAdvanced(group))
   const item = (subject: Subject): string =>
     `<li><a href="${pageOf(subject)}.html">${escaped(titleOf(subject))}</a> <span>${escaped(lineOf(subject))}<small>${
-      evidenceLine(subject)
+      evidenceLines(subject).join(" ")
     }</small></span></li>`
   const section = (heading: string) => ({ id, members, title }: SubjectGroup): string =>
     `<${heading} id="${id}">${title}</${heading}>\n<ul class="list">\n${members.map(item).join("\n")}\n</ul>`

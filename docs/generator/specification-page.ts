@@ -1,5 +1,5 @@
 /**
- * The page of a specification: a summary with the normal case, the algorithm, the failure scenarios, the properties,
+ * The page of a specification: a summary with the normal case, the scenarios, the algorithm, the properties,
  * the results, and the source.
  *
  * @module
@@ -8,11 +8,11 @@ import { escaped } from "../../model-check/report/text/markup.ts"
 import { algorithmSection } from "./algorithm-section.ts"
 import { loadSection } from "./balancer-comparison.ts"
 import type { SearchEntry } from "./browser/search.ts"
-import { evidenceLine } from "./evidence.ts"
+import { evidenceLines } from "./evidence.ts"
 import { faultMatrixSection } from "./fault-matrix-section.ts"
 import { storyLabel } from "./kind-label.ts"
 import { kitSection } from "./kit-section.ts"
-import { folded, inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
+import { inline, proseMarkup, type Section, section, textOf } from "./markup.ts"
 import { PROBLEMS } from "./problems.ts"
 import { propertySection } from "./property-section.ts"
 import { sourceMarkup } from "./publications.ts"
@@ -53,7 +53,7 @@ const opening = (subject: Subject, links: Links): readonly [top: string, ...Read
     ["Not guaranteed", page.doesNotPromise],
     ["Cost", page.costs],
   ].flatMap(([term = "", words]) => words === undefined ? [] : [`<dt>${term}</dt><dd>${render(words)}</dd>`])
-  const evidence = evidenceLine(subject, " <br>")
+  const evidence = evidenceLines(subject).join(" <br>")
   const good = goodCase(subject)
   const introduction = `<div><h1>${escaped(title)}</h1>
 ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.join(" · "))}</p>`}
@@ -63,9 +63,7 @@ ${keywords.length === 0 ? "" : `<p class="quiet keywords">${escaped(keywords.joi
     page.usedIn === undefined ? "" : ` <b>Used in:</b> ${render(page.usedIn)}`
   }</p></div>`
   const summary = `${good}
-<dl>${list.join("\n")}${
-    evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence} <a href="#checked">Details</a></dd>`
-  }</dl>`
+<dl>${list.join("\n")}${evidence === "" ? "" : `<dt>Evidence</dt><dd>${evidence}</dd>`}</dl>`
   const columns = (content: string): string => `<div${good === "" ? "" : ` class="first"`}>${content}</div>`
   // A balancer's load over time says more than its trace does, so it comes first.
   return page.group === "balance"
@@ -89,25 +87,14 @@ const stories = (subject: Subject, links: Links): Section | undefined => {
 
 const inCamelCase = (name: string): string => name.replaceAll(/-(\w)/g, (_, letter: string) => letter.toUpperCase())
 
-/** The prefix of a module's title. A proof needs none, because its title says that it is one. */
-const labelOf = (path: string): string => {
-  if (path.endsWith("-proof.ts")) return ""
-  return path.startsWith("spec/") ? "Specification: " : "Implementation: "
-}
-
-/** The links to the source and the API, and the module comments, each under its own title. */
+/** The links to the source and the API. */
 const source = (subject: Subject, links: Links): Section | undefined => {
-  const { files, name, suite } = subject
+  const { files, name } = subject
   if (files.length === 0) return undefined
   const [family = "", own = ""] = name.split("/")
   const exported = inCamelCase(own)
   const isExported = files.some((file) => file.path.startsWith("src/") && file.exported.includes(exported))
   const api = isExported ? links.api.get(exported) : undefined
-  const titled = files.filter(({ title }) => title !== undefined)
-  // A page without a suite shows its only module comment at the top.
-  const described = suite === undefined
-    ? []
-    : (titled.length === 0 ? files : titled).filter(({ prose }) => prose !== "")
   return section(
     "source",
     "Source",
@@ -115,9 +102,6 @@ const source = (subject: Subject, links: Links): Section | undefined => {
       api === undefined ? "" : ` or the <a href="../${api}">API reference</a>`
     }.</p>`,
     isExported ? `<p><code>import { ${exported} } from "touchstone/${family}"</code></p>` : "",
-    ...described.map(({ path, prose, title = path }) =>
-      folded(labelOf(path) + escaped(title), "", `<div class="prose">${proseMarkup(linked(prose, links))}</div>`)
-    ),
   )
 }
 
@@ -180,8 +164,8 @@ export const specificationPage = (subject: Subject, links: Links): Page => {
   const properties = propertySection(subject, links)
   const sections = [
     ...first,
-    algorithmSection(subject, links, properties?.formulas),
     stories(subject, links),
+    algorithmSection(subject, links, properties?.formulas),
     properties,
     faultMatrixSection(subject),
     resultSection(subject),

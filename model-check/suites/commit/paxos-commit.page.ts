@@ -17,7 +17,7 @@ export const paxosCommitPage: ProtocolPage = {
   purpose:
     "Paxos Commit is a fault-tolerant atomic commit protocol: a distributed transaction commits or aborts everywhere, even if the coordinator crashes.",
   idea:
-    "Participants send their votes to 2F + 1 Paxos acceptors instead of one coordinator, so any leader can recover the votes and finish the transaction.",
+    "Participants send their votes to 2F + 1 Paxos acceptors instead of one coordinator, so any leader can recover the votes and finish the transaction. Each numbered attempt to settle a vote is a *ballot*.",
   surprise: "The transaction completes even if the coordinator crashes.",
   promises:
     "No process commits while another aborts. Every process decides, provided that a majority of the acceptors and one leader are up.",

@@ -20,7 +20,7 @@ export const multiPaxosPage: ProtocolPage = {
   purpose:
     "Multi-Paxos is state machine replication: servers agree on a log of requests, and behave as one linearizable service even if a minority crashes.",
   idea:
-    "Each log slot is one instance of Paxos. A stable leader runs phase 1 once for all slots, so each request needs only phase 2.",
+    "Each log slot is one instance of Paxos. A *ballot* is one server's numbered attempt to lead. A stable leader runs phase 1 once for all slots, so each request needs only phase 2.",
   surprise: "A stable leader runs phase 1 once, and then commits each request in one round trip.",
   promises: "The service is linearizable. Each request is executed once, and the logs never conflict.",
   assumes: "Promises and votes are persisted across crashes. Messages may be lost, delayed or duplicated.",

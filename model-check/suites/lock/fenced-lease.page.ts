@@ -15,7 +15,7 @@ export const fencedLeasePage: ProtocolPage = {
   purpose:
     "A fencing token makes a distributed lock safe: a client that resumes after a pause, such as garbage collection, cannot corrupt the shared resource.",
   idea:
-    "The lock is a lease, and each holder gets a higher number, its fencing token. The resource rejects every request with an outdated token.",
+    "The lock is a lease, and each holder gets a higher number, its fencing token. The resource rejects every request with an outdated token. A client's *term* is the time for which it trusts its lease.",
   surprise: "Two clients can believe that they hold the lock. Only the token check keeps the data safe.",
   promises:
     "No update is lost, and the operations of different holders never interleave. This holds under any message delay, pause or crash.",

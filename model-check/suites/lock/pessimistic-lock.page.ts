@@ -14,7 +14,7 @@ export const pessimisticLockPage: ProtocolPage = {
   purpose:
     "A distributed lock with a lease on a single server, such as Redis: one client holds it at a time, and it expires if that client crashes.",
   idea:
-    "The server grants the lock with an owner token and a time to live. The client tracks the lease on its own clock, and stops before it expires.",
+    "The server grants the lock with an owner token and a time to live. The client uses the lock for a shorter time on its own clock, its *term*, and so stops before the lease expires.",
   surprise: "A paused client does not notice that its lease has expired.",
   promises: "At most one client believes that it holds the lock, provided that the assumptions hold.",
   assumes:

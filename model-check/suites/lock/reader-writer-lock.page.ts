@@ -13,7 +13,8 @@ export const readerWriterLockPage: ProtocolPage = {
   keywords: ["RWLock", "read-write lock", "shared lock"],
   nodes: { r: "reader", w: "writer" },
   purpose: "A distributed reader–writer lock lets many clients read concurrently, and gives a writer exclusive access.",
-  idea: "A server grants leases to any number of readers, or to one writer. Other clients wait in a FIFO queue.",
+  idea:
+    "A server grants leases to any number of readers, or to one writer. Other clients wait in a FIFO queue. A client's *term* is the time for which it trusts its lease.",
   surprise: "If readers always have priority, a writer can starve.",
   promises: "While a writer relies on the lock, no other client does. Clients are served in FIFO order.",
   assumes:

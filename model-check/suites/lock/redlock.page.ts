@@ -13,7 +13,7 @@ export const redlockPage: ProtocolPage = {
   usedIn: "Redis clients such as node-redlock and Redsync.",
   purpose: "Redlock is the distributed lock algorithm of Redis. It tolerates the failure of a minority of its servers.",
   idea:
-    "The lock is a key with an expiry on several independent Redis servers. A client holds the lock if it sets the key on a majority within the validity time.",
+    "The lock is a key with an expiry on several independent Redis servers. A client holds the lock if it sets the key on a majority within the validity time, its *term*.",
   surprise: "One clock jump or one process pause is enough for two clients to hold the lock.",
   promises: "At most one client believes that it holds the lock, provided that the assumptions hold.",
   assumes:

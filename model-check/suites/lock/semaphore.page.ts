@@ -12,7 +12,8 @@ export const semaphorePage: ProtocolPage = {
   group: "lock",
   keywords: ["counting semaphore", "concurrency limit"],
   purpose: "A distributed counting semaphore limits concurrency: at most N clients hold a permit, and the others wait.",
-  idea: "A server grants a fixed number of permits as leases. A client that finds none free waits in a FIFO queue.",
+  idea:
+    "A server grants a fixed number of permits as leases. A client that finds none free waits in a FIFO queue. A client's *term* is the time for which it trusts its lease.",
   surprise: "A paused client keeps using a permit that has been reassigned.",
   promises:
     "No more clients rely on a permit than there are permits. No client is overtaken, and a crashed client's permit is returned.",

@@ -16,7 +16,7 @@ export const tokenLockPage: ProtocolPage = {
   purpose:
     "The token lock gives your application a fencing token, with which your own database can reject a stale holder.",
   idea:
-    "The server grants a lease with a higher token each time. The holder sends that token with every read and write.",
+    "The server grants a lease with a higher token each time. The holder sends that token with every read and write. A client's *term* is the time for which it trusts its lease.",
   surprise: "The lock alone protects nothing against a pause. Your resource must check the token.",
   promises:
     "Each grant has a higher token than all earlier ones. Holders overlap only if one is paused, and then their tokens differ.",

@@ -19,8 +19,9 @@ export const raftClusterPage: ProtocolPage = {
   purpose:
     "Raft replicates a state machine through an elected leader and a replicated log. The service stays linearizable and available while a majority of servers is up.",
   idea:
-    "The leader appends each request to its log and replicates it with AppendEntries. An entry of its term is committed once a majority stores it. If heartbeats stop, a majority elects a new leader.",
-  surprise: "A server that forgets its vote in a crash can elect two leaders in one term.",
+    "A *term* is a numbered period with at most one leader. The leader appends each request to its log and replicates it. An entry of its term is committed once a majority stores it. If heartbeats stop, a majority elects a leader for a higher term.",
+  surprise:
+    "A leader's crash loses no committed write. But a server that forgets its vote in a crash can elect two leaders in one term.",
   promises:
     "The service is linearizable, and no acknowledged write is lost. This holds under message delay, loss and duplication, and any number of crashes.",
   assumes:
@@ -154,6 +155,19 @@ export const raftClusterPage: ProtocolPage = {
     changeIsGiven: "a membership change affects only the named server",
   },
   configurations: {
+    "leader-crashes": {
+      story: {
+        id: "leader-crashes",
+        title: "The leader crashes, and its committed write survives",
+        why:
+          "s1 acknowledges a write that a majority stores, and then crashes. Only a server with that entry can win the next election, so the new leader has the write.",
+        end: "s2 leads term 2, and its log has the write that s1 acknowledged.",
+        opensExplorer: true,
+        reaches: ({ state: { c1, s2 } }) =>
+          s2.role._tag === "Leader" && !c1.waiting &&
+          s2.log.some(({ request, term }: RaftLogEntry) => request && term === 1),
+      },
+    },
     "sabotage-vote-forgotten": {
       story: {
         id: "vote-forgotten",

@@ -13,7 +13,7 @@ export const raftElectionsPage: ProtocolPage = {
   purpose:
     "Pre-vote and check-quorum keep a Raft leader in office under a partial network partition, where plain Raft can lose every leader.",
   idea:
-    "A server that cannot reach the leader campaigns in a new term, and that term deposes the leader. Pre-vote prevents such campaigns; check-quorum removes a leader without a majority.",
+    "A *term* is a numbered period with at most one leader. A server that cannot reach the leader campaigns in a new term, and that term deposes the leader. Pre-vote prevents such campaigns; check-quorum removes a leader without a majority.",
   surprise: "A majority is up and connected, yet no leader lasts.",
   promises: "With pre-vote and check-quorum, if some server reaches a majority, there is eventually a stable leader.",
   assumes: "A link works in both directions or not at all. No server campaigns while it can reach a leader.",

@@ -13,7 +13,7 @@ export const raftReadsPage: ProtocolPage = {
   usedIn: "etcd serves linearizable reads with ReadIndex; TiKV uses leader leases.",
   purpose: "ReadIndex and leader leases let a Raft leader serve linearizable reads without appending them to its log.",
   idea:
-    "With ReadIndex, a majority confirms the leader before it answers a read. With a lease, the majority also refuses to elect another leader for a fixed time.",
+    "A leader is elected for one *term*, a numbered period, and may not know that a later one has started. With ReadIndex, a majority confirms the leader before it answers a read. With a lease, the majority also refuses to elect another leader for a fixed time.",
   surprise: "A leader with a slow clock can trust its lease after it has been replaced.",
   promises:
     "A read returns every write that completed before it started. With ReadIndex, this holds however wrong the clocks are.",

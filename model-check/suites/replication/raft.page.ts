@@ -16,9 +16,9 @@ const termsOf = (log: ReadonlyArray<any>): string => log.map(({ term }) => term)
 export const raftPage: ProtocolPage = {
   group: "replication",
   purpose:
-    "An abstract model of Raft's leader election, log replication and membership changes. It has no messages, so it can be checked over more terms.",
+    "An abstract model of Raft's leader election, log replication and membership changes. It has no messages, so it can be checked over more elections.",
   idea:
-    "The servers elect a leader for each term. Only the leader appends entries and replicates them. An entry of its term is committed once a majority stores it.",
+    "A *term* is a numbered period with at most one elected leader. Only the leader appends entries and replicates them. An entry of its term is committed once a majority stores it.",
   surprise: "An entry that a majority stores can still be lost, unless it is from the leader's own term.",
   promises: "Each term has at most one leader. Committed entries never change, and every later leader has them.",
   assumes:

@@ -149,7 +149,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
   },
   next: {
     "replication/raft-cluster": "a similar design with a durable log and elections",
-    "consensus/multi-paxos": "a similar design with ballots",
+    "consensus/multi-paxos": "a similar design, whose views are called *ballots*",
     "tla/viewstamped-replication": "a public TLA+ specification of the view change",
   },
 }

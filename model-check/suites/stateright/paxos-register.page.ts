@@ -12,7 +12,7 @@ export const paxosRegisterPage: ProtocolPage = {
   purpose:
     "Stateright's example of a write-once register: three servers use consensus to decide which client's write takes effect.",
   idea:
-    "A server that receives a write requests promises from the others. If one has accepted a value, it must propose that value. A majority decides.",
+    "A server that receives a write starts a *ballot*, a numbered attempt to get it chosen, and requests promises from the others. If one has accepted a value, it must propose that value. A majority decides.",
   surprise: "Three servers behave like a single variable.",
   promises: "The register is linearizable. Only one write ever takes effect.",
   assumes: "Messages can be delayed and reordered, but none is lost. No server fails.",

@@ -16,7 +16,7 @@ export const paxosCommitPage: ProtocolPage = {
   purpose:
     "Gray and Lamport's TLA+ specification of Paxos Commit: atomic commitment that does not depend on a single transaction manager.",
   idea:
-    "Acceptors agree on the vote of each resource manager with Paxos. The transaction commits if every vote is “prepared”.",
+    "Acceptors agree on the vote of each resource manager with Paxos, in numbered attempts called *ballots*. The transaction commits if every vote is “prepared”.",
   surprise: "Each vote is a separate instance of consensus.",
   promises:
     "No resource manager commits while another aborts, despite lost, delayed and duplicated messages, and any number of leaders.",

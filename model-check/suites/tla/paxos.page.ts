@@ -18,7 +18,7 @@ export const paxosPage: ProtocolPage = {
   purpose:
     "Lamport's TLA+ specification of Paxos: acceptors choose one value, although messages are lost, delayed or duplicated.",
   idea:
-    "The leader of a ballot collects promises and previous votes from a majority, and must propose the value of the latest vote. An acceptor that has promised ignores lower ballots.",
+    "A *ballot* is a numbered attempt to get a value chosen. Its leader collects promises and previous votes from a majority, and must propose the value of the latest vote. An acceptor that has promised ignores lower ballots.",
   surprise: "One forgotten promise is enough for two values to be chosen.",
   promises: "At most one value is chosen, despite lost, delayed and duplicated messages, and any number of leaders.",
   assumes:

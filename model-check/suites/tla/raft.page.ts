@@ -11,7 +11,7 @@ export const standardRaftPage: ProtocolPage = {
   purpose:
     "A port of Jack Vanlightly's TLA+ specification of Raft, which derives from Ongaro's. Its state counts match those of TLC.",
   idea:
-    "The servers elect a leader for each term. It replicates its log one entry at a time, and commits the entries that a majority stores.",
+    "A *term* is a numbered period with at most one elected leader. The leader replicates its log one entry at a time, and commits the entries that a majority stores.",
   surprise: "Two servers, two values and two elections already give forty thousand states.",
   promises: "Logs agree on all committed entries, and the leader has every acknowledged value.",
   assumes: "Term, vote and log survive a restart. Messages may be reordered, or delayed forever.",

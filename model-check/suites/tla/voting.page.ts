@@ -8,10 +8,9 @@ import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 /** The page for voting. */
 export const votingPage: ProtocolPage = {
   group: "specifications",
-  purpose:
-    "Lamport's abstract voting algorithm, which Paxos refines: acceptors choose one value with ballots and quorums.",
+  purpose: "Lamport's abstract voting algorithm, which Paxos refines: acceptors choose one value by voting in quorums.",
   idea:
-    "Ballots are numbered. A value is chosen when a quorum votes for it in one ballot. An acceptor votes only for a value that no lower ballot can contradict.",
+    "A *ballot* is a numbered round of voting. A value is chosen when a quorum votes for it in one ballot. An acceptor votes only for a value that no lower ballot can contradict.",
   surprise: "The safety of Paxos depends only on the acceptors' votes, not on messages.",
   promises: "At most one value is chosen, and it never changes.",
   assumes: "Any two quorums intersect. An acceptor can read the votes of the others directly.",

@@ -77,7 +77,7 @@ export const tutorialConsensusPage: ProtocolPage = {
           "Each voter accepts the first value that it receives, and never changes its vote. Neither proposer can get all votes.",
         end: "Each value has one vote, forever.",
         helps:
-          "[Paxos](consensus/single-decree-paxos) has ballots, and a later ballot learns what an earlier one proposed.",
+          "[Paxos](consensus/single-decree-paxos) has numbered attempts, called *ballots*, and a later ballot learns what an earlier one proposed.",
         troubles: ["Deadlock or blocking"],
       },
     },
