@@ -59,14 +59,14 @@ it("warns once of a feature that several configurations lack", async () => {
 const rejectedAdvice = async (command: string, ...args: ReadonlyArray<string>): Promise<ReadonlyArray<string>> => {
   const { stderr, stdout } = await touchstone(command, ...args)
   expect(stdout).toContain("distinct states")
-  const advised = (stdout + stderr).replaceAll(/(touchstone check|a new check) .*/g, "").match(/--[a-z-]+/g) ?? []
+  const advised = (stdout + stderr).replaceAll(/touchstone check .*/g, "").match(/--[a-z-]+/g) ?? []
   const { stdout: help } = await run(command, "--help")
   return advised.filter((flag) => !help.includes(`  ${flag} `))
 }
 
 it.each([
   [[SYSTEM, "--max-states", "10"]],
-  [["tla/two-phase/3-rms", "--set", "rms=7", "--no-symmetry", "--max-states", "30000"]],
+  [["test/model-check/fixtures/switches.ts", "--max-states", "20000"]],
   [["commit/two-phase-commit/nothing-fails-2"]],
 ])("advises only its own flags on a cluster that checks %j", async (args) => {
   const self = `127.0.0.1:${(await freePorts(1))[0]}`
