@@ -15,7 +15,7 @@ const SMALLER = "try a smaller size, such as fewer processes or faults"
 
 /** An error and the end of all walks have their own explanations. */
 const CAUSES: { readonly [why in Exclude<Stopped, "error" | "max-walks">]: string } = {
-  violation: "the search stopped at a violation; fix that first, or pass --keep-going",
+  violation: "the search stopped at a violation; fix that first, or check with --keep-going",
   "max-states": `the search needs more states; raise --max-states, or ${SMALLER}`,
   "max-depth": "some behaviours are longer than the depth limit; raise --max-depth, or leave it out",
   "max-seconds": `the search needs more time; raise --max-seconds, or ${SMALLER}`,
