@@ -87,7 +87,7 @@ export class LockCaller {
       if (done > 0) await sleep(milliseconds(percent / checks))
       if (await this.#isHeld() || isLost) continue
       isLost = true
-      monitor.release(this.id)
+      monitor.stepDown(this.id)
     }
     return !isLost
   }
@@ -102,7 +102,7 @@ export class LockCaller {
     world.note(() => `${id}: extend ${described(outcome)}`)
     this.isInDoubt ||= !outcome.ok
     if (outcome.value) {
-      monitor.grant({ owner: id, isShared: this.#isShared, since, hasSteppedDown: this.#hasSteppedDown })
+      monitor.extend({ owner: id, isShared: this.#isShared, since, hasSteppedDown: this.#hasSteppedDown })
     } else if (isAlone()) world.fail("progress", `${id} holds the lock, but extend does not return true`)
     return Boolean(outcome.value)
   }

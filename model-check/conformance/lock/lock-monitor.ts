@@ -8,6 +8,7 @@
  */
 import type { World } from "../../simulation/index.ts"
 import { hasCrashed } from "../kit/watchdog.ts"
+import { LockContinuity } from "./lock-continuity.ts"
 
 /** The terms of a lock. Times are in milliseconds. */
 export interface LockTerms {
@@ -46,11 +47,13 @@ export class LockMonitor {
   readonly #world: World
   readonly #terms: LockTerms
   readonly #holders = new Map<string, Holder>()
+  readonly #continuity: LockContinuity | undefined
   #lastToken: number | bigint = -Infinity
 
-  constructor(world: World, terms: LockTerms) {
+  constructor(world: World, terms: LockTerms, checksContinuity = false) {
     this.#world = world
     this.#terms = terms
+    this.#continuity = checksContinuity ? new LockContinuity(terms.permits) : undefined
   }
 
   /** Whether a fault may have affected a client since a time. An earlier late message holds up those behind it. */
@@ -88,23 +91,45 @@ export class LockMonitor {
     }
     const heldSince = this.holds(owner) ? this.#holders.get(owner)!.heldSince : world.now
     this.#holders.set(owner, { ...grant, heldSince })
+    this.#continuity?.granted(owner, grant.isShared, world.now, rivals.map((rival) => rival.owner))
     if (token === undefined) return
     if (token > this.#lastToken) this.#lastToken = token
     else world.fail("fencing", `${owner} gets the token ${token}, but an earlier holder had ${this.#lastToken}`)
   }
 
+  /** Checks a call of `extend` that started at `since`, and returns true. */
+  extend(extension: Grant): void {
+    this.grant(extension)
+    this.#checkContinuity("extend", extension)
+  }
+
   /** Checks a call of `isHeld` that started at `since`, and returns true. It is wrong if it was so throughout. */
   believes(belief: Grant): void {
     const rivals = this.#rivalsOf(belief).filter(({ heldSince }) => heldSince < belief.since)
-    if (rivals.length < this.#terms.permits) return
+    if (rivals.length < this.#terms.permits) return this.#checkContinuity("isHeld", belief)
     const message = `isHeld of ${belief.owner} returns true at ${this.#world.now} ms, while ${this.#described(rivals)}`
     this.#world.fail("mutualExclusion", message)
   }
 
-  /** Records that a client no longer relies on the lock. */
-  release(client: string): void {
+  /** Records that a client no longer relies on the lock, although its critical section may continue. */
+  stepDown(client: string): void {
     this.hasOverrun ||= !this.holds(client)
     this.#holders.delete(client)
+  }
+
+  /** Records the end of a critical section. */
+  release(client: string): void {
+    this.stepDown(client)
+    this.#continuity?.released(client)
+  }
+
+  #checkContinuity(method: string, { owner, since }: Grant): void {
+    const conflict = this.#continuity?.confirmed(owner, since)
+    if (conflict === undefined) return
+    const message = `${method} of ${owner} returns true at ${this.#world.now} ms, although ` +
+      `${[...conflict.owners].join(" and ")} had the lock at ${conflict.time} ms, during its critical section. ` +
+      "A renewal must fail unless the store still names its caller as a holder"
+    this.#world.fail("mutualExclusion", message)
   }
 
   /** The other holders whose mode conflicts with that of a grant. */

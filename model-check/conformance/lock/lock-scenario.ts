@@ -46,7 +46,7 @@ const releaseAll = async (callers: ReadonlyArray<LockCaller>): Promise<void> => 
 /** Makes a caller follow its script. */
 const follow = async (
   { isAlone, terms: { isLegacy, milliseconds }, world }: LockContext,
-  { isFaultyOnce, scripts, throws }: LockPlan,
+  { ignoresLoss, isFaultyOnce, scripts, throws }: LockPlan,
   [arrival, ...turns]: Script,
   caller: LockCaller,
 ): Promise<void> => {
@@ -62,7 +62,8 @@ const follow = async (
       } else return
     }
     for (const [part, duration] of turn.entries()) {
-      if ((part > 0 && !await caller.extend()) || !await caller.work(duration)) break
+      if (part > 0 && !await caller.extend()) break
+      if (!await caller.work(duration) && !ignoresLoss) break
     }
     if (throws) currentLog().isDisturbed = true
     await caller.release(throws)
@@ -124,7 +125,7 @@ async (world, reach) => {
     reach,
     token: subject.token,
     detectsLoss: subject.detectsLoss ?? false,
-    monitor: new LockMonitor(world, terms),
+    monitor: new LockMonitor(world, terms, plan.checksContinuity),
     call: watchdog(world, timeout + maxDelay + milliseconds(work + 100 * RECOVERY_LEASES)),
     contenders: new Set(),
     isAlone: () => scripts.length === 1 && world.faults.length === 0,

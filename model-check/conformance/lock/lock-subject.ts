@@ -22,7 +22,10 @@ export interface LockUnderTest<Handle> {
   acquire?(): Async<Handle>
   /** Releases the lock. Its lease may have expired already. */
   release(handle: Handle): unknown
-  /** Starts a new lease, counted from the call, and returns whether the client still has the lock. */
+  /**
+   * Starts a new lease, counted from the call, and returns whether the client still has the lock. It may succeed after
+   * the end of the old lease, but not once another client has had the lock, or others have had all permits.
+   */
   extend?(handle: Handle): Async<boolean>
 }
 
@@ -88,7 +91,7 @@ export interface LockSubject<Store extends object | string, Handle, Created = St
   /** How many clients may hold a semaphore at the same time: at most 10, and by default 1. */
   readonly permits?: number
   /**
-   * Whether a holder calls the client's `isHeld`, which must not return `true` while another client holds the lock.
+   * Whether a holder calls the client's `isHeld`, which must not return `true` once another client has got the lock.
    *
    * Without faults, it must return `true` in the first half of a lease. After a fault, a holder may step down early.
    */

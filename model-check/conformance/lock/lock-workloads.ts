@@ -35,6 +35,13 @@ export interface LockPlan {
   readonly sharing?: Sharing
   /** Whether each critical section of `withLock` ends with an error. */
   readonly throws?: boolean
+  /**
+   * Whether `extend` and `isHeld` must fail once other clients have had the lock. The plans of tokens up to 0.15.0 lack
+   * this, since it could end their executions before the violations that they record.
+   */
+  readonly checksContinuity?: boolean
+  /** Whether a client calls `extend` even after `isHeld` has returned false, like one that has not asked. */
+  readonly ignoresLoss?: boolean
 }
 
 type Workloads = ReadonlyArray<Workload<LockPlan>>
@@ -195,6 +202,26 @@ const readerWorkloads = ({ isLeased, sharing }: LockFeatures, method: AcquireMet
   )
 }
 
+/** A rival comes and goes while the first client's lease has lapsed. That lease must not come back. */
+const revivalWorkloads = (features: LockFeatures, method: AcquireMethod): Workloads => {
+  const { canExtend, detectsLoss, hasSharedMode, isLeased, mayPartition, renews } = features
+  if (!isLeased || !(canExtend || detectsLoss)) return []
+  const holder = (duration: number): Script => [0, canExtend ? [duration, 10] : [duration]]
+  return (hasSharedMode ? [[], [0], [1]] : [[]]).flatMap((readers) => {
+    const plan = { method, readers, checksContinuity: true, ignoresLoss: true }
+    const plain = workloadsOf(plan, 0)
+    return applicable(
+      !renews && plain(NONE, holder(150), [110, [10]]),
+      // The rival's lease expires too, so its entry stays in the store.
+      !renews && plain(NONE, holder(230), [110, [150]]),
+      // The store may keep a lease for much longer than the subject declares.
+      !renews && plain(NONE, holder(1_030), [1_000, [10]]),
+      renews && workloadsOf(plan)(["pause", "late"], holder(250), [110, [5]]),
+      renews && mayPartition && workloadsOf({ ...plan, isPartitioned: true }, 0)(NONE, holder(500), [160, [10]]),
+    )
+  })
+}
+
 const electionWorkloads = ({ mayCrash, mayPartition }: LockFeatures): Workloads => {
   const workloads = workloadsOf({ method: "isHeld" })
   return applicable(
@@ -230,6 +257,8 @@ export const fixedWorkloads = (features: LockFeatures): Workloads => {
     ].map((workload) => withOccupants(workload, permits)),
     ...permits > 1 ? methods.flatMap((method) => staggeredWorkloads(method, [], permits)) : [],
     ...hasSharedMode ? methods.flatMap((method) => readerWorkloads(features, method)) : [],
+    ...methods.flatMap((method) => revivalWorkloads(features, method))
+      .map((workload) => withOccupants(workload, permits)),
   ]
 }
 
@@ -246,7 +275,7 @@ export const generatedPlans = (
     method: fc.constantFrom(...methods),
     scripts: fc.array(script, { minLength: permits + 1, maxLength: permits + 3 }),
     ...hasSharedMode && { readers: fc.subarray([0, 1, 2, 3]) },
-  })
+  }).map((plan) => ({ ...plan, checksContinuity: true }))
 }
 
 /** Describes a plan for the report. */

@@ -121,6 +121,78 @@ describe("the lock kit", { timeout: 600_000 }, () => {
     expect(await onRedis(client, { renews: true, without: ["lost"], ...BRIEF })).toMatch(PASSED)
   })
 
+  describe.each([
+    ["affected", /mutualExclusion is violated[^]*returns true .* had the lock at/],
+    ["fixed", PASSED],
+  ])("on the %s version of redis-semaphore, whose refresh revived a lease", (version, expected) => {
+    const options = { lockTimeout: LEASE, acquireAttemptsLimit: 1, onLockLost: () => {} }
+    const store = () => flushed(real[0])
+
+    it.each([1, 2])("checks an extension, with %d permits", async (permits) => {
+      const library = await load(`redis-semaphore-${version}`)
+      const client = (redis: Redis) => {
+        // With an identifier, `tryAcquire` refreshes that lock.
+        const take = async (externallyAcquiredIdentifier?: string) => {
+          const own = { ...options, refreshInterval: 0, externallyAcquiredIdentifier }
+          const lock = permits > 1
+            ? new library.Semaphore(redis, "job", permits, own)
+            : new library.Mutex(redis, "job", own)
+          return await lock.tryAcquire() && lock
+        }
+        return {
+          tryAcquire: () => take(),
+          extend: (lock: Mutex) => take(lock.identifier).then(Boolean),
+          release: (lock: Mutex) => lock.release(),
+        }
+      }
+      expect((await checkLock({ lease: LEASE, permits, store, client })).report).toMatch(expected)
+    })
+
+    it("checks a renewal in the background", async () => {
+      const library = await load(`redis-semaphore-${version}`)
+      const client = (redis: Redis) => ({
+        async tryAcquire() {
+          const lock = new library.Mutex(redis, "job", options)
+          return await lock.tryAcquire() && lock
+        },
+        isHeld: async (lock: Mutex) => await redis.get("mutex:job") === lock.identifier,
+        release: (lock: Mutex) => lock.release(),
+      })
+      const subject = { lease: LEASE, renews: true, detectsLoss: true, store, client }
+      // A lost refresh ends the process in either version.
+      expect((await checkLock(subject, { without: ["lost"] })).report).toMatch(expected)
+    })
+  })
+
+  it.each<[string, (redis: Redis, section: (isHeld: () => boolean) => Promise<void>) => unknown]>([
+    [
+      "@sesamecare-oss/redlock",
+      (redis, section) =>
+        new SesameRedlock([redis], { retryCount: 0 }).using(["job"], LEASE, (signal) => section(() => !signal.aborted)),
+    ],
+    [
+      "redlock-universal",
+      (redis, section) =>
+        createLock({ adapter: new IoredisAdapter(redis), key: "job", ttl: LEASE, retryAttempts: 0 })
+          .using((signal) => section(() => !signal.aborted)),
+    ],
+    ["redis-semaphore", async (redis, section) => {
+      const mutex = new Mutex(redis, "job", { lockTimeout: LEASE, acquireAttemptsLimit: 1, onLockLost: () => {} })
+      await mutex.acquire()
+      await section(() => mutex.isAcquired).finally(() => mutex.release())
+    }],
+  ])("finds that %s does not tell an owner whose messages are late", async (_, withLock) => {
+    const { report } = await checkLock({
+      lease: LEASE,
+      renews: true,
+      detectsLoss: true,
+      remote: { volatile: true },
+      store: () => flushed(real[0]),
+      client: (redis) => ({ withLock: (section: any) => withLock(redis, section), isHeld: (isHeld: any) => isHeld() }),
+    }, { without: ["lost", "pause"] })
+    expect(report).toMatch(/mutualExclusion is violated[^]*isHeld of \w returns true/)
+  })
+
   it("finds the late DEL of redis-lock", async () => {
     const { default: redisLock } = await load("redis-lock")
     const redis = await connect("node-redis 4")
