@@ -4,12 +4,14 @@
  *
  * The implementations and their bugs are model-written, from the guides and type declarations alone, and the list of
  * bugs was fixed before any kit ran on it. Do not drop or alter a bug because a kit misses it. The bugs that need
- * several transactions or unsynced writes are an exception: the kits were extended to find them.
+ * several transactions, unsynced writes or a revived lease are an exception: the kits were extended to find them.
  *
  * @module
  */
 import type { Family } from "../model-check/conformance/subjects/family.ts"
 import { severalTransactions } from "../model-check/conformance/subjects/locking-commit.ts"
+import { forgetfulCommit, hedgedPaxos, hedgedStore } from "../model-check/conformance/subjects/repeated-requests.ts"
+import { revivedLeases } from "../model-check/conformance/subjects/revived-leases.ts"
 import { syncedCommit, syncedPaxos, syncedRaft } from "../model-check/conformance/subjects/unsynced-writes.ts"
 import { twoPhaseCommit } from "./hit-rate/atomic-commit.ts"
 import { balancers } from "./hit-rate/balancer.ts"
@@ -22,15 +24,15 @@ import { stores } from "./hit-rate/replicated-store.ts"
 import { orchestratedSaga } from "./hit-rate/saga.ts"
 
 const KITS: ReadonlyArray<readonly [kit: string, families: ReadonlyArray<Family>]> = [
-  ["lock", locks],
+  ["lock", [...locks, ...revivedLeases]],
   ["optimistic lock", [versionColumn]],
   ["idempotency", [idempotencyKeys]],
   ["balancer", balancers],
   ["saga", [orchestratedSaga]],
   ["outbox", [leasedOutbox]],
-  ["atomic commit", [twoPhaseCommit, severalTransactions, syncedCommit]],
-  ["consensus", [paxos, syncedPaxos]],
-  ["replicated store", [...stores, syncedRaft]],
+  ["atomic commit", [twoPhaseCommit, severalTransactions, syncedCommit, forgetfulCommit]],
+  ["consensus", [paxos, syncedPaxos, hedgedPaxos]],
+  ["replicated store", [...stores, syncedRaft, hedgedStore]],
 ]
 const SEEDS = [1, 2, 3, 4, 5]
 

@@ -32,6 +32,7 @@ import {
   turnsIn,
   within,
 } from "../nodes/nodes.ts"
+import type { PowerCut } from "../nodes/power-cut.ts"
 
 interface Proposer {
   propose(value: string): Async<string | null | undefined>
@@ -134,6 +135,7 @@ const scenarioOf = (
   settings: NodeSettings,
   { faultySteps, isolatesDecider, recovery, spread, starts }: Workload,
   mount: Mount,
+  power: PowerCut,
 ): KitScenario<Case> =>
 (world, reach) => {
   const nodes = world.cluster<Proposer>(
@@ -144,9 +146,11 @@ const scenarioOf = (
   )
   let isFaulty = true
   let hasTurns = false
+  let cutsPower = false
   const { deciders, lastFailures, proposeWithRetries } = proposalsOf(world, reach, (decider) => {
     if (!isFaulty) return
     reach("decision")
+    if (cutsPower) power.cut()
     // Turns choose their own partitions.
     if (isolatesDecider && !hasTurns) world.partition(...split(nodes, nodes.indexOf(decider)))
   })
@@ -154,6 +158,8 @@ const scenarioOf = (
   world.process("kit", async () => {
     hasTurns = turnsIn(world, settings, [false, true, true], true) !== undefined
     if (!hasTurns) world.setFaults(tolerated(world.choose("profile", PROFILES), settings))
+    cutsPower = !hasTurns && power.joinsFaults()
+    if (cutsPower) power.slowDisks()
     let active = nodes.length
     const proposers = starts.map(async (start, id) => {
       // Every quorum needs a proposer.
@@ -166,6 +172,7 @@ const scenarioOf = (
     const maxSteps = (hasTurns ? TURN_STEPS : faultySteps) * nodes.length
     await within(MAX_FAULTY_TIME, world.until(() => active === 0 || ++steps > maxSteps))
     isFaulty = false
+    power.restoreDisks()
 
     const live = recover(world, nodes, recovery)
     for (const node of live) {
@@ -227,7 +234,7 @@ export const checkConsensus = async <Node = any>(
     steps: STEPS,
     workloads: `competing proposals at ${size} nodes`,
     generated: (fc) => workloadsOf(fc, size, settings),
-    scenario: (workload, mount) => scenarioOf(subject, settings, workload, mount),
+    scenario: (workload, mount, power) => scenarioOf(subject, settings, workload, mount, power),
   }, settings)
 }
 

@@ -14,6 +14,7 @@ import { type KitFault, type KitSettings, type NodeKitOptions, settingsOf } from
 import type { KitResult } from "../kit/result.ts"
 import { checkAtLeast } from "../kit/validation.ts"
 import { buffered, type BufferedDisk, pageCacheOf } from "./buffered-disk.ts"
+import { PowerCut } from "./power-cut.ts"
 
 /** The options with their defaults. */
 export interface NodeSettings extends KitSettings {
@@ -109,7 +110,7 @@ export interface NodeKit<Case extends string, Workload> extends Kit<Case> {
   /** A description of the generated workloads. */
   readonly workloads: string
   readonly generated: (fc: typeof FastCheck) => FastCheck.Arbitrary<Workload>
-  readonly scenario: (workload: Workload, mount: Mount) => KitScenario<Case>
+  readonly scenario: (workload: Workload, mount: Mount, power: PowerCut) => KitScenario<Case>
 }
 
 const ORDERED = "No message overtakes another on its link, as { ordered: true } declares."
@@ -143,7 +144,8 @@ export const runNodeKit = async <Case extends string, Workload>(
           injected("loss of unsynced writes")
           onLoss?.()
         })
-      return kit.scenario(world.choose("workload", generated), mount)(world, reach)
+      const power = new PowerCut(settings, () => injected("power cut"))
+      return kit.scenario(world.choose("workload", generated), mount, power)(world, reach)
     },
     options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
     ordinarySteps: ORDINARY_STEPS,

@@ -61,6 +61,10 @@ export class PageCache {
    * they recognise a response by its step, and restart its sender after that step.
    */
   isFast = false
+  /** Whether the node has ever made a write that needs a sync. */
+  isUsed = false
+  /** Before a power cut, returns the milliseconds that a new sync takes longer. */
+  slowness: (() => number) | undefined
   readonly #host: Host
   readonly #execution: Execution
   readonly #sample: Sample
@@ -71,6 +75,7 @@ export class PageCache {
   #syncs: Array<() => void> = []
   #busyUntil = 0
   #lastFastStep = -1
+  #isLosingPower = false
 
   constructor(host: Host, execution: Execution) {
     this.#host = host
@@ -83,6 +88,18 @@ export class PageCache {
     this.#syncs = []
     this.#busyUntil = 0
     this.#host.actor.onCrash(() => this.#crashed(onLoss))
+  }
+
+  /** Whether a crash could lose a write now. */
+  get isDirty(): boolean {
+    return this.#unsynced.length > 0
+  }
+
+  /** Crashes the node, which loses all its unsynced writes. */
+  losePower(): void {
+    this.#isLosingPower = true
+    this.#host.crash()
+    this.#isLosingPower = false
   }
 
   /** Is called after a durable write. */
@@ -98,6 +115,7 @@ export class PageCache {
     const isJoined = writeModel.atomicWrites && lastEffect === "write" && writes > this.#requested
     store()
     if (host.writes === writes) return
+    this.isUsed = true
     this.#unsynced.push({ serial: host.writes, sends, isJoined, entries, replaced, stack: this.#execution.stack() })
   }
 
@@ -124,7 +142,7 @@ export class PageCache {
 
   /** Whether the node has sent a message since a write that is still unsynced, so that a peer may rely on it. */
   get #isExposed(): boolean {
-    return this.#unsynced.length > 0 && this.#unsynced[0].sends < this.#host.sends
+    return this.isDirty && this.#unsynced[0].sends < this.#host.sends
   }
 
   /** Schedules the end of a sync, or a crash just before it, when the node has done all that did not wait for it. */
@@ -133,7 +151,7 @@ export class PageCache {
     // A stream for each sync lets shrinking remove a fault without changing the later syncs.
     const random = new RandomStream(sample.stream(`sync ${host.name}`).next() | 0)
     const { late, maxDelay } = sample.rates
-    const latency = 1 + random.below(MAX_LATENCY)
+    const latency = 1 + random.below(MAX_LATENCY) + (this.slowness?.() ?? 0)
     const stall = 1 + random.below(maxDelay)
     const downtime = random.pick([0, 0, 0, 1 + random.below(maxDelay)])
     const isLate = sample.strikes(random, late)
@@ -164,9 +182,9 @@ export class PageCache {
     const { name, stored } = this.#host
     this.#execution.assume(LOST_SUFFIX)
     const random = this.#sample.stream(`power ${name}`)
-    let first = random.pick([0, random.below(unsynced.length)])
+    let first = this.#isLosingPower ? 0 : random.pick([0, random.below(unsynced.length)])
     while (first > 0 && unsynced[first].isJoined) first--
-    if (!this.#sample.strikes(random, POWER_FAILURES)) {
+    if (!this.#isLosingPower && !this.#sample.strikes(random, POWER_FAILURES)) {
       return this.#annotateCrash(() => `keeps ${counted(unsynced.length, "write")}, still unsynced`, unsynced[0])
     }
     const lost = unsynced.slice(first)

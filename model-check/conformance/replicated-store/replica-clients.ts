@@ -7,6 +7,7 @@ import { invalid } from "../../simulation/base/simulation-error.ts"
 import type { SimulatedNode, World } from "../../simulation/index.ts"
 import { type Async, attempt, described, type Outcome } from "../kit/outcome.ts"
 import { sleep, within } from "../nodes/nodes.ts"
+import type { PowerCut } from "../nodes/power-cut.ts"
 import { RegisterHistory } from "./register-history.ts"
 
 /** The methods of a node that clients call. */
@@ -35,6 +36,7 @@ export interface RunningStore {
   readonly world: World
   readonly nodes: Nodes
   readonly clients: Clients
+  readonly power: PowerCut
 }
 
 /** Calls the nodes, and checks their results. */

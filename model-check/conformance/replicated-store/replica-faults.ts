@@ -1,5 +1,5 @@
 /**
- * The calls of a replicated store during arbitrary faults: those of a workload's phases, or those of turns.
+ * The calls of a replicated store during arbitrary faults: those of a workload's phases, of turns, or of a power cut.
  *
  * @module
  */
@@ -136,6 +136,23 @@ const isolateSlowWriter = ({ clients, nodes, world }: RunningStore, turns: KitTu
   }
 }
 
+/** Cuts the power as soon as a client has the result of a write, or of a read that may have seen that write. */
+const runPowerCut = async ({ clients, nodes, power, world }: RunningStore): Promise<void> => {
+  power.slowDisks()
+  // The write may meet a sync that is already running.
+  if (world.choose("busy disk", [false, true])) {
+    void clients.call(clients.leader, "write", "y")
+    await sleep(MIN_ELECTION / 2)
+  }
+  const written = clients.call(clients.leader, "write", "x")
+  const read = async (): Promise<boolean> => {
+    await sleep(MIN_ELECTION)
+    return await clients.call(world.choose("reader", nodes), "read", "x") || written
+  }
+  await within(MAX_FAILOVER, world.choose("cut after a read", [false, false, true]) ? read() : written)
+  power.cut()
+}
+
 /** Starts the faults and calls the nodes, but leaves the recovery to the caller. `turnOdds` are as for `turnsIn`. */
 export const runFaults = async (
   store: RunningStore,
@@ -143,7 +160,11 @@ export const runFaults = async (
   settings: NodeSettings,
   turnOdds: ReadonlyArray<boolean>,
 ): Promise<unknown> => {
-  const { clients: { election }, nodes, world } = store
+  const { clients: { election }, nodes, power, world } = store
+  if (power.takesOver()) {
+    world.setFaults(tolerated({ maxDelay: MIN_ELECTION }, settings))
+    return runPowerCut(store)
+  }
   const turns = turnsIn(world, settings, turnOdds)
   if (turns !== undefined) {
     const phase: TurnPhase = { isOver: false }

@@ -27,6 +27,7 @@ import {
   sleep,
   tolerated,
 } from "../nodes/nodes.ts"
+import type { PowerCut } from "../nodes/power-cut.ts"
 import { Clients, type Key, type Method, MIN_ELECTION, type Nodes, type Replica } from "./replica-clients.ts"
 import { runFailovers } from "./replica-failover.ts"
 import { runFaults } from "./replica-faults.ts"
@@ -81,6 +82,7 @@ const scenarioOf = (
   settings: NodeSettings,
   { phases, recovery }: Workload,
   mount: Mount,
+  power: PowerCut,
 ): KitScenario<Case> =>
 (world, reach) => {
   const nodes = world.cluster<Replica>(
@@ -95,7 +97,7 @@ const scenarioOf = (
   const { hosts } = currentExecution().population.cluster
   for (const id of tolerance?.reliable ?? []) hosts.get(nodes[id].name)!.isReliable = true
   const clients = new Clients(world, nodes)
-  const store = { world, nodes, clients }
+  const store = { world, nodes, clients, power }
   // Turns are made for quorums. They seldom change the primary of another design.
   const turnOdds = tolerance ? [false, false, false, true] : [false, true, true]
   /** When the faults of the network ended. */
@@ -103,7 +105,7 @@ const scenarioOf = (
 
   const requireProgress = async (live: Nodes, method: Method, key: Key): Promise<void> => {
     // Late messages may arrive for three more elections, and an exponential backoff may have outgrown the faults.
-    const grace = 3 * clients.election + (settings.isLegacy ? 0 : 2 * faultyTime)
+    const grace = 3 * clients.election + (settings.isLegacy ? 0 : 2 * faultyTime) + power.delay
     if (await clients.retry(live, method, key, settings.timeout + grace)) return
     const reason = clients.lastFailure
       ? `the last call that ended ${described(clients.lastFailure)}`
@@ -215,7 +217,7 @@ export const checkReplicatedStore = async <Node = any>(
     steps: STEPS,
     workloads: `concurrent reads and writes at ${size} nodes`,
     generated: (fc) => workloadsOf(fc, size, settings),
-    scenario: (workload, mount) => scenarioOf(subject, size, tolerance, settings, workload, mount),
+    scenario: (workload, mount, power) => scenarioOf(subject, size, tolerance, settings, workload, mount, power),
   }, settings)
 }
 

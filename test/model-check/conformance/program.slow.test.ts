@@ -178,6 +178,18 @@ describe("write and sync", () => {
     expect((await check({ replay: replay! }, early)).report).toBe(report)
   })
 
+  it("meet slow disks and a power cut, which expose a vote that a timer repeats before its sync", async () => {
+    const hasty: Edit = [
+      /( +yield self.after_sync\(\[(send\(sender, "accepted".*)\]\)\n)/,
+      `$1        yield {"type": "timer", "name": json.dumps($2), "after": 30}
+    on_timeout = on_timer
+    def on_timer(self, timer):
+        return self.on_timeout(timer) if timer["name"].isdigit() else [json.loads(timer["name"])]
+`,
+    ]
+    expect((await check({}, hasty)).report).toMatch(/agreement is violated[^]*disk of n\d slows down[^]*power cut at/)
+  })
+
   it("are rejected outside a kit", async () => {
     const syncing = python(`while True: input(); print('[{"type": "sync", "name": ""}]', flush=True)`)
     const run = (node: any) =>

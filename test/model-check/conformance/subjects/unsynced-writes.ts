@@ -106,8 +106,13 @@ export const syncedCommit = family(
  * the writes before it.
  *
  * @param early - the type of the messages that do not wait.
+ * @param waitsForOwn - whether such a message does wait for a sync that it has started itself.
  */
-export const syncing = ({ disk, id, peers }: NodeContext<any, BufferedDisk>, early?: string): NodeContext<any> => {
+export const syncing = (
+  { disk, id, peers }: NodeContext<any, BufferedDisk>,
+  early?: string,
+  waitsForOwn = false,
+): NodeContext<any> => {
   let isDirty = true
   let synced = Promise.resolve()
   const set = (key: string, value: unknown): void => {
@@ -116,9 +121,10 @@ export const syncing = ({ disk, id, peers }: NodeContext<any, BufferedDisk>, ear
   }
   const gated = (peer: any) => ({
     async receive(...args: Array<any>) {
+      const waits = args.at(-1).type !== early || (waitsForOwn && isDirty)
       if (isDirty) synced = disk.sync()
       isDirty = false
-      if (args.at(-1).type !== early) await synced
+      if (waits) await synced
       return peer.receive(...args)
     },
   })
@@ -144,6 +150,7 @@ const RAFT_MESSAGES = {
   "votes before the sync": "Vote",
   "acknowledges entries before the sync": "Appended",
   "counts its own entries before the sync": "Append",
+  "acknowledges a heartbeat before the sync": "Appended",
 }
 
 export const syncedRaft = family(
@@ -152,7 +159,10 @@ export const syncedRaft = family(
     "votes before the sync": "linearizability",
     "acknowledges entries before the sync": "linearizability",
     "counts its own entries before the sync": "linearizability",
+    "acknowledges a heartbeat before the sync": "linearizability",
   },
   (bug, options) =>
-    checkReplicatedStore({ node: (context) => new Server(syncing(context, bug && RAFT_MESSAGES[bug])) }, options),
+    checkReplicatedStore({
+      node: (context) => new Server(syncing(context, bug && RAFT_MESSAGES[bug], bug?.includes("heartbeat"))),
+    }, options),
 )
