@@ -106,7 +106,7 @@ const saturateReplica = (
       }
     }
     if (changed.size === 0) return hasAdvanced
-    while (changed.size > 0) {
+    while (changed.size > 0 && hasTime()) {
       const earlier = changed
       changed = new Set()
       // Ranks approximate the causal order, so one pass carries a change along a whole chain of writes.
