@@ -73,6 +73,19 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
   if (last !== "") yield "\n"
 }
 
+/** The characters at the start of a file in which a prefix is looked for. */
+const HEAD_LENGTH = 4_096
+
+/** A line whose JSON object follows words that are neither JSON nor a comment. */
+const PREFIXED = /^(?!\s*[#/])(?=[^{"]*\w)[^{"]+\{\s*"[^"]*"\s*:/
+
+/** Advice for an error at or above the first line with a prefix, which may follow a banner. */
+const prefixHint = (head: string, errorLine: number): string => {
+  const line = head.split("\n").findIndex((text) => PREFIXED.test(text)) + 1
+  return line < errorLine ? "" : `\nLine ${line} has a prefix before its JSON. Remove the prefixes; ` +
+    "with Docker Compose, pass --no-log-prefix to docker compose logs"
+}
+
 /**
  * Reads a file in chunks, so that it need not fit in memory.
  *
@@ -80,10 +93,14 @@ async function* textOf(path: string, isStrict: boolean): AsyncGenerator<string> 
  *   skips.
  * @returns the reader's result. Fails with {@link UsageError}, which has the line and column of a parse error.
  */
-export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, UsageError> =>
-  Effect.tryPromise({
+export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): Effect.Effect<A, UsageError> => {
+  let head = ""
+  return Effect.tryPromise({
     try: async () => {
-      for await (const piece of textOf(path, isStrict)) reader.read(piece)
+      for await (const piece of textOf(path, isStrict)) {
+        head += piece.slice(0, HEAD_LENGTH - head.length)
+        reader.read(piece)
+      }
       return reader.end()
     },
     catch: (error) => error,
@@ -91,9 +108,11 @@ export const readText = <A>(path: string, reader: Reader<A>, isStrict = true): E
     if (error instanceof UsageError) return error
     if (!(error instanceof Error)) return Effect.die(error)
     if ("line" in error && "column" in error && "reason" in error) {
-      return new UsageError(`${path}:${error.line}:${error.column}: ${String(error.reason)}`)
+      const hint = isStrict ? prefixHint(head, Number(error.line)) : ""
+      return new UsageError(`${path}:${error.line}:${error.column}: ${String(error.reason)}${hint}`)
     }
     const { code, errno, message } = error as NodeJS.ErrnoException
     if (errno === undefined) return Effect.die(error)
     return new UsageError(`${path}: ${code === "ENOENT" ? "no such file" : message}`)
   }))
+}

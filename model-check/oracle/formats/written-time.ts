@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { epochUnitOf } from "../histories/coarse-times.ts"
 import type { RecordedOperation } from "../histories/recorded-operation.ts"
 import type { Validator } from "./json-text.ts"
 
@@ -38,14 +39,34 @@ const exact = (time: WrittenTime): ExactTime => {
 export const numberIn = (value: unknown): ExactTime | undefined =>
   isTime(value) === undefined ? exact(value as WrittenTime) : undefined
 
-/** Seconds, milliseconds, microseconds and nanoseconds. */
-const UNITS_PER_SECOND = [1, 1e3, 1e6, 1e9]
-
 /** Parses a value that is a time since 1970, in a year from 2017 to 2049. */
 export const epochTimeIn = (value: unknown): ExactTime | undefined => {
   const time = numberIn(value)
-  const isPlausible = time !== undefined && UNITS_PER_SECOND.some((unit) => time >= 1.5e9 * unit && time < 2.5e9 * unit)
-  return isPlausible ? time : undefined
+  return time !== undefined && epochUnitOf(time) !== undefined ? time : undefined
+}
+
+/** The fields of a time in two parts, as Log4j, Java, Protocol Buffers, Rust and C name them. */
+const SPLIT_TIMES = new Map([
+  ["nanoOfSecond", { seconds: "epochSecond", unit: 1e9 }],
+  ["nano", { seconds: "epochSecond", unit: 1e9 }],
+  ["nanos", { seconds: "seconds", unit: 1e9 }],
+  ["nanos_since_epoch", { seconds: "secs_since_epoch", unit: 1e9 }],
+  ["tv_nsec", { seconds: "tv_sec", unit: 1e9 }],
+  ["tv_usec", { seconds: "tv_sec", unit: 1e6 }],
+])
+
+/**
+ * If a flattened field holds the fraction of a time, moves it into the field with the seconds. Rounding can only make two
+ * events concurrent.
+ */
+export const joinFraction = (fields: { [path: string]: unknown }, parent: string, name: string): void => {
+  const split = SPLIT_TIMES.get(name)
+  if (split === undefined) return
+  const seconds = epochTimeIn(fields[`${parent}.${split.seconds}`])
+  const fraction = numberIn(fields[`${parent}.${name}`])
+  if (!Number.isInteger(seconds) || fraction === undefined) return
+  fields[`${parent}.${split.seconds}`] = Number(seconds) + Number(fraction) / split.unit
+  delete fields[`${parent}.${name}`]
 }
 
 /** ISO 8601, with the spaces that Python, Ruby and SQL print. */

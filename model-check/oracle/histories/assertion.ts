@@ -89,6 +89,7 @@ export const judgeEvidence = <Operation, Result>(
   }
   // A test that passes prints no explanation.
   if (verdict.verdict === "consistent" && verdict.uncopied !== undefined) warn(uncopiedCaveat(verdict.uncopied))
+  if (verdict.coarseTimes !== undefined) warn(verdict.coarseTimes.message)
   if (verdict.verdict === "consistent") { for (const { message } of warnings) warn(message) }
   return verdict
 }

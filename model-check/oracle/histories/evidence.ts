@@ -22,6 +22,16 @@ export interface Evidence {
    * which the check uses have not changed since.
    */
   readonly uncopied?: string
+  /**
+   * Present if a history passes a check of its real-time order, but all its times are whole seconds since 1970. Finer times
+   * might show a violation.
+   */
+  readonly coarseTimes?: {
+    /** The number of operations or transactions whose order against one of another process is open for that reason. */
+    readonly operations: number
+    /** Describes the problem, and says what to log. */
+    readonly message: string
+  }
 }
 
 /**

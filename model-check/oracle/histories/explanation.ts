@@ -41,7 +41,7 @@ export const explain = <Operation, Result>(
   verdict: HistoryVerdict<Operation, Result>,
   where: (recorded: RecordedOperation<Operation, Result>) => string = () => "",
 ): string => {
-  const { mergedOrders, uncopied } = verdict as Partial<Evidence>
+  const { coarseTimes, mergedOrders, uncopied } = verdict as Partial<Evidence>
   if (verdict.verdict === "unknown") return undecidedText(verdict)
   return [
     ...verdict.verdict === "consistent"
@@ -51,6 +51,7 @@ export const explain = <Operation, Result>(
       ? ["This assumes that the object ignores the insertion order of its state, which was tested only on a sample."]
       : [],
     ...uncopied === undefined ? [] : [uncopiedCaveat(uncopied)],
+    ...coarseTimes === undefined ? [] : [coarseTimes.message],
   ].join("\n")
 }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Evidence } from "../histories/evidence.ts"
 import type { Anomaly } from "./anomaly.ts"
 import type { IsolationVerdict } from "./judge-transactions.ts"
 import type { RecordedTransaction } from "./recorded-transaction.ts"
@@ -16,10 +17,13 @@ type Transaction = RecordedTransaction<string | number>
  * @param where - describes where the transaction with an index was recorded, such as a line of a file.
  */
 export const explainIsolation = (
-  verdict: IsolationVerdict<Transaction>,
+  verdict: IsolationVerdict<Transaction> & Partial<Evidence>,
   where: (index: number) => string = () => "",
 ): string => {
-  if (verdict.verdict === "consistent") return "The history has no anomaly that the isolation level forbids."
+  if (verdict.verdict === "consistent") {
+    const caveat = verdict.coarseTimes === undefined ? "" : `\n${verdict.coarseTimes.message}`
+    return `The history has no anomaly that the isolation level forbids.${caveat}`
+  }
   if (verdict.verdict === "unknown") {
     return "No verdict: the time limit was reached before a valid order was found or ruled out."
   }

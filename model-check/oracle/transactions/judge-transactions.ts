@@ -11,6 +11,7 @@
 import { InvalidDefinition } from "../../../src/model/errors.ts"
 import { oneOf } from "../../../src/model/validation/definition.ts"
 import { knownOptions } from "../../../src/model/validation/options.ts"
+import { coarseTimesIn } from "../histories/coarse-times.ts"
 import type { Evidence } from "../histories/evidence.ts"
 import { InvalidLimit } from "../histories/judge.ts"
 import type { Anomaly, AnomalyName } from "./anomaly.ts"
@@ -184,6 +185,9 @@ export function judgeTransactions(
   const limits = knownOptions("judgeTransactions", options, ["milliseconds"])
   const verdict = verdictOn(level, withKeyNames(transactions), limits)
   const answered = transactions.filter(({ outcome }) => outcome._tag === "Ok").length
+  if (verdict.verdict === "consistent" && guarantees(level, "strict-serializable-per-key")) {
+    return { ...verdict, answered, ...coarseTimesIn(transactions) }
+  }
   if (verdict.verdict !== "inconsistent") return { ...verdict, answered }
   // The caller gets its own transactions back, rather than the copies with converted keys.
   const anomalies = verdict.anomalies.map((one) => ({
