@@ -5,19 +5,14 @@
  */
 import type { ProtocolNarration, Sentences, StepDetails } from "../suite-definition/protocol-page.ts"
 import { isClient } from "./client-name.ts"
-
-/** The number of messages in flight with this tag. */
-const countInFlight = ({ channels = {}, network = [] }: any, tag: string): number =>
-  [...Object.values<any>(channels).flat(), ...network.map(({ message }: any) => message)]
-    .filter(({ _tag }) => _tag === tag).length
-
-/** Whether a message is sent in a step. */
-export const isSent = ({ after, before }: Pick<StepDetails, "after" | "before">, tag: string): boolean =>
-  countInFlight(after, tag) > countInFlight(before, tag)
+import { isSent } from "./step-effects.ts"
 
 /** An operation on a register or a counter, as a noun phrase. */
-export const nameOf = ({ _tag, value }: { readonly _tag: string; readonly value?: unknown }): string =>
-  _tag === "Write" ? `a write of ${value}` : _tag === "Read" ? "a read" : "an increment"
+export const nameOf = (operation: any): string => {
+  if (operation?._tag === "Write") return `a write of ${operation.value}`
+  if (operation?._tag === "Read") return "a read"
+  return operation?._tag === "Increment" || operation === "increment" ? "an increment" : `the operation ${operation}`
+}
 
 /** A client invokes an operation. */
 export const narrateInvocation = ({ args: { operation }, process }: StepDetails): string =>
@@ -45,12 +40,12 @@ export const serviceNarration = (first: string): Sentences => ({
       ? `${process} has read ${result.value}.`
       : result._tag === "WriteOk"
       ? `${process} receives the acknowledgement of its write.`
-      : `${process} has incremented the counter to ${result.value}.`,
+      : `${process} has incremented the counter to ${result.value ?? result}.`,
   Chunk: ({ process }) => `${process} receives a part of the state.`,
   SessionExpired: ({ process }) => `${process} learns that it has no session.`,
   NewView: ({ after, before, message: { view }, process }) => {
     if (isClient(process)) {
-      return isSent({ after, before }, "Request")
+      return isSent({ after, before, process }, "Request")
         ? `${process} receives the new view and retries.`
         : `${process} receives the new view.`
     }
@@ -61,7 +56,7 @@ export const serviceNarration = (first: string): Sentences => ({
     const joined = view.members.find((server: string) => !members.includes(server))
     if (removed === undefined && joined === undefined) return `${process} receives view ${view.number}.`
     return `${process} learns that ${removed === undefined ? `${joined} has joined` : `${removed} was removed`}${
-      isSent({ after, before }, "Response") ? ", and responds" : ""
+      isSent({ after, before, process }, "Response") ? ", and responds" : ""
     }.`
   },
   Join: ({ from }) => `The view service receives the join request of ${from}.`,

@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { Sentences } from "../suite-definition/protocol-page.ts"
+import type { Sentences, StepDetails } from "../suite-definition/protocol-page.ts"
+import { countInFlight } from "./step-effects.ts"
 
 /**
  * The lane style of a process, according to its decision.
@@ -32,8 +33,15 @@ export const aroundCoordinator = (
 
 /** The sentences that are the same in all protocols with one coordinator. */
 export const coordinatedWords: Sentences = {
-  start: "The coordinator requests all votes.",
+  start: ({ after }) =>
+    countInFlight(after, COORDINATOR, ["Prepare"]) > 0
+      ? "The coordinator requests all votes." :
+      "No vote has been requested yet.",
   Prepare: ({ process }) => `${process} receives the request.`,
   lose: ({ message, process }) => `“${message._tag}” to ${called(process)} is lost.`,
   stop: ({ process }) => `${subject(process)} crashes permanently.`,
 }
+
+/** Whether a participant logs the vote that it is given. */
+export const isVoteLogged = ({ after, args, process }: StepDetails): boolean =>
+  after.state[process].vote === (args["yes"] ? "yes" : "no")

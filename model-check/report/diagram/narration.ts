@@ -6,7 +6,7 @@
 import type { PlainState, TraceStep } from "../../../src/model/trace.ts"
 import { partOf, withAffectedMessage } from "../../../src/system/part.ts"
 import type { ProtocolNarration, StepDetails } from "../../suite-definition/narration.ts"
-import { eventOf, inputOf } from "../trace/flight.ts"
+import { crashesIn, eventOf, inputOf } from "../trace/flight.ts"
 import type { Narration } from "./space-time.ts"
 
 /** The details of a step, and the event name that selects its sentence. */
@@ -40,6 +40,12 @@ const detailsOf = (step: TraceStep, before: PlainState | undefined, processes: R
   return { event: input?.name ?? event, details: { ...details, process: affected } }
 }
 
+/** The faults that are part of a step. Its own sentence tells only what the handler does. */
+const faultSentences = (step: TraceStep): ReadonlyArray<string> => [
+  ...eventOf(step) === "redeliver" ? ["A duplicate stays in flight."] : [],
+  ...crashesIn(step) ? ["A crash follows, before anything is sent."] : [],
+]
+
 /** Builds the narration of a protocol for a model with these processes. */
 export const narrationOf = (
   { labels = {}, lanes, look, parties, state, words }: ProtocolNarration,
@@ -48,7 +54,8 @@ export const narrationOf = (
   says: (step, before) => {
     const { event, details } = detailsOf(step, before, processes)
     const sentence = Object.hasOwn(words, event) ? words[event] : undefined
-    return typeof sentence === "function" ? sentence(details) : sentence
+    const text = typeof sentence === "function" ? sentence(details) : sentence
+    return text === undefined ? undefined : [text, ...faultSentences(step)].join(" ")
   },
   label: ({ _tag }) => labels[_tag] ?? _tag,
   ...lanes !== undefined && { lanes: lanes(processes) },

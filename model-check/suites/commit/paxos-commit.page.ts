@@ -4,7 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { transactionStyle } from "../transaction-style.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
+import { isVoteLogged, transactionStyle } from "../transaction-style.ts"
 
 const isParticipant = (process: string): boolean => process.startsWith("p")
 
@@ -42,7 +43,10 @@ export const paxosCommitPage: ProtocolPage = {
   words: {
     start: "The leader requests all votes.",
     Prepare: ({ process }) => `${process} receives the request.`,
-    vote: ({ args, process }) => `${process} sends its ${args["yes"] ? "yes" : "no"} vote to the acceptors.`,
+    vote: onlyIf(
+      (step) => isVoteLogged(step) && isSent(step, "Phase2a"),
+      ({ args, process }) => `${process} sends its ${args["yes"] ? "yes" : "no"} vote to the acceptors.`,
+    ),
     Phase1a: ({ from, process }) => `${process} reports its accepted votes to ${from}.`,
     Phase1b: ({ from, process }) => `${process} receives the report of ${from}.`,
     Phase2a: ({ from, process }) => `${process} accepts the vote from ${from}.`,
@@ -50,8 +54,8 @@ export const paxosCommitPage: ProtocolPage = {
       decided(after, process) === decided(before, process)
         ? `${process} learns what ${from} accepted.`
         : `${process} has a quorum: ${decided(after, process)}.`,
-    Commit: ({ process }) => `${process} commits.`,
-    Abort: ({ process }) => `${process} aborts.`,
+    Commit: onlyIf(isChanged, ({ process }) => `${process} commits.`),
+    Abort: onlyIf(isChanged, ({ process }) => `${process} aborts.`),
     DecisionRequest: ({ from, process }) => `${from} asks ${process} for the decision.`,
     timeout: ({ after, before, process, timer }) =>
       decided(after, process) === decided(before, process)

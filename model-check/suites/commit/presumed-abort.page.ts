@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isSent } from "../step-effects.ts"
 import {
   aroundCoordinator,
   called,
@@ -70,39 +71,46 @@ export const presumedAbortPage: ProtocolPage = {
     Yes: (event) => narrateVote(`The coordinator receives a yes from ${event.from}.`)(event),
     ReadOnly: (event) => narrateVote(`The coordinator learns that ${event.from} is read-only.`)(event),
     No: ({ from }) => `The coordinator receives a no from ${from}, and aborts.`,
-    Commit: ({ before, process }) =>
-      decided(before, process) === "committed"
+    Commit: (step) => {
+      const { before, process } = step
+      return decided(before, process) === "committed"
         ? `${process} acknowledges the commit again.`
-        : `${process} commits and acknowledges.`,
+        : `${process} commits${isSent(step, "Ack") ? " and acknowledges" : ""}.`
+    },
     Abort: ({ process }) => `${process} aborts.`,
     Ack: ({ after, from }) =>
       after.state.coordinator.phase === "forgotten"
         ? "The coordinator forgets the transaction."
         : `The coordinator receives the ack from ${from}.`,
-    DecisionRequest: ({ after }) =>
-      ({ voting: "Nothing is decided yet.", committing: "The coordinator responds: committed." } as any)[
-        after.state.coordinator.phase
-      ] ??
-        "The coordinator has no record: aborted.",
-    timeout: ({ after, before, process }) => {
+    DecisionRequest: (step) => {
+      const { phase } = step.after.state.coordinator
+      const responds = phase === "forgotten" ? "has no record" : "responds"
+      if (isSent(step, "Commit")) return `The coordinator ${responds}: committed.`
+      if (isSent(step, "Abort")) return `The coordinator ${responds}: aborted.`
+      return phase === "voting" ? "Nothing is decided yet." : undefined
+    },
+    timeout: (step) => {
+      const { after, before, process } = step
       if (process === COORDINATOR) {
         return decided(before, process) === "committed"
-          ? "The coordinator resends the commit."
+          ? `The coordinator ${isSent(step, "Commit") ? "resends the commit" : "times out"}.`
           : "The coordinator times out on a vote, and aborts."
       }
       if (decided(after, process) === "aborted") return `${process} times out and aborts.`
       return after.state[process].patience === 0 && before.state[process].patience === 0
         ? `${process} has no retries left.`
-        : `${process} times out and requests the decision.`
+        : `${process} times out${isSent(step, "DecisionRequest") ? " and requests the decision" : ""}.`
     },
     loseUnforced: ({ args }) => `The unforced records of ${called(args["write"].process)} are lost.`,
     crash: ({ process }) => `${subject(process)} crashes.`,
-    restart: ({ after, process }) =>
-      process !== COORDINATOR
+    restart: (step) => {
+      const { after, process } = step
+      return process !== COORDINATOR
         ? `${process} restarts and reads its log.`
         : decided(after, process) === "committed"
-        ? "It restarts and resends the commit."
-        : "It restarts and finds no record.",
+        ? `The coordinator restarts and ${isSent(step, "Commit") ? "resends the" : "finds its"} commit.`
+        : "The coordinator restarts and finds no record."
+    },
   },
   claims: {
     agreement: "all participants reach the same decision",

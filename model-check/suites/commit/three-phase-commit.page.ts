@@ -4,11 +4,13 @@
  * @module
  */
 import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import { onlyIf } from "../step-effects.ts"
 import {
   aroundCoordinator,
   called,
   coordinatedWords,
   COORDINATOR,
+  isVoteLogged,
   subject,
   transactionStyle,
 } from "../transaction-style.ts"
@@ -57,7 +59,7 @@ export const threePhaseCommitPage: ProtocolPage = {
   labels: { PreCommit: "Pre-commit", FallBack: "Fall back", TakeOver: "Take over" },
   words: {
     ...coordinatedWords,
-    vote: ({ args, process }) => `${process} votes ${args["yes"] ? "yes" : "no, and aborts"}.`,
+    vote: onlyIf(isVoteLogged, ({ args, process }) => `${process} votes ${args["yes"] ? "yes" : "no, and aborts"}.`),
     Yes: ({ after, before, from }) =>
       isReady(after, COORDINATOR) && !isReady(before, COORDINATOR)
         ? "All votes are yes. The coordinator pre-commits."
@@ -72,7 +74,7 @@ export const threePhaseCommitPage: ProtocolPage = {
     FallBack: ({ from, process }) => `${process} follows ${from}, which is not pre-committed.`,
     Commit: ({ process }) => `${subject(process)} commits.`,
     Abort: ({ process }) => `${subject(process)} aborts.`,
-    timeout: afterTimeout,
+    timeout: onlyIf(({ after, timer }) => timer in after.state, afterTimeout),
     cut: ({ args }) => `A partition isolates ${args["side"].join(", ")}.`,
     loseUnsent: ({ message, process }) => `“${message._tag}” is never sent to ${called(process)}.`,
   },

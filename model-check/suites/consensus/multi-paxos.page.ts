@@ -4,6 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { nameOf } from "../service-narration.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 
 const isClient = (process: string): boolean => process.startsWith("c")
 
@@ -48,27 +50,34 @@ export const multiPaxosPage: ProtocolPage = {
   },
 
   words: {
-    start: "There is no leader, and the value is 0.",
-    ask: ({ after, process }) => `${process} requests an increment: ${process}.${after.state[process].asked.sequence}.`,
-    Request: ({ after, before, from, message, process }) => {
+    start: "There is no leader.",
+    ask: ({ after, args: { operation }, process }) =>
+      `${process} requests ${nameOf(operation)}: ${process}.${after.state[process].asked.sequence}.`,
+    Request: (step) => {
+      const { before, from, message, process } = step
       const request = `${from}.${message.sequence}`
-      if (roleOf(after, process) !== "Leader") return `${process} is not the leader, and drops ${request}.`
-      return after.state[process].role.proposals.length > before.state[process].role.proposals.length
-        ? `${process} proposes ${request}.`
-        : `${process} has already seen ${request}.`
+      if (isChanged(step, "votes") || isSent(step, "Accept")) {
+        return `${process} proposes ${request}${isSent(step, "Response") ? ", and responds" : ""}.`
+      }
+      if (isSent(step, "Response")) return `${process} responds to ${request} without proposing it.`
+      return roleOf(before, process) === "Leader" ? undefined : `${process} is not the leader, and drops ${request}.`
     },
-    Prepare: ({ after, before, from, process }) =>
-      after.state[process].promised === before.state[process].promised
-        ? `${process} has already promised this ballot or a higher one.`
-        : roleOf(before, process) === "Leader"
-        ? `${process} steps down, and follows ${from}.`
-        : `${process} promises to follow ${from}.`,
-    Promise: ({ after, from, process }) =>
-      roleOf(after, process) === "Leader"
+    Prepare: (step) => {
+      const { after, before, from, message, process } = step
+      if (roleOf(before, process) === "Leader" && roleOf(after, process) !== "Leader") {
+        return `${process} steps down, and follows ${from}.`
+      }
+      if (isChanged(step, "promised") || isSent(step, "Promise")) return `${process} promises to follow ${from}.`
+      return before.state[process].promised >= message.ballot
+        ? `${process} has already promised this ballot or a higher one.` :
+        undefined
+    },
+    Promise: ({ after, before, from, process }) =>
+      roleOf(after, process) === "Leader" && roleOf(before, process) !== "Leader"
         ? `${process} has a majority, and leads.`
         : `${process} receives a promise from ${from}.`,
     PartialPromise: ({ from, process }) => `${process} receives a batch of votes from ${from}.`,
-    Heartbeat: ({ process }) => `${process} acknowledges a heartbeat.`,
+    Heartbeat: onlyIf((step) => isSent(step, "HeartbeatAck"), ({ process }) => `${process} acknowledges a heartbeat.`),
     HeartbeatAck: ({ from, process }) => `${process} learns what ${from} lacks.`,
     Accept: ({ after, message, process }) =>
       after.state[process].votes.some(({ ballot, slot }: any) => ballot === message.ballot && slot === message.slot)
@@ -86,12 +95,17 @@ export const multiPaxosPage: ProtocolPage = {
         ? `${process} receives the value ${message.result}.`
         : `${process} ignores a duplicate response.`,
     Preempted: ({ process }) => `${process} is preempted.`,
-    timeout: ({ process, timer }) =>
-      timer === "election"
-        ? `${process} times out, and becomes a candidate.`
-        : timer === "retry"
-        ? `${process} retries.`
-        : `${process} retransmits.`,
+    timeout: (step) => {
+      const { process, timer } = step
+      if (timer === "election") {
+        return isChanged(step, "promised")
+          ? `${process} times out, and becomes a candidate.`
+          : undefined
+      }
+      if (isSent(step, "Request")) return `${process} retries.`
+      if (isSent(step, "Prepare", "Accept", "Chosen")) return `${process} retransmits.`
+      return isSent(step, "Heartbeat") ? `${process} sends heartbeats.` : undefined
+    },
     stop: ({ process }) => `${process} crashes permanently.`,
     crash: ({ process }) => `${process} crashes.`,
     restart: ({ process }) => `${process} restarts.`,

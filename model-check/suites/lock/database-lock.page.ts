@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { onlyIf } from "../step-effects.ts"
 
 const DATABASE = "database"
 
@@ -54,7 +55,10 @@ export const databaseLockPage: ProtocolPage = {
         : `${from} must wait.`
     },
     Locked: ({ message, process }) => `${process} reads ${message.value}, and starts its work.`,
-    WriteAndRelease: ({ from, message }) => `The database writes ${message.value} for ${from}.`,
+    WriteAndRelease: onlyIf(
+      ({ after, message }) => after.state.database.value === message.value,
+      ({ from, message }) => `The database writes ${message.value} for ${from}.`,
+    ),
     Committed: ({ process }) => `${process} receives the acknowledgement.`,
     disconnect: ({ args }) => `The connection of ${args["ends"].find((end: string) => end !== DATABASE)} drops.`,
     closed: ({ after, args, before }) => {

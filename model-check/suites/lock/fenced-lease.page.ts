@@ -5,6 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isClient } from "../client-name.ts"
+import { isChanged, onlyIf } from "../step-effects.ts"
 import { clientStyle } from "./shared-lock-style.ts"
 
 /** The page of the lease with a fencing token. */
@@ -49,7 +50,10 @@ export const fencedLeasePage: ProtocolPage = {
       after.owner.server === from && before.owner.server !== from
         ? `The server grants it to ${from}, with token ${after.token.server}.`
         : `The server rejects ${from}.`,
-    Granted: ({ message, process }) => `${process} holds the lock, with token ${message.token}.`,
+    Granted: onlyIf(
+      (step) => isChanged(step) && step.after.state[step.process].phase === "holding",
+      ({ message, process }) => `${process} holds the lock, with token ${message.token}.`,
+    ),
     Refused: ({ process }) => `${process} does not get the lock.`,
     Read: ({ from }) => `${from} reads.`,
     Value: ({ message, process }) => `${process} reads ${message.value}, and adds 1.`,
@@ -60,8 +64,11 @@ export const fencedLeasePage: ProtocolPage = {
     Written: ({ process }) => `${process} receives the acknowledgement.`,
     Release: ({ from }) => `${from} releases the lock.`,
     Released: ({ process }) => `${process} learns that the lock is released.`,
-    timeout: ({ process, timer }) =>
-      timer === "expire" ? "The lease expires. The lock is free." : `The term of ${process} ends.`,
+    timeout: onlyIf(
+      isChanged,
+      ({ process, timer }) =>
+        timer === "expire" ? "The lease expires. The lock is free." : `The term of ${process} ends.`,
+    ),
     pause: ({ process }) => `${process} is paused.`,
     resume: ({ process }) => `${process} resumes, unaware of the pause.`,
     tick: "Time passes.",

@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 
 const STORE = "store"
 
@@ -50,14 +51,17 @@ export const leaderElectionPage: ProtocolPage = {
       after.state.store.owner === from ? `The record names ${from} now.` : `The store rejects the update from ${from}.`,
     Updated: ({ after, process }) =>
       after.phase[process] === "holding" ? `${process} leads.` : `${process} gets its confirmation too late.`,
-    timeout: ({ after, before, process, timer }) =>
-      timer === "over"
-        ? `${process} considers the lease expired.`
-        : timer === "confirmation"
-        ? `${process} stops waiting for a confirmation.`
-        : before.phase[process] === "holding" && after.phase[process] !== "holding"
-        ? `${process} steps down.`
-        : `${process} polls again.`,
+    timeout: onlyIf(
+      (step) => isChanged(step) || isSent(step, "Get"),
+      ({ after, before, process, timer }) =>
+        timer === "over"
+          ? `${process} considers the lease expired.`
+          : timer === "confirmation"
+          ? `${process} stops waiting for a confirmation.`
+          : before.phase[process] === "holding" && after.phase[process] !== "holding"
+          ? `${process} steps down.`
+          : `${process} polls again.`,
+    ),
     tick: "Time passes.",
     pause: ({ process }) => `${process} is paused.`,
     resume: ({ process }) => `${process} resumes.`,

@@ -5,6 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isClient } from "../client-name.ts"
+import { isChanged, isSent } from "../step-effects.ts"
 
 /** The page of the pessimistic lock. */
 export const pessimisticLockPage: ProtocolPage = {
@@ -41,16 +42,25 @@ export const pessimisticLockPage: ProtocolPage = {
     acquire: ({ process }) => `${process} requests the lock.`,
     release: ({ process }) => `${process} releases the lock.`,
     extend: ({ process }) => `${process} requests an extension.`,
-    Acquire: ({ after, before, from }) =>
-      after.state.server.owner === from && before.state.server.owner !== from
-        ? `The server grants the lock to ${from}.`
-        : `The server rejects ${from}.`,
-    Granted: ({ process }) => `${process} holds the lock.`,
+    Acquire: (step) => {
+      const { after, from } = step
+      if (isSent(step, "Refused")) return `The server rejects ${from}.`
+      return after.state.server.owner === from ? `The server grants the lock to ${from}.` : undefined
+    },
+    Granted: ({ after, process }) =>
+      after.state[process].phase === "holding" ? `${process} holds the lock.` : `${process} does not use the grant.`,
     Refused: ({ process }) => `${process} does not get the lock.`,
-    Release: "The server receives the release.",
+    Release: (step) =>
+      `The server receives the release of ${step.from}${isChanged(step, "owner") ? ", and frees the lock" : ""}.`,
+    Extend: (step) => isSent(step, "Extended") ? `The server extends the lease of ${step.from}.` : undefined,
+    Extended: ({ process }) => `${process} receives the extension.`,
     Released: ({ process }) => `${process} learns that the lock is released.`,
-    timeout: ({ process, timer }) =>
-      timer === "expire" ? "The lease expires. The lock is free." : `The term of ${process} ends, and it stops.`,
+    timeout: (step) => {
+      const { process, timer } = step
+      if (timer === "expire") return isChanged(step, "owner") ? "The lease expires. The lock is free." : undefined
+      if (isSent(step, "Extend")) return `${process} requests an extension.`
+      return isChanged(step, "phase") ? `The term of ${process} ends, and it stops.` : undefined
+    },
     tick: "Time passes.",
     pause: ({ process }) => `${process} is paused.`,
     resume: ({ process }) => `${process} resumes.`,
@@ -69,6 +79,7 @@ export const pessimisticLockPage: ProtocolPage = {
     holdersOwn: "a client that believes that it holds the lock is its owner",
     noDeadlock: "in a terminal state, no live client waits for the lock or holds it",
     serverEnds: "in a terminal state, the server has no lease left",
+    extensionsKeepTheOwner: "an extension never changes the owner of the lock",
   },
   configurations: {
     "paused-2": {

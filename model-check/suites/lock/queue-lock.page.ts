@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 import { clientStyle } from "./shared-lock-style.ts"
 
 const ENSEMBLE = "ensemble"
@@ -54,7 +55,10 @@ export const queueLockPage: ProtocolPage = {
     start: "The queue is empty.",
     acquire: ({ process }) => `${process} requests the lock.`,
     release: ({ process }) => `${process} releases the lock.`,
-    Create: ({ after, from }) => `${from} gets number ${after.state.ensemble.created}.`,
+    Create: onlyIf(
+      (step) => isChanged(step, "created"),
+      ({ after, from }) => `${from} gets number ${after.state.ensemble.created}.`,
+    ),
     Created: ({ message, process }) => `${process} has number ${message.number}, and lists the queue.`,
     GetChildren: ({ from }) => `The ensemble sends the queue to ${from}.`,
     Children: ({ after, process }) => {
@@ -72,11 +76,15 @@ export const queueLockPage: ProtocolPage = {
     CloseSession: ({ from }) => `The ensemble closes the old session of ${from}.`,
     Deleted: ({ process }) => `${process} is done.`,
     Expired: ({ process }) => `${process} learns that its session has expired.`,
-    timeout: ({ timer }) => `The ensemble expires the session of ${timer}.`,
+    timeout: onlyIf(isChanged, ({ timer }) => `The ensemble expires the session of ${timer}.`),
     stop: ({ process }) => `${process} crashes permanently.`,
     disconnect: ({ args }) => `The connection of ${args["ends"].find((end: string) => end !== ENSEMBLE)} breaks.`,
-    closed: ({ args }) =>
-      args["end"].from === ENSEMBLE ? "The ensemble notices." : `${args["end"].from} notices, and retries.`,
+    closed: (step) => {
+      const { from } = step.args["end"]
+      if (from === ENSEMBLE) return "The ensemble notices."
+      const retries = isSent({ ...step, process: from }, "Create", "GetChildren", "Exists", "Delete")
+      return `${from} notices${retries ? ", and retries" : ""}.`
+    },
   },
   claims: {
     exclusive: "at most one client believes that it holds the lock",

@@ -5,6 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isClient } from "../client-name.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 
 /** The page of Redlock. */
 export const redlockPage: ProtocolPage = {
@@ -49,26 +50,30 @@ export const redlockPage: ProtocolPage = {
       after.owner[process] === from && before.owner[process] !== from
         ? `${process} sets the key for ${from}.`
         : `${process} rejects ${from}.`,
-    Ok: ({ after, before, from, process }) =>
-      after.phase[process] === "holding" && before.phase[process] !== "holding"
+    Ok: (step) => {
+      const { after, before, from, process } = step
+      return after.phase[process] === "holding" && before.phase[process] !== "holding"
         ? `${process} has a majority, and holds the lock.`
-        : `${process} has the key on ${from}, and asks the next node.`,
+        : `${process} has the key on ${from}${isSent(step, "Set") ? ", and asks the next node" : ""}.`
+    },
     Nil: ({ after, before, process }) =>
       after.phase[process] === "holding" && before.phase[process] !== "holding"
         ? `${process} holds the lock regardless.`
         : `${process} is rejected.`,
-    Del: ({ after, from, process }) =>
-      after.owner[process] === null
+    Del: ({ after, before, from, process }) => {
+      if (before.owner[process] === null) return `${process} has no key to delete.`
+      return after.owner[process] === null
         ? `${process} deletes the key for ${from}.`
-        : `${process} keeps another client's key.`,
-    timeout: ({ process, timer }) =>
+        : `${process} keeps another client's key.`
+    },
+    timeout: onlyIf(isChanged, ({ process, timer }) =>
       timer === "expire"
         ? `The key on ${process} expires.`
         : timer === "retry"
         ? `${process} retries.`
         : timer === "end"
         ? `The term of ${process} ends.`
-        : `${process} has no majority, and releases its keys.`,
+        : `${process} has no majority, and releases its keys.`),
     tick: "Time passes.",
     jump: ({ process }) => `The clock of ${process} jumps ahead.`,
     pause: ({ process }) => `${process} is paused.`,

@@ -5,6 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { isClient } from "../client-name.ts"
+import { isSent, onlyIf } from "../step-effects.ts"
 
 /** The page of the lock with a replica. */
 export const replicatedLockPage: ProtocolPage = {
@@ -41,13 +42,21 @@ export const replicatedLockPage: ProtocolPage = {
     start: "The lock is free.",
     acquire: ({ process }) => `${process} requests the lock.`,
     release: ({ process }) => `${process} releases the lock.`,
-    Acquire: ({ after, before, from, process }) =>
-      after.state[process].owner === from && before.state[process].owner !== from
+    Acquire: (step) => {
+      const { after, before, from, process } = step
+      return isSent(step, "Granted") || (after.state[process].owner === from && before.state[process].owner !== from)
         ? `The ${process} grants the lock to ${from}.`
-        : `The ${process} rejects ${from}.`,
-    Granted: ({ process }) => `${process} holds the lock.`,
+        : `The ${process} rejects ${from}.`
+    },
+    Granted: onlyIf(
+      ({ after, process }) => after.state[process].phase === "holding",
+      ({ process }) => `${process} holds the lock.`,
+    ),
     Refused: ({ process }) => `${process} does not get the lock.`,
-    Copy: ({ message }) => `The replica records the owner: ${message.owner ?? "none"}.`,
+    Copy: onlyIf(
+      ({ after, message, process }) => after.state[process].owner === message.owner,
+      ({ message }) => `The replica records the owner: ${message.owner ?? "none"}.`,
+    ),
     Copied: "The primary receives the acknowledgement.",
     timeout: ({ process }) =>
       isClient(process) ? `${process} fails over to the replica.` : "The replica takes over, with no recorded owner.",

@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isSent } from "../step-effects.ts"
 import { clientStyle } from "./shared-lock-style.ts"
 
 /** The page of Ricart–Agrawala. */
@@ -34,9 +35,10 @@ export const ricartAgrawalaPage: ProtocolPage = {
   words: {
     start: "The lock is free.",
     acquire: ({ after, process }) => `${process} sends request ${after.number[process]} to all others.`,
-    Request: ({ after, before, from, process }) => {
+    Request: (step) => {
+      const { after, before, from, process } = step
       if (after.state[process].deferred.length === before.state[process].deferred.length) {
-        return `${process} replies to ${from}.`
+        return isSent(step, "Reply") ? `${process} replies to ${from}.` : undefined
       }
       return `${process} ${after.phase[process] === "holding" ? "has the lock" : "goes first"}. ${from} must wait.`
     },
@@ -44,9 +46,10 @@ export const ricartAgrawalaPage: ProtocolPage = {
       after.phase[process] === "holding"
         ? `${process} has all replies, and the lock.`
         : `${process} receives the reply of ${from}.`,
-    release: ({ before, process }) => {
+    release: (step) => {
+      const { before, process } = step
       const { deferred } = before.state[process]
-      return deferred.length === 0
+      return !isSent(step, "Reply")
         ? `${process} releases the lock.`
         : `${process} is done, and replies to ${deferred.join(" and ")}.`
     },

@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolNarration } from "../../suite-definition/protocol-page.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 
 const SERVER = "server"
 
@@ -32,12 +33,16 @@ export const sharedLockStyle = {
   words: {
     acquire: ({ process }) => `${process} sends a request.`,
     release: ({ process }) => `${process} releases the lock.`,
-    Acquire: ({ after, from }) =>
-      holds(after, from) ? `The server grants the request of ${from}.` : `${from} must wait.`,
+    Acquire: onlyIf(
+      (step) => isChanged(step) || isSent(step, "Granted"),
+      ({ after, from }) => holds(after, from) ? `The server grants the request of ${from}.` : `${from} must wait.`,
+    ),
     Granted: ({ process }) => `${process} receives the grant.`,
     Release: ({ from }) => `The server receives the release from ${from}.`,
-    timeout: ({ process, timer }) =>
-      process === SERVER ? `The lease of ${timer} expires.` : `The term of ${process} ends.`,
+    timeout: onlyIf(
+      isChanged,
+      ({ process, timer }) => process === SERVER ? `The lease of ${timer} expires.` : `The term of ${process} ends.`,
+    ),
     tick: "Time passes.",
     pause: ({ process }) => `${process} is paused.`,
     resume: ({ process }) => `${process} resumes.`,

@@ -4,7 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../service-narration.ts"
+import { nameOf, SERVICE_STATE, serviceNarration, serviceStyle, valueOf } from "../service-narration.ts"
+import { isSent, onlyIf } from "../step-effects.ts"
 
 /** The summary and failure scenarios of chain replication. */
 export const chainReplicationPage: ProtocolPage = {
@@ -39,16 +40,16 @@ export const chainReplicationPage: ProtocolPage = {
   state: SERVICE_STATE,
   words: {
     ...serviceNarration("head"),
-    Request: (event) => {
+    Request: onlyIf((step) => isSent(step, "VersionQuery", "Update", "Response"), (event) => {
       const { after, message: { operation }, process } = event
       if (isSent(event, "VersionQuery")) return `${process} asks the tail for the committed version.`
       if (operation._tag === "Read") return `${process} reads ${valueOf(after, process)} and responds.`
       return `${process} receives ${nameOf(operation)} and ${isSent(event, "Update") ? "forwards it" : "responds"}.`
-    },
-    Update: (event) => {
+    }),
+    Update: onlyIf((step) => isSent(step, "Update", "Response"), (event) => {
       const { message: { update: { operation } }, process } = event
       return `${process} receives ${nameOf(operation)} and ${isSent(event, "Response") ? "responds" : "forwards it"}.`
-    },
+    }),
     Acknowledge: ({ after, before, from, process }) =>
       after.state[process].count > before.state[process].count
         ? `${process} learns that the tail has the update.`

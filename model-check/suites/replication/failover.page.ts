@@ -5,6 +5,7 @@
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
 import { nameOf, narrateInvocation } from "../service-narration.ts"
+import { isChanged, isSent } from "../step-effects.ts"
 
 const isServer = (process: string): boolean => /^s\d/.test(process)
 
@@ -55,17 +56,21 @@ export const failoverPage: ProtocolPage = {
         : "–",
   },
   words: {
-    start: "s1 is the primary. Its replicas have the same state.",
+    start: "s1 is the primary.",
     ask: narrateInvocation,
     promote: ({ args }) => `The operator requests a switchover to ${args["server"]}.`,
-    Request: ({ after, message, process }) =>
-      !leads(after, process)
+    Request: (step) => {
+      const { after, message, process } = step
+      return !leads(after, process) && !isChanged(step) && !isSent(step, "Response")
         ? `${process} is not the primary and ignores the request.`
-        : `${process} receives ${nameOf(message.operation)}.`,
-    Copy: ({ after, before, from, process }) =>
-      after.state[process].count === before.state[process].count
-        ? `${process} is in a later view than ${from}.`
-        : `${process} applies the request.`,
+        : `${process} receives ${nameOf(message.operation)}${isSent(step, "Response") ? ", and responds" : ""}.`
+    },
+    Copy: (step) => {
+      const { after, from, message, process } = step
+      if (isChanged(step, "count")) return `${process} applies the request.`
+      if (after.state[process].view.number <= message.view) return undefined
+      return `${process} is in a later view than ${from}${isSent(step, "Copied") ? ", but confirms" : ""}.`
+    },
     Copied: ({ from, process }) => `${process} receives the confirmation of ${from}.`,
     State: ({ from, process }) => `${process} receives the state from ${from}.`,
     Response: ({ process }) => `${process} receives its response.`,
@@ -91,8 +96,13 @@ export const failoverPage: ProtocolPage = {
       leads(after, process)
         ? `${process} is the primary of view ${after.state[process].view.number}.`
         : `${process} receives view ${after.state[process].view.number}.`,
-    timeout: ({ process, timer }) =>
-      timer === "beat" ? `${process} sends heartbeats.` : `${process} suspects ${timer}.`,
+    timeout: (step) => {
+      const { after, process, timer } = step
+      if (timer in after.state) {
+        return `${process} suspects ${timer}${isSent(step, "Response") ? ", and responds" : ""}.`
+      }
+      return isSent(step, "Heartbeat") ? `${process} sends heartbeats.` : undefined
+    },
     Heartbeat: ({ from, process }) => `${process} receives a heartbeat from ${from}.`,
     tick: "Time passes.",
     stop: ({ process }) => `${process} stops permanently.`,
@@ -114,6 +124,7 @@ export const failoverPage: ProtocolPage = {
     nobodyWaits: "no client is waiting in a terminal state",
     answers: "every request eventually completes",
     primaryIsGiven: "a switchover promotes the server that the operator named",
+    deafServerYields: "a server that cannot receive delays no election",
   },
   configurations: {
     "moved-behind-its-back": {

@@ -4,7 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent, nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../service-narration.ts"
+import { nameOf, SERVICE_STATE, serviceLanes, serviceNarration, serviceStyle } from "../service-narration.ts"
+import { isSent, onlyIf } from "../step-effects.ts"
 
 /** The summary and failure scenarios of primary-backup replication. */
 export const primaryBackupPage: ProtocolPage = {
@@ -37,10 +38,10 @@ export const primaryBackupPage: ProtocolPage = {
   state: SERVICE_STATE,
   words: {
     ...serviceNarration("primary"),
-    Request: (event) => {
+    Request: onlyIf((step) => isSent(step, "Copy", "Response"), (event) => {
       const { message: { operation }, process } = event
       return `${process} receives ${nameOf(operation)} and ${isSent(event, "Copy") ? "replicates it" : "responds"}.`
-    },
+    }),
     Copy: ({ message, process }) => `${process} applies ${nameOf(message.request.operation)}.`,
     Copied: (event) =>
       isSent(event, "Response")

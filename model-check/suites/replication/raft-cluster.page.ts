@@ -5,6 +5,8 @@
  */
 import type { RaftLogEntry } from "../../../src/replication/index.ts"
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { nameOf } from "../service-narration.ts"
+import { isChanged, isSent, onlyIf } from "../step-effects.ts"
 
 const isServer = (process: string): boolean => process.startsWith("s")
 
@@ -48,12 +50,18 @@ export const raftClusterPage: ProtocolPage = {
   },
   words: {
     start: "There is no leader.",
-    ask: ({ args, process }) => `${process} starts ${args["operation"] === "read" ? "a read" : "an increment"}.`,
-    timeout: ({ after, before, process, timer }) => {
+    ask: ({ args: { operation }, process }) =>
+      `${process} starts ${operation === "read" ? "a read" : nameOf(operation)}.`,
+    timeout: (step) => {
+      const { after, before, process, timer } = step
       const [previous, current] = [before.state[process], after.state[process]]
-      if (timer === "heartbeat") return `${process} sends heartbeats.`
-      if (timer === "retry") return `${process} times out, and retries with ${current.server}.`
-      if (timer === "lease") return `The lease of ${process} expires.`
+      if (timer === "heartbeat") {
+        return isSent(step, "AppendEntries", "SnapshotChunk")
+          ? `${process} sends heartbeats.`
+          : undefined
+      }
+      if (timer === "retry") return `${process} times out, and turns to ${current.server}.`
+      if (timer === "lease") return isChanged(step) ? `The lease of ${process} expires.` : undefined
       if (previous.role._tag === "Leader") {
         return current.role._tag === "Leader"
           ? `${process} checks its followers, and stays the leader.`
@@ -93,7 +101,7 @@ export const raftClusterPage: ProtocolPage = {
       if (after.state[process].log.length > before.state[process].log.length) return `${process} stores the entry.`
       return message.term < after.state[process].currentTerm
         ? `${process} rejects the outdated term of ${from}.`
-        : `${process} receives a heartbeat from ${from}.`
+        : `${process} receives ${message.entries.length === 0 ? "a heartbeat" : "entries"} from ${from}.`
     },
     Appended: ({ after, before, from, message, process }) => {
       if (after.state[process].commitIndex > before.state[process].commitIndex) {
@@ -103,7 +111,7 @@ export const raftClusterPage: ProtocolPage = {
         ? `${process} receives the acknowledgement of ${from}.`
         : `${process} receives a rejection from ${from}.`
     },
-    Response: ({ message, process }) => `${process} gets the result ${message.result}.`,
+    Response: onlyIf(isChanged, ({ message, process }) => `${process} gets the result ${message.result}.`),
     SessionExpired: ({ process }) => `${process} learns that it has no session.`,
     change: ({ after, args: { server }, process }) => {
       const { log, role } = after.state[process]

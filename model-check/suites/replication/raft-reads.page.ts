@@ -4,6 +4,7 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
+import { isSent } from "../step-effects.ts"
 import { raftClusterPage } from "./raft-cluster.page.ts"
 
 /** The page of the reads of Raft. */
@@ -34,10 +35,14 @@ export const raftReadsPage: ProtocolPage = {
         ? `${process} asks its followers to confirm its leadership.`
         : `${process} answers ${from} immediately.`
     },
-    Confirm: ({ after, from, message, process }) =>
-      message.term < after.state[process].currentTerm
+    Confirm: (step) => {
+      const { after, from, message, process } = step
+      return message.term < after.state[process].currentTerm
         ? `${process} ignores the outdated term of ${from}.`
-        : `${process} confirms that ${from} is the leader.`,
+        : isSent(step, "Confirmed")
+        ? `${process} confirms that ${from} is the leader.`
+        : undefined
+    },
     Confirmed: ({ after, before, from, process }) =>
       after.state[process].role.lease === "held" && before.state[process].role.lease !== "held"
         ? `${process} has a majority, answers, and holds a lease.`

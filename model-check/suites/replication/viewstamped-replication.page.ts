@@ -4,7 +4,8 @@
  * @module
  */
 import type { ProtocolPage } from "../../suite-definition/protocol-page.ts"
-import { isSent, lastResultOf, narrateInvocation, serviceNarration } from "../service-narration.ts"
+import { lastResultOf, narrateInvocation, serviceNarration } from "../service-narration.ts"
+import { isSent, onlyIf } from "../step-effects.ts"
 
 /** A step, as passed to narration functions. */
 type NarratedEvent = Parameters<typeof narrateInvocation>[0]
@@ -70,17 +71,23 @@ export const viewstampedReplicationPage: ProtocolPage = {
     start: "All replicas are in view 1, whose primary is r1.",
     ask: narrateInvocation,
     Response: serviceNarration("primary")["Response"],
-    Request: ({ from, process }) => `${process} logs the request of ${from} and sends Prepare.`,
+    Request: onlyIf(
+      (step) => isSent(step, "Prepare"),
+      ({ from, process }) => `${process} logs the request of ${from} and sends Prepare.`,
+    ),
     Prepare: ({ process }) => `${process} logs the request.`,
     PrepareOk: (event) =>
       isSent(event, "Response")
         ? `${event.process} has a quorum, commits and responds.`
         : `${event.process} receives the confirmation of ${event.from}.`,
     Commit: ({ process }) => `${process} learns the commit number.`,
-    timeout: ({ after, process, timer }) =>
-      timer === "commit"
-        ? `${process} sends the commit number.`
-        : `${process} suspects ${timer} and starts the change to view ${after.state[process].view}.`,
+    timeout: onlyIf(
+      (step) => step.timer !== "commit" || isSent(step, "Commit"),
+      ({ after, process, timer }) =>
+        timer === "commit"
+          ? `${process} sends the commit number.`
+          : `${process} suspects ${timer} and starts the change to view ${after.state[process].view}.`,
+    ),
     StartViewChange: narrateViewChange,
     DoViewChange: narrateViewChange,
     StartView: ({ from, process }) => `${process} receives the log of ${from}.`,
@@ -91,7 +98,10 @@ export const viewstampedReplicationPage: ProtocolPage = {
         ? `${process} needs more responses.`
         : `${process} has recovered, in view ${after.state[process].view}.`,
     crash: ({ process }) => `${process} crashes and loses its memory.`,
-    restart: ({ process }) => `${process} restarts and starts recovery.`,
+    restart: (step) => {
+      const { process } = step
+      return `${process} restarts${isSent(step, "Recovery") ? " and starts recovery" : ""}.`
+    },
     stop: ({ process }) => `${process} stops permanently.`,
     Recovered: ({ from, process }) => `${process} asks ${from} again.`,
     Heartbeat: ({ from, process }) => `${process} learns that ${from} is still receiving a log.`,

@@ -46,10 +46,7 @@ export const choreographedSagaPage: ProtocolPage = {
   },
   words: {
     ...sagaPage.words,
-    begin: (event) =>
-      event.after.status[event.process] === "down"
-        ? `A customer orders and pays. The ${event.process} service crashes before it publishes the event.`
-        : "A customer orders and pays.",
+    begin: "A customer orders and pays.",
     StepDone: reacts(narrateStep),
     StepUndone: reacts(narrateCompensation),
   },

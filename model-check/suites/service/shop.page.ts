@@ -5,6 +5,7 @@
  */
 import type { Reservations } from "../../../src/service/index.ts"
 import type { ProtocolPage, StepDetails } from "../../suite-definition/protocol-page.ts"
+import { isSent, onlyIf } from "../step-effects.ts"
 
 const isCustomer = (process: string): boolean => /^c\d+$/.test(process)
 const isService = (process: string): boolean => /^o\d+$/.test(process)
@@ -121,7 +122,7 @@ export const shopPage: ProtocolPage = {
   },
   words: {
     start: "Each customer orders a book.",
-    KeyedRequest: ({ from }) => `The balancer routes the order of ${from}.`,
+    KeyedRequest: onlyIf((step) => isSent(step, "Routed"), ({ from }) => `The balancer routes the order of ${from}.`),
     Finished: ({ message }) => `The balancer learns that the order of ${message.client} is finished.`,
     Routed: narrateOrderService,
     Request: narrateStore,
@@ -134,12 +135,15 @@ export const shopPage: ProtocolPage = {
     Copy: ({ process }) => `${displayName(process)} applies the replicated request.`,
     Copied: ({ process }) => `${displayName(process)} receives the confirmation of its backup.`,
     NewView: ({ process }) => `${displayName(process)} receives the new view.`,
-    timeout: ({ process }) =>
-      isCustomer(process)
+    timeout: (step) => {
+      const { process } = step
+      if ((isCustomer(process) || process === "balancer") && !isSent(step, "KeyedRequest", "Routed")) return undefined
+      return isCustomer(process)
         ? `${process} times out and retries.`
         : process === "balancer" ?
         "The balancer sends the unfinished orders to the next service."
-        : `${displayName(process)} suspects a server.`,
+        : `${displayName(process)} suspects a server.`
+    },
     stop: ({ process }) => `${displayName(process)} stops permanently.`,
   },
   formulas: {
