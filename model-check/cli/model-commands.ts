@@ -6,7 +6,7 @@
 import { Console, Effect } from "effect"
 import { Argument, Command } from "effect/cli"
 import { styleText } from "node:util"
-import { listText, overviewText } from "../report/reporters/suite-list.ts"
+import { describedListText, overviewText } from "../report/reporters/suite-list.ts"
 import type { Paint } from "../report/text/paint.ts"
 import { CORE_PROTOCOLS } from "../suites/core-protocols.ts"
 import { checkFlags } from "./check/check-flags.ts"
@@ -111,10 +111,13 @@ const listCommand = (name: Argument.Argument<string>) =>
       // Scripts read the full list. Suites from files are not targets, so the overview's advice would not fit them.
       const isOverview = process.stdout.isTTY && listed.length > Math.max(1, names.length) &&
         listed.every((suite) => suites.includes(suite))
-      if (!isOverview) return yield* Console.log(listText(listed, paint))
+      const width = process.stdout.columns || 80
+      if (!isOverview) {
+        return yield* Console.log(describedListText(listed, paint, process.stdout.isTTY ? width : undefined))
+      }
       const others = names.length === 0 ? listed.filter(({ name }) => !Object.hasOwn(CORE_PROTOCOLS, name)) : []
       const shown = listed.filter((suite) => !others.includes(suite))
-      yield* Console.log(overviewText(shown, process.stdout.columns || 80, others))
+      yield* Console.log(overviewText(shown, width, others))
     })).pipe(
       Command.withDescription("Lists suites with their configurations, constants and expected verdicts"),
     )

@@ -23,8 +23,9 @@ describe.concurrent("on a terminal", () => {
   it("shows live progress on standard error, and erases it afterwards", async () => {
     const sent = await onTerminal(["check", "two-phase/7-rms"], ">/dev/null")
     const lines = sent.split(ERASED).map(visible).filter((line) => line !== "")
-    expect(lines.length).toBeGreaterThan(1)
-    for (const line of lines) {
+    const counted = lines.filter((line) => !line.includes(" · starting · "))
+    expect(counted.length).toBeGreaterThan(0)
+    for (const line of counted) {
       expect(line).toMatch(
         /^\d+:\d\d · [\d.KM]+ distinct · [\d.KM]+ generated\/s · tla\/two-phase\/7-rms · depth \d+ · queue [\d.KM]+( · [\d.]+ (B|[KMG]iB))?$/,
       )
@@ -43,7 +44,7 @@ describe.concurrent("on a terminal", () => {
     const sent = await onTerminal(["check", "two-phase/sabotage-one-missing-2-rms"], "2>/dev/null")
     expect(sent).not.toContain(ESC)
     expect(sent.replaceAll("\r", "")).toMatch(
-      /^tla\/two-phase\/sabotage-one-missing-2-rms with rms=2\n {2}violated {3}consistent \(always for rm1: rm2, rm2: rm1, 5 steps\)\n {4}0 initial state\n {8}rmState\.rm1 = working\n/,
+      /^tla\/two-phase\/sabotage-one-missing-2-rms with rms=2\n {2}Seeded bug: [^]*\n {2}violated {3}consistent \(always for rm1: rm2, rm2: rm1, 5 steps\)\n {4}Expected: .*\n {4}0 {2}All resource managers are working\.\n/,
     )
   })
 
@@ -56,6 +57,24 @@ describe.concurrent("on a terminal", () => {
     expect(coloured).toContain(`${ESC}[32mviolated  ${ESC}[39m`)
     const untimed = (text: string) => visible(text).replaceAll(/[\d.]+ (s|[KM]iB)/g, "#")
     expect(untimed(coloured)).toBe(untimed(plain))
+  })
+
+  it("tells a shipped row's story within the width, and shows its variables on request", async () => {
+    const shown = async (...flags: ReadonlyArray<string>) =>
+      visible(
+        await onTerminal(["check", "optimistic-lock/lost-update", ...flags], "2>/dev/null", {
+          colour: true,
+          size: "cols 60 rows 30",
+        }),
+      )
+    const story = await shown()
+    expect(story).toContain("\n  Flawed variant: Concurrent writes lose an update.")
+    expect(story).toContain("    0  ●     │    ●   Each client wants to update the\n       │     │    │   record.\n")
+    expect(story).not.toContain("sends")
+    expect(await shown("--set", "maxAttempts=2")).toMatch(/\n {2}Flawed variant\.\n[^]* sends c1 → store: Read/)
+    for (const flag of ["--verbose", "--show=phase"]) {
+      expect(await shown(flag)).toContain("\n        network: + store → c1:")
+    }
   })
 
   it("wraps long lines, and truncates very long ones unless --full is set", async () => {

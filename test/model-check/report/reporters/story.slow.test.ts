@@ -1,0 +1,240 @@
+import { Effect, Schema } from "effect"
+import { stripVTControlCharacters, styleText } from "node:util"
+import { afterEach, describe, expect, it, vi } from "vitest"
+import { check, type CheckOptions, emptyReport } from "../../../../model-check/check/check.ts"
+import { console } from "../../../../model-check/cli/check/worker-port.ts"
+import type { Outcome } from "../../../../model-check/report/outcome/judgement.ts"
+import { renderOutcome, type TextOutcome } from "../../../../model-check/report/outcome/rendered.ts"
+import { renderedWarnings } from "../../../../model-check/report/reporters/caveats.ts"
+import { junit } from "../../../../model-check/report/reporters/junit.ts"
+import { textRenderer } from "../../../../model-check/report/reporters/outcome-text.ts"
+import { page, withDiagrams } from "../../../../model-check/report/reporters/page.ts"
+import { progressLine } from "../../../../model-check/report/reporters/progress.ts"
+import type { TextOptions } from "../../../../model-check/report/reporters/property-text.ts"
+import { withStories } from "../../../../model-check/report/reporters/story-renderer.ts"
+import { describedListText } from "../../../../model-check/report/reporters/suite-list.ts"
+import { renderedText } from "../../../../model-check/report/reporters/text.ts"
+import { pageText } from "../../../../model-check/report/text/description.ts"
+import { type Paint, plain } from "../../../../model-check/report/text/paint.ts"
+import { wrapText } from "../../../../model-check/report/text/wrap.ts"
+import { CORE_PROTOCOLS } from "../../../../model-check/suites/core-protocols.ts"
+import { suites } from "../../../../model-check/suites/index.ts"
+import { connections, machine, named, system, unordered } from "../../../../src/index.ts"
+import type { AnyNetwork } from "../../../../src/system/environment/network.ts"
+
+afterEach(() => void vi.restoreAllMocks())
+
+type Subject = Outcome & Parameters<typeof withStories>[1]
+
+const suiteOf = (target: string) => suites.find(({ name }) => `${target}/`.startsWith(`${name}/`))!
+
+const shipped = (target: string, options?: CheckOptions): Subject => {
+  const { configurations, name: suite, page } = suiteOf(target)
+  const { constants, expected, model: build, name } = configurations.find(({ name }) => target === `${suite}/${name}`)!
+  const model = build(constants)
+  return { suite, configuration: name, constants, expected, model, page, report: Effect.runSync(check(model, options)) }
+}
+
+const rendered = (subject: Subject, renderer = textRenderer): TextOutcome =>
+  renderOutcome(subject, withStories(renderer, subject))
+
+const AS_COMMAND: TextOptions = { concise: true, describes: true }
+
+const textOf = (subject: Subject, options?: TextOptions): string =>
+  renderedText(rendered(subject), plain, { ...AS_COMMAND, ...options })
+
+const blocked = shipped("commit/two-phase-commit/blocked-2")
+const lostUpdate = shipped("lock/optimistic-lock/lost-update")
+
+/** A sender greets two receivers when its timer fires. The property fails once one has a greeting and the other is down. */
+const greetings = (network: AnyNetwork): Subject => {
+  const { next, process, send, setTimer } = machine({
+    durable: { isGreeted: Schema.Boolean },
+    messages: Schema.TaggedStruct("Hello", {}),
+    timers: ["greet"],
+  })
+  const sender = process({
+    initial: { isGreeted: true },
+    start: (state) => next(state, setTimer("greet")),
+    timers: { greet: (state) => next(state, send("a", { _tag: "Hello" }), send("b", { _tag: "Hello" })) },
+  })
+  const receiver = process({
+    timers: { greet: (state) => next(state) },
+    initial: { isGreeted: false },
+    receive: { Hello: () => next({ isGreeted: true }) },
+  })
+  const { always, model: modelOf, reachable, step } = system({
+    name: "Greetings",
+    processes: [named("s", sender), named("a", receiver), named("b", receiver)],
+    network,
+    faults: { crashRecovery: { total: 1, of: ["b"] } },
+  })
+  const model = modelOf({
+    staysUp: step((before, after) =>
+      !before.state.a.isGreeted || before.status.b !== "up" || after.status.b === "up" || after.state.b.isGreeted
+    ),
+    greets: reachable((s) => s.state.a.isGreeted),
+    senderIsUp: always((s) => s.status.s === "up"),
+  })
+  const about = { suite: "", configuration: "greetings", constants: {}, expected: { verdict: "holds" } } as const
+  return { ...about, model, report: Effect.runSync(check(model)) }
+}
+
+describe("the report of a shipped row", () => {
+  it("has its description, the property's meaning, and a sentence beside the lanes of each step", () => {
+    expect(textOf(blocked, { width: 80 }).split("\n").slice(1, 16)).toEqual([
+      "  Limitation: The coordinator crashes, and all participants block.",
+      "  Scenario: The coordinator crashes permanently.",
+      "  violated   nonBlocking (deadlockFree, 9 steps)",
+      "    Expected: every live participant decides.",
+      "       p1  coordinator  p2",
+      "    0  │        ●       │   The coordinator requests all votes.",
+      "    1  │        ✗       │   The coordinator crashes permanently.",
+      "    2  │        ┊──────▶●   p2 receives the request.",
+      "    3  │        ┊       ●   p2 votes yes, and is now uncertain.",
+      "    4  ●◀───────┊       │   p1 receives the request.",
+      "    5  ●        ┊       │   p1 votes yes, and is now uncertain.",
+      "    6  │        ┊       ●   p2 times out and asks the others.",
+      "    7  ●◀───────┼───────│   p1 is uncertain too.",
+      "    8  ●        ┊       │   p1 times out and asks the others.",
+      "    9  │────────┼──────▶●   p2 is uncertain too.",
+    ])
+  })
+
+  it("has only the sentences if the lanes do not fit", () => {
+    expect(textOf(blocked, { width: 50 })).toContain("decides.\n    0  The coordinator requests all votes.\n    1  The")
+  })
+
+  it("counts the undecided properties in one line", () => {
+    expect(textOf(blocked)).toMatch(/\n {2}the search stopped, so \d+ properties are undecided/)
+    expect(textOf(blocked)).not.toContain("incomplete")
+  })
+
+  it("says what a flawed variant has changed", () => {
+    expect(textOf(lostUpdate)).toMatch(
+      /Flawed variant: .*\n {2}Scenario: The store compares nothing\.\n {2}Broken rule: Write only if/,
+    )
+  })
+
+  it.each(
+    [
+      ["fails unexpectedly", { expected: { verdict: "holds" } }],
+      ["has other constants", { isChanged: true }],
+    ] as const,
+  )("has the changes instead of the description if it %s", (_, change) => {
+    const text = textOf({ ...lostUpdate, ...change })
+    expect(text).not.toMatch(/compares nothing|Broken rule/)
+    expect(text).toMatch(/The store writes 1 for c1\.\n[ │]+state\.store\.value: 2 → 1\n/)
+  })
+
+  it("is unchanged in JUnit", () => {
+    const failed = { ...blocked, expected: { verdict: "holds" } } as const
+    expect(junit([{ outcome: rendered(failed) }], [])).toBe(
+      junit([{ outcome: renderOutcome(failed, textRenderer) }], []),
+    )
+  })
+
+  it("has the description, the sentences and the changes in HTML", () => {
+    const html = [...page([{ outcome: rendered(lostUpdate, withDiagrams(textRenderer)) }], [])].join("")
+    for (
+      const text of ["compares nothing", "Expected: no update is lost.", "The store writes 1 for c1.", "value: 2 → 1"]
+    ) {
+      expect(html).toContain(text)
+    }
+  })
+
+  it.each([
+    ["commit/two-phase-commit/sabotage-bad-advice", /p1 tells p2 to abort/],
+    ["commit/two-phase-commit/sabotage-no-sent-as-yes", /vote\(yes: false\)\.\n.*vote: none → yes/],
+    ["commit/two-phase-commit/asked-too-seldom-2", /(─✗│|│✗─).* is lost/],
+    ["consensus/single-decree-paxos/sabotage-given-up", /timer retry of p1 fires\.\n.*no effect/],
+    ["lock/optimistic-lock/crash-before-acknowledgement", /✗.*A duplicate stays in flight\. A crash follows/],
+    ["service/deadline/sabotage-never-stops", /reaches its deadline, but does not stop/],
+  ])("tells what really happens in %s", (target, sentence) => {
+    expect(textOf(shipped(target))).toMatch(sentence)
+  })
+
+  it("can give the meaning of every property that a core protocol's row violates", () => {
+    const unexplained = Object.keys(CORE_PROTOCOLS).map(suiteOf).flatMap(({ configurations, name, page }) =>
+      configurations.flatMap(({ expected }) =>
+        expected.verdict === "violated" && page?.claims?.[expected.property] === undefined
+          ? `${name}: ${expected.property}`
+          : []
+      )
+    )
+    expect(unexplained).toEqual([])
+  })
+})
+
+describe("the report of a user's system", () => {
+  it("has each step's action, changes and messages, and no other trace", () => {
+    const lines = textOf(greetings(unordered()), { detailed: true }).split("\n")
+    expect(lines.slice(2, 14)).toEqual([
+      "    0 initial state",
+      "        state.s = {isGreeted: true}",
+      "        state.a, state.b = {isGreeted: false}",
+      "        timers = {s.greet}",
+      "    1 timeout(s.greet)",
+      "        sends s → a, b: Hello",
+      "    2 deliver(s → a: Hello)",
+      "        state.a.isGreeted: false → true",
+      "    3 crash(process: b)",
+      expect.stringContaining("staysUp is false"),
+      "  holds      greets (reachable, 2 steps)",
+      expect.stringContaining("so senderIsUp is undecided"),
+    ])
+  })
+
+  it("keeps a message that a crash drops", () => {
+    expect(textOf(greetings(connections()))).toMatch(/3 crash\(process: b\)\n(.*\n)? +drops s → b: Hello\n/)
+  })
+})
+
+it("lists each row with its kind and its description", () => {
+  const listed = (width?: number) => describedListText([suiteOf("lock/optimistic-lock")], plain, width)
+  expect(listed()).toMatch(/\n {2}lost-update .* steps +Flawed variant: The store compares nothing\.\n/)
+  expect(listed(80)).toMatch(/\n {2}starves .*\n {4}Limitation: One client conflicts repeatedly\.\n/)
+})
+
+it("shows a page's text without links and control characters", () => {
+  expect(pageText("Use a [queue](lock/queue-lock), or `a[i](x)`.\u001b[31m")).toBe(
+    "Use a queue, or `a[i](x)`.\\u001b[31m",
+  )
+})
+
+it("shows no counts in the progress of a search that has not reported any", () => {
+  expect(progressLine("blocked-2", emptyReport(blocked.model))).toBe("starting · blocked-2")
+})
+
+describe("colour", () => {
+  const coloured: Paint = (style, text) => styleText(style, text, { validateStream: false })
+  const outcomes = [
+    blocked,
+    { ...lostUpdate, expected: { verdict: "holds" } } as const,
+    shipped("balance/round-robin/others-rejoin"),
+    shipped("commit/two-phase-commit/coordinator-stops-2"),
+    shipped("commit/two-phase-commit/coordinator-stops-2", { maxStates: 10 }),
+    shipped("lock/optimistic-lock/lost-update", { search: "walk" }),
+    greetings(connections()),
+  ].map((subject) => rendered(subject))
+
+  it.each([60, 80, 120])("changes no report at %i columns", (width) => {
+    const reports = (paint: Paint): ReadonlyArray<string> => [
+      ...outcomes.flatMap((outcome) => [
+        renderedText(outcome, paint, { ...AS_COMMAND, concludes: true, width }),
+        renderedText(outcome, paint, { detailed: true, verbose: true }),
+        renderedWarnings(outcome, paint) ?? "",
+      ]).map((text) => wrapText(text, width)),
+      describedListText([suiteOf("lock/optimistic-lock")], paint, width),
+    ]
+    const uncoloured = reports(plain)
+    expect(reports(coloured).map(stripVTControlCharacters)).toEqual(uncoloured)
+    expect(uncoloured.join("\n").split("\n").filter((line) => line.length > width)).toEqual([])
+  })
+
+  it("is escaped in a note, which may quote the user's text", () => {
+    const write = vi.spyOn(process.stderr, "write").mockImplementation(() => true)
+    console.error("skipped \u001b[31mred")
+    expect(write.mock.calls).toEqual([["skipped \\u001b[31mred\n"]])
+  })
+})
