@@ -43,7 +43,8 @@ export const KIT_PAGES: { readonly [heading: string]: ReadonlyArray<string> } = 
 
 const PROCESS_PORT = `In <code>port.ts</code>, let <code>createPort(role)</code> return your process. Its method
 <code>handle(event, now)</code> returns the messages that it sends, its replies and its pending timers, in the form
-of a step of <code>stepsOf</code>. In <code>roles</code>, keep only those that you have ported.`
+of a step of <code>stepsOf</code>. In <code>roles</code>, keep only those that you have ported.
+Comparing steps cannot show that a message is sent before its state is synced to disk.`
 
 const BALANCER_PORT = `In <code>port.ts</code>, let <code>createBalancer(pool)</code> return your balancer. Its methods
 <code>join</code> and <code>leave</code> change the members, and <code>choose</code> returns the name of a healthy member
@@ -95,10 +96,12 @@ export const starterOf = (protocol: string): string => {
 export const kitSection = (subject: Pick<Subject, "name">): Section | undefined => {
   const kit = kitOf(subject)
   const oracle = starterOf(subject.name)
+  const alsoKit = kit === undefined ? "" : ` So a port also needs <code>${kit.name}</code>.`
+  const port = subject.name.startsWith("balance/") ? BALANCER_PORT : PROCESS_PORT + alsoKit
   const guide = `<p>This <a href="../${
     guidePath("docs/model-based-testing.md")
   }#a-reference-as-the-oracle">compares single steps</a>, including the reference's harmless choices, so a correct but
-independent implementation usually fails it. ${subject.name.startsWith("balance/") ? BALANCER_PORT : PROCESS_PORT}</p>`
+independent implementation usually fails it. ${port}</p>`
   const parts = [
     ...kit === undefined ? [] : [
       `<p><a href="../${

@@ -19,6 +19,8 @@ type Override = (options: any) => object
 interface Expectation {
   /** The number of bugs that the starter finds. */
   readonly found: number
+  /** The runs for each role that suffice with the seeds of CI. The complete run makes all those of the starter. */
+  readonly runsInCi?: number
   /** The bugs that their rows do not seed by `sabotage` or `withBug`. */
   readonly seeded?: { readonly [bug: string]: Seeding }
   /** The bugs that change no output of the starter's configuration, by reason. */
@@ -91,6 +93,7 @@ export const EXPECTATIONS: { readonly [protocol: string]: Expectation } = {
   },
   "consensus/single-decree-paxos": {
     found: 33,
+    runsInCi: 100,
     seeded: byOptions(singleDecreePaxos, {
       ...PAXOS,
       "disjoint-quorums": (options) => voteMissing(promiseMissing(options)),

@@ -14,6 +14,7 @@ import { loadBalancing } from "../../spec/balance/load-balancing.ts"
 import { roundRobin, uniformRandom } from "../../src/balance/index.ts"
 import { PLANS } from "../fuzz/references.ts"
 import { all } from "../support/replay.ts"
+import { long } from "../support/slow.ts"
 import { EXPECTATIONS } from "./starter-bugs.ts"
 import { balancerPort, loadStarter, type Port, type Starter, systemPort } from "./starters.ts"
 
@@ -45,13 +46,13 @@ const portWith = (protocol: string, row: Row, { definition }: Starter): Port => 
 it.each(suites.filter(({ name }) => name in PLANS))("the starter of $name finds seeded bugs", {
   timeout: 600_000,
 }, async ({ configurations, name }) => {
-  const { found, inapplicable = {}, missed = {} } = EXPECTATIONS[name]
+  const { found, inapplicable = {}, missed = {}, runsInCi } = EXPECTATIONS[name]
   const excused = new Set([...Object.values(inapplicable).flat(), ...Object.keys(missed)])
   const bugs = configurations.filter((row) => row.name.startsWith("sabotage-") && !excused.has(nameOf(row)))
   /** The bugs that have not been found, each with the reason. */
   const open = new Map(bugs.map((row) => [row, "no output differs"]))
   for (const seed of SEEDS) {
-    const starter = await loadStarter(name, seed)
+    const starter = await loadStarter(name, seed, all ? Infinity : runsInCi)
     const { definition, rejects } = starter
     const balancer = name.endsWith("round-robin") ? roundRobin : uniformRandom
     expect(await rejects(definition === undefined ? balancerPort(balancer) : systemPort(definition))).toBe(false)
@@ -71,3 +72,10 @@ it.each(suites.filter(({ name }) => name in PLANS))("the starter of $name finds 
   expect(bugs.length - open.size, `missed: ${misses.join("; ")}`).toBeGreaterThanOrEqual(found)
   expect(all ? misses : [], "strengthen the starter, or give a reason in starter-bugs.ts").toEqual([])
 })
+
+long("the starter of Paxos finds the adoption of a wrong vote with the least lucky of 50 seeds", async () => {
+  const { configurations, name } = suites.find((suite) => suite.name === "consensus/single-decree-paxos")!
+  const row = configurations.find((one) => nameOf(one) === "lower-vote-taken")!
+  const starter = await loadStarter(name, 42)
+  expect(await starter.rejects(portWith(name, row, starter))).toBe(true)
+}, 600_000)

@@ -64,14 +64,14 @@ export const balancerPort = (balancer: Balancer<any, any>): Port => ({
 })
 
 /** Loads the starter of a protocol, and generates the runs of each of its tests. */
-export const loadStarter = async (protocol: string, seed: number): Promise<Starter> => {
+export const loadStarter = async (protocol: string, seed: number, maxRuns = Infinity): Promise<Starter> => {
   const code = starterOf(protocol)
   const tests: Array<() => Promise<void>> = []
   const trials: Array<() => Promise<void>> = []
   const current: Port = {}
   let definition: Starter["definition"]
-  const test = Object.assign((_: string, body: () => Promise<void>) => tests.push(body), {
-    each: (roles: ReadonlyArray<string>) => (_: string, body: (role: string) => Promise<void>) =>
+  const test = Object.assign((_: string, _options: object, body: () => Promise<void>) => tests.push(body), {
+    each: (roles: ReadonlyArray<string>) => (_: string, _options: object, body: (role: string) => Promise<void>) =>
       tests.push(...roles.map((role) => () => body(role))),
   })
   const expect = (actual: unknown) => ({
@@ -79,7 +79,9 @@ export const loadStarter = async (protocol: string, seed: number): Promise<Start
     toEqual: (expected: unknown) => assert.deepEqual(actual, expected),
   })
   const sample = ([arbitrary, predicate]: Property, { numRuns = 100 } = {}) =>
-    trials.push(...fc.sample(arbitrary, { seed, numRuns }).map((run) => () => predicate(run)))
+    trials.push(
+      ...fc.sample(arbitrary, { seed, numRuns: Math.min(numRuns, maxRuns) }).map((run) => () => predicate(run)),
+    )
   const stepsOf: typeof arbitraries.stepsOf = (system, role, options) => {
     definition = system.definition
     return arbitraries.stepsOf(system, role, options)
