@@ -83,13 +83,23 @@ describe("the time limit", () => {
     ["a fallback", model({ few }), {}],
     ["two phases", model({ safe, live }), { maxStates: 40 }],
     ...slowRows([["iterative deepening", model({ safe }), { search: "dfid" }]] as const),
-    ["random walks", model({ safe }), { search: "walk", walks: 2 }],
+    ["random walks", model({ safe }), { search: "walk", walks: 2, scheduler: "swarm" }],
   ])("covers all of a check with %s", (_, subject, options) => {
     const clock = fakeClock()
     const within = (maxSeconds: number) => checked(subject, { ...options, maxSeconds, onCall: clock.tick }).stopped
     const unlimited = within(Infinity)
     const needed = clock.seconds
     expect([within(needed + 1), within(needed - 1)]).toEqual([unlimited, "max-seconds"])
+  })
+
+  it("cuts the fuzzer's extra walks short, and the check still passes", () => {
+    const clock = fakeClock()
+    const within = (maxSeconds: number) =>
+      Effect.runSync(check(model({ safe }), { search: "walk", walks: 20, maxSeconds, onCall: clock.tick }))
+    const { extraWalks } = within(Infinity)
+    const limited = within(0.9 * clock.seconds)
+    expect(limited).toMatchObject({ stopped: "max-walks", walks: 20 })
+    expect(limited.extraWalks).toBeLessThan(extraWalks!)
   })
 
   it("includes onProgress, but not the consumer of a stream", () => {
