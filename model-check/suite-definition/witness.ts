@@ -103,6 +103,15 @@ export const withoutProperties = (model: AnyModel, names: ReadonlyArray<string>)
     properties: Object.fromEntries(Object.entries(model.properties).filter(([name]) => !names.includes(name))),
   }
 
+/** Keeps the properties that a walk can violate, and these witnesses. Whether it reaches others depends on luck. */
+export const forWalks = (model: AnyModel, witnesses: ReadonlyArray<string> = []): AnyModel =>
+  withoutProperties(
+    model,
+    Object.entries(model.properties)
+      .filter(([name, { about, sought }]) => about === "graph" || (sought === "example" && !witnesses.includes(name)))
+      .map(([name]) => name),
+  )
+
 /** The names of the witnesses of combinations that a model has. */
 export const witnessesOf = ({ properties }: AnyModel): ReadonlyArray<string> =>
   Object.keys(properties).filter((name) => properties[name].kind === "reachable" && namesIn(name).length > 1)

@@ -11,7 +11,7 @@ import type { AnyModel } from "../../src/model/model.ts"
 import { isFuzzed, withoutCounts } from "../suite-definition/expected.ts"
 import { configurationsAt, type SizedConfiguration, type Sizing } from "../suite-definition/sizing.ts"
 import type { Configuration, Suite } from "../suite-definition/suite.ts"
-import { withoutProperties } from "../suite-definition/witness.ts"
+import { forWalks, withoutProperties } from "../suite-definition/witness.ts"
 import { isCore, isSmall } from "./core-selection.ts"
 import { leavingOneCopy } from "./replication/failover/one-copy.ts"
 
@@ -29,37 +29,36 @@ export interface SizePlan {
 
 /** The additions that are particular to one suite. */
 interface Additions {
-  /** Further preliminary configurations, which are too slow for `--core`. */
+  /** Further preliminary configurations. */
   readonly plus?: ReadonlyArray<string>
   /** The number of preliminary walks in which bare majorities take turns. */
   readonly rounds?: number
-  /** Keeps the faults of the walks within those that the protocol tolerates at a size. */
-  readonly tolerated?: (model: AnyModel, size: number) => AnyModel
+  /** Adapts the model of the walks to a size at which it would blame the correct protocol. */
+  readonly fitted?: (model: AnyModel, size: number) => AnyModel
 }
+
+/** The number of steps that a recovery may take was chosen for five servers, and more servers need more. */
+const withoutStepLimit = (model: AnyModel, size: number): AnyModel =>
+  withoutProperties(model, size > 5 ? ["recoversInTime"] : [])
 
 const ADDITIONS: { readonly [suite: string]: Additions | undefined } = {
   "consensus/single-decree-paxos": { rounds: 400 },
-  "consensus/multi-paxos": { rounds: 80 },
-  "replication/raft-cluster": { rounds: 75 },
-  "replication/failover": { tolerated: leavingOneCopy },
+  "consensus/multi-paxos": { rounds: 80, fitted: withoutStepLimit },
+  "replication/raft-cluster": { rounds: 75, fitted: withoutStepLimit },
+  "lock/token-lock": { plus: ["loses-and-crashes-2"] },
+  "replication/failover": { fitted: leavingOneCopy },
 }
+
+/** A search of this size runs first even in a suite whose states are too costly for `--core`. */
+const MAX_GENERATED = 12_000
 
 const ROUND_STEPS_PER_NODE = 40
 
 /** Far more states than the correct protocol has. */
 const stateLimit = (distinct: number): number => 20_000 + 10 * distinct
 
-/** Keeps the properties that a walk can violate, and these witnesses. Whether it reaches others depends on luck. */
-const forWalks = (model: AnyModel, witnesses: ReadonlyArray<string> = []): AnyModel =>
-  withoutProperties(
-    model,
-    Object.entries(model.properties)
-      .filter(([name, { about, sought }]) => about === "graph" || (sought === "example" && !witnesses.includes(name)))
-      .map(([name]) => name),
-  )
-
 /** A configuration of a suite as a preliminary check. */
-export const asPreliminary = (row: Configuration): PreliminaryCheck =>
+const asPreliminary = (row: Configuration): PreliminaryCheck =>
   "distinct" in row.expected
     ? { ...row, expected: withoutCounts(row.expected), maxStates: stateLimit(row.expected.distinct) }
     : { ...row, model: (constants) => forWalks(row.model(constants)) }
@@ -69,7 +68,8 @@ const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<Prelim
   configurations
     .filter(({ expected, long, name: configuration }) => {
       const row = { suite, configuration, expected }
-      const isChosen = isCore(row) || isSmall(row) || ADDITIONS[suite]?.plus?.includes(configuration) === true
+      const isChosen = isCore(row) || isSmall(row, MAX_GENERATED) ||
+        ADDITIONS[suite]?.plus?.includes(configuration) === true
       return isChosen && expected.verdict === "holds" && long !== true
     })
     .map(asPreliminary)
@@ -82,7 +82,7 @@ const smallRows = ({ configurations, name: suite }: Suite): ReadonlyArray<Prelim
  *   and the lemmas, so these are then left out.
  */
 export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings = false): SizePlan => {
-  const { rounds, tolerated = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
+  const { rounds, fitted = (model) => model }: Additions = ADDITIONS[suite.name] ?? {}
   const sized = configurationsAt(suite, sizing, size)
   const { configuration, properties = [] } = sizing.checks!["walks"]
   const plain = sized.find(({ name }) => name === "walks")!
@@ -90,7 +90,7 @@ export const sizePlan = (suite: Suite, sizing: Sizing, size: number, hasSettings
   const walks: SizedConfiguration = {
     ...plain,
     listed: properties,
-    model: (constants) => forWalks(tolerated(model(constants), size), properties),
+    model: (constants) => forWalks(fitted(model(constants), size), properties),
   }
   const inRounds = (count: number): PreliminaryCheck =>
     asPreliminary({

@@ -5,7 +5,6 @@
  */
 import { suites } from "../../model-check/suites/index.ts"
 import { type AnyModel, ValueOutsideDomain } from "../../src/index.ts"
-import { BUDGETS } from "./five-nodes.ts"
 import { search } from "./fuzz.ts"
 
 /** The depth of a walk: well above the length of the longest counterexample. */
@@ -33,6 +32,26 @@ const FIVE: { readonly [suite: string]: { readonly [constant: string]: number } 
   "replication/primary-backup": { servers: 5 },
   "replication/chain-replication": { servers: 5 },
   "replication/failover": { servers: 5 },
+}
+
+/**
+ * Per suite or configuration: the faults and requests without which its bug cannot occur among five nodes, mostly
+ * because a majority is now three. They change the model only; the fuzzer has the same settings for every bug.
+ */
+const BUDGETS: { readonly [suiteOrConfiguration: string]: { readonly [constant: string]: number } } = {
+  "replication/abd-register/majority-stops": { stops: 3 },
+  "replication/abd-register/sabotage-late-answer-counts": { writes: 4 },
+  // The entries of a second client bring a snapshot to a follower.
+  "replication/raft-cluster/sabotage-snapshot-without-answers": { clients: 2 },
+  "replication/viewstamped-replication/majority-stops": { stops: 3 },
+  "replication/primary-backup": { failures: 4 },
+  "replication/primary-backup/sabotage-reads-alone-slow": { failures: 2, reads: 2 },
+  "replication/primary-backup/sabotage-not-fenced": { failures: 1 },
+  // All five must be suspected, and one of them must have rejoined.
+  "replication/primary-backup/sabotage-promoted-without-state": { failures: 8 },
+  "replication/chain-replication/only-slow": { failures: 4 },
+  "replication/failover": { failures: 4 },
+  "replication/failover/not-fenced": { failures: 1 },
 }
 
 /**

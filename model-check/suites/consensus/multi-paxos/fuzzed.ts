@@ -12,6 +12,7 @@ import { type LogMessage, majority, multiPaxos } from "../../../../src/consensus
 import { type AnyModel, names, type SequentialObject, system, unordered } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
 import type { ConstantsOf } from "../../../suite-definition/constant.ts"
+import { forWalks } from "../../../suite-definition/witness.ts"
 import { account, hasFailure, withFailures } from "../../account.ts"
 import { omitting } from "../../configuration-rows.ts"
 import { acceptingDataLoss, isAfterDataLoss } from "../../data-loss.ts"
@@ -113,9 +114,10 @@ export const fuzzedServices = (bug?: SeededChange) => [
     constants: allFaults, model: modelOf({ batchBytes: 1 }, bug), fuzz: effort,
     covers: ["leaderChange + crashStop + crashRecovery"],
   }),
-  // A search with three leaders and two competing entries would take minutes.
+  // A search with three leaders and two competing entries would take minutes. The witnesses are left to
+  // `all-faults-5`, since shrinking them would take longer than these walks.
   fuzzed("rounds-5", "Bare majorities of five servers take turns, under every kind of fault", {
-    constants: allFaults, model: modelOf({ batchBytes: 1 }, bug),
+    constants: allFaults, model: (given) => forWalks(modelOf({ batchBytes: 1 }, bug)(given)),
     fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
   }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {

@@ -18,10 +18,12 @@ export const leavingOneCopy = (model: AnyModel, size: number): AnyModel => {
     servers.reduce((sum, name) => sum + leftOf.crashRecovery[name], left.crashStop + left.wrongSuspicions)
   const [initial] = model.initial
   const unused = faultsLeft(initial as AnyState) - (size - 1)
+  // A wrong suspicion is a timeout that spends a budget.
+  const faulty = Object.entries(model.actions).filter(([name, { fault }]) => fault || name === "timeout")
   return variant(model, model.name, () => ({
     assumption: `the servers suffer fewer than ${size} faults in all, so that one copy of the state remains`,
     actions: Object.fromEntries(
-      Object.entries(model.actions).map(([name, action]) => [name, {
+      faulty.map(([name, action]) => [name, {
         ...action,
         run: (s: AnyState, args: any) => {
           const update = action.run(s, args)

@@ -18,6 +18,8 @@ interface Scenario {
   readonly seconds?: number
   /** The step at which the run is interrupted. */
   readonly interrupt?: number | undefined
+  /** The position of a counterexample that ends the run. All other checks then run forever. */
+  readonly refuted?: number
   /** The fault injected when the second worker loads. */
   readonly second?: "throws" | "differs" | "edited"
 }
@@ -25,7 +27,13 @@ interface Scenario {
 const outcomeOf = (position: number, stopped?: string) =>
   ({ configuration: String(position), report: { stopped } }) as Result["outcome"]
 
-const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0, workers }: Scenario) => {
+const violationAt = (position: number) => {
+  const properties = [{ name: "safe", verdict: "violated", trace: { steps: [] } }]
+  const report = { verdict: "violated", stopped: "violation", properties }
+  return { configuration: String(position), expected: { verdict: "holds" }, report } as unknown as Result["outcome"]
+}
+
+const simulate = async ({ interrupt, kinds, refuted, schedule = [0], second, seconds = 0, workers }: Scenario) => {
   const lines: Array<string> = []
   const seen = { started: 0, concurrent: 0, repeated: 0, threads: [] as Array<number> }
   /** The workers that hold memory, each with its next step. */
@@ -44,7 +52,7 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
       if (problem === "throws") yield { _tag: "Ended", status: 2, files: [] }
       const names = kinds.map((_, position) => `${problem === "differs" ? "other" : "suite"}/${position}`)
       const files = new Map([["model.ts", problem === "edited" ? "new" : "old"]])
-      yield { _tag: "Chosen", names, leftOut: [], whole: [], files }
+      yield { _tag: "Chosen", names, leftOut: [], whole: [], files, endsAtViolation: refuted !== undefined }
       while (!inbox.includes("stop")) {
         yield { _tag: "Idle" }
         while (inbox.length === 0) yield undefined
@@ -55,6 +63,11 @@ const simulate = async ({ interrupt, kinds, schedule = [0], second, seconds = 0,
         const kind = kinds[position]
         yield { _tag: "CheckStarted", outcome: outcomeOf(position) }
         yield { _tag: "Print", to: "stdout", text: `output ${position}` }
+        if (refuted !== undefined && position !== refuted) { for (;;) yield undefined }
+        if (position === refuted) {
+          yield { _tag: "Checked", outcome: violationAt(position), error: undefined, lackedMemory: false }
+          continue
+        }
         if (kind === "large") yield { _tag: "Large" }
         clock += seconds
         seen.threads[position] = threads
@@ -148,6 +161,11 @@ it("ends after an interrupt at any moment, with its results in order", async () 
 
 const twenty = Array.from({ length: 20 }, () => "holds" as const)
 const DEFAULT = { max: 4, isGiven: false }
+
+it("shows a counterexample that ends the run without waiting for earlier checks", async () => {
+  const { left, lines } = await simulate({ kinds: twenty, workers: { max: 3, isGiven: true }, refuted: 1 })
+  expect([lines.filter((line) => line.includes(": ")), left]).toEqual([["1: violation"], 0])
+})
 
 it("scales the number of workers with the length of the run", async () => {
   const workersFor = (seconds: number) =>

@@ -1,9 +1,14 @@
 import { describe, expect, it } from "vitest"
-import { touchstone } from "../../touchstone.ts"
+import { touchstone, touchstoneWith } from "../../touchstone.ts"
 
 const FILE = "test/model-check/fixtures/sized.ts"
 const atSize = (suite: string, size: number, ...flags: Array<string>) =>
   touchstone("check", `${FILE}/${suite}`, "--size", String(size), ...flags)
+
+const withBlockingCoordinator = (...flags: Array<string>) => {
+  const hook = new URL("../../fixtures/blocking-coordinator.ts", import.meta.url)
+  return touchstoneWith({ NODE_OPTIONS: `--import=${hook.href}` }, "check", "two-phase-commit", "--size", "2", ...flags)
+}
 
 describe.concurrent("touchstone check --size", () => {
   it("checks the holding configurations of a suite that names its size constant, unless they ignore it", async () => {
@@ -73,12 +78,37 @@ describe.concurrent("touchstone check --size", () => {
   })
 
   it("selects the reference as raft, and names its faults, assumptions and proof", async () => {
-    const { status, stdout } = await touchstone("check", "raft", "--size", "2")
+    // The setting leaves out the preliminary checks, which take long.
+    const { status, stdout } = await touchstone("check", "raft", "--size", "2", "--set", "requests=1")
     expect(stdout).toContain("replication/raft-cluster with 2 servers")
-    expect(stdout).toMatch(/\nelectionSafety +holds with 2 servers +safety +a crash\n +no violation in 25 walks with 2/)
+    expect(stdout).toMatch(/\nelectionSafety +holds with 2 servers, in restricted orders +safety +a crash\n/)
+    expect(stdout).toMatch(/\n +no violation in 25 walks with 2 +walks .* 2 lost disks \(only c1, c2, c3\)/)
     expect(stdout).toContain("assumes (guard): election timers fire only when")
     expect(stdout).toContain("assumes (bound): reliable fifo network")
     expect(stdout).toContain("membership changes) covers electionSafety: touchstone prove replication/raft-cluster")
+    expect(status).toBe(0)
+  })
+
+  it("ends the run of a shipped suite at the first counterexample, which a small configuration finds", async () => {
+    const { status, stderr, stdout } = await withBlockingCoordinator("--workers", "1")
+    expect(stdout).toMatch(/restart[^]*\nterminates +violated +ends-lossy-1\n/)
+    expect(stderr).toContain("stopped at the first violation")
+    expect(stderr).not.toContain("/safety")
+    expect(status).toBe(1)
+  })
+
+  it("continues with --keep-going, and reports participants that block after their only request", async () => {
+    const { status, stdout } = await withBlockingCoordinator("--keep-going")
+    expect(stdout).toMatch(/\nterminates +violated with 2 participants +progress/)
+    expect(status).toBe(1)
+  })
+
+  it("passes with a limit and a strategy that suit only the checks at the size", async () => {
+    const flags = ["--size", "1", "--max-states", "300", "--search", "dfs"]
+    const { status, stderr, stdout } = await touchstone("check", "optimistic-lock", ...flags)
+    expect(stderr).toMatch(/a limit stopped \d preliminary checks/)
+    expect(stdout).not.toContain("refusedForCause")
+    expect(stdout).toMatch(/\n\d of 6 preliminary checks passed/)
     expect(status).toBe(0)
   })
 
@@ -98,6 +128,21 @@ describe.concurrent("touchstone check --size", () => {
   ])("rejects a mistake: %s", async (message, words) => {
     const { status, stderr } = await touchstone("check", ...words)
     expect(stderr).toContain(message)
+    expect(status).toBe(2)
+  })
+})
+
+describe.concurrent("touchstone check SUITE --core", () => {
+  it("checks only that suite's core configurations", async () => {
+    const { status, stdout } = await touchstone("check", "redundant-workers", "--core")
+    expect(stdout).toMatch(/\n +one-crash /)
+    expect(stdout).not.toMatch(/\n +crashes |paxos/)
+    expect(status).toBe(0)
+  })
+
+  it.each(["lock/redlock", "round-robin/sick", FILE])("rejects %s", async (target) => {
+    const { status, stderr } = await touchstone("check", target, "--core")
+    expect(stderr).toContain(`${target} is not a core protocol`)
     expect(status).toBe(2)
   })
 })

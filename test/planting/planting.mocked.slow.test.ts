@@ -1,0 +1,82 @@
+/**
+ * A pass of `--core` or `--size 5` means that the suite's seeded bugs would have been found. A bug's own configuration
+ * does not show that, so this test plants each bug in the configurations that are expected to hold.
+ */
+import { Effect } from "effect"
+import { describe, expect, it, vi } from "vitest"
+import { suitesFor } from "../../model-check/cli/load/loaded-suites.ts"
+import { kindOf } from "../../model-check/suite-definition/failure-kind.ts"
+import type { Suite } from "../../model-check/suite-definition/suite.ts"
+import { CORE_SUITES, isCore } from "../../model-check/suites/core-selection.ts"
+import { cheapestFirst, type PreliminaryCheck, sizePlan } from "../../model-check/suites/size-plan.ts"
+import { all } from "../support/replay.ts"
+import { long } from "../support/slow.ts"
+import { likeliestFirst, reports } from "./detection.ts"
+import { FITS, MISSED, MISSED_BY_CORE, NOT_IN_RULES } from "./exceptions.ts"
+import { FURTHER_BUGS } from "./further-bugs.ts"
+import { OPTION_BUGS } from "./option-bugs.ts"
+import { bugOf, inProcesses, type NamedBug } from "./planted-bug.ts"
+
+vi.mock("../../model-check/suites/sabotage.ts", { spy: true })
+vi.mock("../../src/model/validation/options.ts", { spy: true })
+vi.mock("../../src/system/system.ts", { spy: true })
+
+/** Without `TOUCHSTONE_ALL`, only these classic bugs are planted, and the first one of each suite. */
+const SAMPLE = new Set([
+  "lower-vote-taken",
+  "promise-missing",
+  "vote-forgotten",
+  "earlier-term-committed",
+  "commits-unmatched",
+  "old-grant",
+  "extension-from-answer",
+])
+
+const suites = (await Effect.runPromise(suitesFor(CORE_SUITES))).filter(({ name }) => CORE_SUITES.includes(name))
+
+const bugsOf = ({ configurations, name: suite, page }: Suite): ReadonlyArray<NamedBug> => [
+  ...configurations.flatMap((row) => {
+    if (row.expected.verdict === "holds" || kindOf(page, row.name) !== "seeded") return []
+    const name = row.name.replace("sabotage-", "")
+    return [{ name, violates: row.expected.property, bug: OPTION_BUGS[suite]?.[name] ?? bugOf(row) }]
+  }),
+  ...FURTHER_BUGS[suite] ?? [],
+]
+
+const subjects = suites.map((suite) => ({ suite, bugs: bugsOf(suite) }))
+
+it("can plant every bug of the rules, and has exceptions only for bugs that exist", () => {
+  const known = new Map(
+    subjects.flatMap(({ bugs, suite }) => bugs.map(({ bug, name }) => [`${suite.name}/${name}`, bug])),
+  )
+  expect([...known].flatMap(([key, bug]) => bug === undefined ? [key] : [])).toEqual(Object.keys(NOT_IN_RULES))
+  expect(Object.keys({ ...MISSED, ...MISSED_BY_CORE, ...FITS }).filter((key) => !known.has(key))).toEqual([])
+})
+
+describe.each(subjects)("$suite.name", ({ bugs, suite }) => {
+  const core = suite.configurations
+    .filter(({ expected, long: isLong }) => expected.verdict === "holds" && isLong !== true)
+    .filter(({ expected, name }) => isCore({ suite: suite.name, configuration: name, expected }))
+    .map(({ name }) => name)
+  const plan = sizePlan(suite, suite.size!, 5)
+  const shared = plan.preliminary.filter(({ name }) => core.includes(name))
+  const onlySized = cheapestFirst(plan).filter((row) => !shared.includes(row))
+
+  it("has every passing configuration of --core among the checks of --size", () => {
+    expect(shared.map(({ name }) => name).toSorted()).toEqual(core.toSorted())
+  })
+
+  long("reports nothing if the planted change is none", () => {
+    expect(shared.filter((row) => reports(row, inProcesses({}))).map(({ name }) => name)).toEqual([])
+  })
+
+  const chosen = bugs.filter(({ bug, name }, index) => bug !== undefined && (all || index === 0 || SAMPLE.has(name)))
+  it.each(chosen)("reports $name, unless it is an exception", ({ bug, name, violates }) => {
+    const key = `${suite.name}/${name}`
+    const isReportedBy = (rows: ReadonlyArray<PreliminaryCheck>): boolean =>
+      likeliestFirst(rows.filter(FITS[key] ?? (() => true)), violates).some((row) => reports(row, bug!))
+    const byCore = isReportedBy(shared)
+    expect({ byCore, bySize: byCore || isReportedBy(onlySized) })
+      .toEqual({ byCore: !(key in MISSED || key in MISSED_BY_CORE), bySize: !(key in MISSED) })
+  })
+})
