@@ -309,7 +309,7 @@ export class ClusterSearch implements Search {
   progress(): Progress {
     const own = this.#runner.search.progress()
     const all = [own, ...this.#session.statuses.filter((_, runner) => runner !== this.#cluster.runners.self)]
-    const sum = (figure: Exclude<keyof Progress, "walks" | "distinctExact" | "phase">) =>
+    const sum = (figure: Exclude<keyof Progress, "walks" | "extraWalks" | "distinctExact" | "phase">) =>
       all.reduce((sum, status) => sum + status[figure], 0)
     const counts = this.#others !== undefined
       ? own
