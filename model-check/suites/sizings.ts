@@ -3,7 +3,7 @@
  *
  * Each `largest` is chosen so that its search takes at most about a minute on one core. It is fixed, so that
  * the answer does not depend on the machine. Each check lists the main guarantees, and a witness if its
- * configuration has one that is reachable at every size.
+ * configuration has one that is reachable at every size. `size-plan.ts` adds the checks that look for bugs.
  *
  * @module
  */
@@ -41,7 +41,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: "one transaction; each participant asks for the decision at most once",
       },
       progress: {
-        configuration: "ends-4", largest: 4, properties: ["terminates"],
+        configuration: "ends-asking-once-1", largest: 4, properties: ["terminates"],
         bounds: "each participant asks for the decision at most once, and an early request stays pending",
       },
       walks: { configuration: "all-faults-4", properties: [...COMMIT, "mayAbort"], bounds: "one transaction" },
