@@ -4,14 +4,13 @@
  *
  * @module
  */
-import type { Clock } from "../environment/clock.ts"
 import type { Ticks } from "./ticks.ts"
 
 /** The term for which a process relies on the leases of others. */
-export interface LeaseTerm {
+interface LeaseTerm {
   readonly grantors: ReadonlyArray<string>
-  /** The shortest lease that outlasts the term, in a system with this clock and this delay of messages. */
-  readonly minLease: (clock: Clock, delay: Ticks | undefined) => number
+  /** The shortest lease that outlasts the term, in a system with this `Clock` and this delay of messages. */
+  readonly minLease: (clock: object, delay: Ticks | undefined) => number
 }
 
 /** The part that a process has in leases. */
