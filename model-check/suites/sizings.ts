@@ -41,7 +41,7 @@ export const sizings: { readonly [suite: string]: Sizing | undefined } = {
         bounds: "one transaction; each participant asks for the decision at most once",
       },
       progress: {
-        configuration: "ends-asking-once-1", largest: 4, properties: ["terminates"],
+        configuration: "ends-asking-once-2", largest: 4, properties: ["terminates"],
         bounds: "each participant asks for the decision at most once, and an early request stays pending",
       },
       walks: { configuration: "all-faults-4", properties: [...COMMIT, "mayAbort"], bounds: "one transaction" },

@@ -117,7 +117,7 @@ export const fuzzedServices = (bug?: SeededChange) => [
   // A search with three leaders and two competing entries would take minutes. The witnesses are left to
   // `all-faults-5`, since shrinking them would take longer than these walks.
   fuzzed("rounds-5", "Bare majorities of five servers take turns, under every kind of fault", {
-    constants: allFaults, model: (given) => forWalks(modelOf({ batchBytes: 1 }, bug)(given)),
+    constants: allFaults, model: (given: ConstantsOf<typeof constants>) => forWalks(modelOf({ batchBytes: 1 }, bug)(given)),
     fuzz: { walks: 60, depth: 200, scheduler: "rounds", seed: 1 },
   }),
   fuzzed("all-faults-3", "Three servers restart, with loss and duplication", {
