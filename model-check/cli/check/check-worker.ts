@@ -20,8 +20,8 @@ import { type Assignment, type Instruction, type Publication, Share } from "./pu
 /** Milliseconds that a worker has to stop before it is terminated. */
 const GRACE = 300
 
-/** The extra fraction of the time limit that a liveness check gets to search the explored states for a lasso. */
-const LAST_CYCLE_CHECK = 1 / 10
+/** The extra fraction of the time limit for the last cycle check of liveness, or for the fuzzer's walks in rounds. */
+const OVERTIME = 1 / 10
 
 /** After the deadline, a call that lasts longer than this many milliseconds counts as hanging. */
 const HANGING = 50
@@ -128,8 +128,8 @@ export class CheckWorker implements PoolWorker {
   #mergeProgress({ properties, ...report }: RenderedReport<unknown, unknown>): void {
     const { current } = this
     if (current === undefined) return
-    if (report.phase !== undefined && this.#startedAt !== undefined) {
-      this.#limit(GRACE + 1000 * LAST_CYCLE_CHECK * this.#maxSeconds - (performance.now() - this.#startedAt))
+    if ((report.phase ?? report.walks) !== undefined && this.#startedAt !== undefined) {
+      this.#limit(GRACE + 1000 * OVERTIME * this.#maxSeconds - (performance.now() - this.#startedAt))
       this.#startedAt = undefined
     }
     const known = new Map(current.report.properties.map((property) => [property.name, property]))

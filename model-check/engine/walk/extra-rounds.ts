@@ -14,21 +14,17 @@ import type { WalkerOptions } from "./walker.ts"
 
 /** The rounds may add this fraction to the work of the walks before them. */
 const EXTRA_SHARE = 1 / 4
+/**
+ * After a time limit, the rounds get this fraction of the elapsed time, as the last cycle check of liveness does. They
+ * take none from within the limit: walks speed up as caches fill, so a run that lags may still finish.
+ */
+export const OVERTIME_SHARE = 1 / 10
 /** The approximate time of a step, and of a call whose result is memoised. A call in a direct walk takes 1. */
 const COST = { step: 4, memoisedCall: 10 }
 
 /** Estimates the time that some walks have taken. */
 export const workOf = (steps: number, walkers: RenewingWalker, fuzzer: ProfileFuzzer | undefined): number =>
   COST.step * steps + COST.memoisedCall * walkers.userCalls + (fuzzer?.direct.userCalls ?? 0)
-
-/**
- * Whether the rounds get the rest of a time limit, because the other walks will not finish within it anyway.
- *
- * @param elapsed - the fraction of the limit that has passed.
- * @param made - the fraction of the other walks that has been made.
- */
-export const isLastChance = (elapsed: number, made: number): boolean =>
-  elapsed * (1 + EXTRA_SHARE) >= 1 && made < elapsed
 
 /** Makes the extra walks of one fuzzing run. */
 export class ExtraRounds {

@@ -80,11 +80,6 @@ describe("the scheduler rounds", () => {
 })
 
 describe("the extra walks of the default scheduler", () => {
-  /** Advances a search by one walk at a time. */
-  const runUntil = (search: WalkSearch, isThere: (report: Report) => boolean): void => {
-    while (!isThere(search.report())) expect(search.run(0)).toBe(false)
-  }
-
   it("find a bug that the requested walks miss", () => {
     const { extraWalks, verdict, walks } = fuzzed(forgetfulPaxos("vote"), { walks: 60 })
     expect([verdict, walks]).toEqual(["violated", 60])
@@ -112,21 +107,26 @@ describe("the extra walks of the default scheduler", () => {
     expect(fuzzed(model, { walks: 20 })).toMatchObject({ stopped: "max-walks", extraWalks: expect.any(Number) })
   })
 
-  it("get the end of a time limit, but only if the requested walks cannot finish", () => {
-    // Each reading of this clock takes a millisecond.
-    let now = 0
-    const clock = vi.spyOn(performance, "now").mockImplementation(() => now++)
+  /** Fuzzes on a clock that advances by a second at each call of the model, so walks speed up as the caches fill. */
+  const timed = (model: AnyModel, options: CheckOptions): Report & { readonly elapsed: number } => {
+    let elapsed = 0
+    const clock = vi.spyOn(performance, "now").mockImplementation(() => 1000 * elapsed)
     onTestFinished(() => clock.mockRestore())
-    const endless = new WalkSearch(correct, { walks: 1e9, depth: 3, maxSeconds: 5 })
-    runUntil(endless, ({ seconds }) => seconds > 4.5)
-    endless.stop("max-seconds")
-    expect(endless.report()).toMatchObject({ stopped: "max-seconds", extraWalks: expect.any(Number) })
+    return { ...fuzzed(model, { ...options, onCall: () => void elapsed++ }), elapsed }
+  }
 
-    const walks = Math.ceil(1.1 * endless.progress().walks!)
-    const tight = new WalkSearch(correct, { walks, depth: 3, maxSeconds: 5 })
-    runUntil(tight, ({ extraWalks }) => extraWalks !== undefined)
-    tight.stop("max-seconds")
-    expect(tight.report()).toMatchObject({ stopped: "max-walks", walks })
+  it("take no time from requested walks that start slowly, and finish just within their limit", () => {
+    const { elapsed } = timed(correct, { walks: 50, scheduler: "swarm" })
+    expect(timed(correct, { walks: 50, maxSeconds: elapsed + 1 })).toMatchObject({ stopped: "max-walks", walks: 50 })
+  })
+
+  it("follow a time limit for a tenth of its length, and the run stays incomplete", () => {
+    const options = { walks: 1e9, depth: 10, maxSeconds: 1_000 }
+    const { walks } = timed(forgetfulPaxos(), { ...options, omitsRounds: true })
+    const report = timed(forgetfulPaxos(), options)
+    expect(report).toMatchObject({ stopped: "max-seconds", walks })
+    expect(report.extraWalks).toBeGreaterThan(0)
+    expect(report.elapsed).toBeLessThan(1.2 * options.maxSeconds)
   })
 })
 
