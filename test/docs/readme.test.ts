@@ -15,4 +15,8 @@ describe("the README", () => {
     const outdated = files.filter((file, at) => !withoutLayout(readFileSync(file, "utf8")).includes(excerpts[at]))
     expect(outdated).toEqual([])
   })
+
+  it("has at most 140 lines", () => {
+    expect(readme.trimEnd().split("\n").length).toBeLessThanOrEqual(140)
+  })
 })
