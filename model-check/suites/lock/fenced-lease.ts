@@ -193,7 +193,7 @@ export const fencedLeaseSuite: Suite = suite({
       constants: base, scenario: pause, violates: "exclusive", steps: 10,
     }),
     violating("stale-write-2", "The resource checks no tokens, so a client writes stale data after a pause", {
-      constants: base, scenario: pauseOnly("none"), violates: "exclusiveAtResource", steps: 16,
+      constants: base, scenario: pauseOnly("none"), violates: "exclusiveAtResource", steps: 16, kind: "flawed",
     }),
     // The resource checks no tokens, and the paused client overwrites the other client's update.
     violating("lost-update-2", "A client is paused, and the resource checks no tokens", {
@@ -204,7 +204,7 @@ export const fencedLeaseSuite: Suite = suite({
       "No client is paused and all stop in time, but a delayed write arrives after the lease has expired",
       {
         constants: { ...base, requests: 2 }, scenario: { fencing: "none", delay: WITHIN_A_TICK },
-        violates: "exclusiveAtResource", steps: 14,
+        violates: "exclusiveAtResource", steps: 14, kind: "flawed",
       },
     ),
     // The resource checks only the tokens of writes. It accepts a stale write after the next holder has read, and that

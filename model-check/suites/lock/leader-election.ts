@@ -207,7 +207,7 @@ export const leaderElectionSuite: Suite = suite({
     // lease as expired while the leader still holds it.
     violating("stamp-with-skew-2", "Expiry by timestamp, with skewed clocks", {
       constants: base, scenario: { clock: { horizon: 3, skew: 1 }, expiryBy: "stamp", missing: 4, ...SHORT },
-      violates: "exclusive", steps: 16, long: true,
+      violates: "exclusive", steps: 16, long: true, kind: "flawed",
     }),
     holds("in-time-2", "No faults", { constants: { ...base, updates: 2 }, model: modelWith({}, allProperties()) }),
     holds("leader-stops-2", "The leader crashes permanently", { constants: base, model: leaderStops }),
@@ -252,7 +252,10 @@ export const leaderElectionSuite: Suite = suite({
     violating(
       "wait-forgotten-2",
       "The lease is longer than the `renewDeadline`, but does not cover the leader's wait before it starts renewing",
-      { constants: base, scenario: { renewDeadline: 3, retryPeriod: 2, missing: 2 }, violates: "exclusive", steps: 22 },
+      {
+        constants: base, scenario: { renewDeadline: 3, retryPeriod: 2, missing: 2 }, violates: "exclusive", steps: 22,
+        kind: "flawed",
+      },
     ),
     // There is no margin: the lease expires for other candidates in the same tick in which the leader steps down.
     violating("no-margin-2", "The lease leaves no margin beyond the renewal", {
@@ -261,15 +264,17 @@ export const leaderElectionSuite: Suite = suite({
     violating("too-short-to-renew-1", "There is no time to renew, so a leader steps down although nothing fails", {
       // client-go rejects such settings.
       constants: { candidates: 1, updates: 2 }, scenario: { renewDeadline: 1 }, violates: "leadsOn", steps: 8,
+      kind: "flawed",
     }),
     // client-go accepts this deadline, but the four messages of a renewal can take as long.
     violating("renewal-too-slow-1", "The renew deadline is no longer than a renewal", {
       constants: { candidates: 1, updates: 3 }, scenario: { renewDeadline: 4 }, violates: "leadsOn", steps: 14,
+      kind: "flawed",
     }),
     // A leader polls again too early, and each new record overtakes the confirmation of the last renewal.
     violating("timeout-too-short-1", "The timeout is no longer than a round trip", {
       constants: { candidates: 1, updates: 4 }, scenario: { renewDeadline: 5, timeout: 2 },
-      violates: "leadsOn", steps: 19,
+      violates: "leadsOn", steps: 19, kind: "flawed",
     }),
     violating(
       "sabotage-accepts-old-response",
@@ -300,7 +305,7 @@ export const leaderElectionSuite: Suite = suite({
     violating("stamp-store-crashes-2", "An update waits while the store is down, so its timestamp is stale", {
       // Other candidates see the lease as expired as soon as it starts, so its confirmation must be ignored.
       constants: base, scenario: { ...storeCrashes(6), expiryBy: "stamp", ignoresLateConfirmation: false },
-      violates: "exclusive", steps: 17,
+      violates: "exclusive", steps: 17, kind: "flawed",
     }),
     broken("sabotage-never-steps-down", "A leader does not step down", {
       constants: base, violates: "exclusive", steps: 24,

@@ -123,9 +123,11 @@ export const readerWriterLockSuite: Suite = suite({
     }),
     violating("lease-too-short", "The lease is one tick too short", {
       constants: twoWriters, scenario: { clock: DRIFTING, missing: 1 }, violates: "oneWriter", steps: 10,
+      kind: "flawed",
     }),
     broken("readers-first", "Readers have priority", {
       constants: { ...base, readers: 2 }, violates: "notOvertaken", steps: 6, target: "server", bug: readersFirst,
+      kind: "flawed",
     }),
     violated("writers-starve", "Readers have priority, and request repeatedly", {
       constants: base, model: unboundedRequests(readersFirst), violates: "starvationFree", steps: 9,

@@ -290,10 +290,10 @@ export const redlockSuite: Suite = suite({
       violates: "exclusive", steps: 14,
     }),
     violating("margin-too-small-3", "Clock drift, with a lease one tick too short", {
-      constants: base, scenario: { clock: RATE, missing: 1 }, violates: "exclusive", steps: 13,
+      constants: base, scenario: { clock: RATE, missing: 1 }, violates: "exclusive", steps: 13, kind: "flawed",
     }),
     violating("disjoint-quorums-3", "The quorum is one node of three", {
-      constants: base, scenario: { quorum: 1 }, violates: "exclusive", steps: 8,
+      constants: base, scenario: { quorum: 1 }, violates: "exclusive", steps: 8, kind: "flawed",
     }),
     violated("split-for-ever-3", "Both clients retry after the same delay", {
       constants: base, model: retryingAfter([1, 1]), violates: "somebodyHolds", steps: 28,

@@ -143,7 +143,7 @@ export const tutorialConsensusSuite: Suite = suite({
     // Voters do not persist their votes, as in most tutorials.
     broken("votes-in-memory", "Voters do not persist their votes, and crash", {
       constants: two, scenario: { faults: { crashRecovery: { total: 2, of: ["a1", "a2"] } } },
-      violates: "agreement", steps: 12, target: "a", bug: { forgets: ["vote"] },
+      violates: "agreement", steps: 12, target: "a", bug: { forgets: ["vote"] }, kind: "flawed",
     }),
     broken("sabotage-mute-voters", "Voters record their votes, but do not respond", {
       constants: alone, violates: "isDecided", steps: 3, target: "a", bug: mute,

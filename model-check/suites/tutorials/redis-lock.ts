@@ -64,7 +64,7 @@ export const tutorialLockSuite: Suite = suite({
     holds("in-time-2", "All fixes, and no pauses", { constants: base, model: inTime }),
     violating("answer-ignored", "The client uses `NX` but ignores the response, so it proceeds after a rejection", {
       constants: base, scenario: { rules: { answer: "ignored", set: "ifAbsent", del: "always" } },
-      violates: "exclusive", steps: 6,
+      violates: "exclusive", steps: 6, kind: "flawed",
     }),
     violating("set-overwrites", "SET without NX", {
       constants: base, scenario: { rules: { set: "always", del: "always" } }, violates: "exclusive", steps: 6,

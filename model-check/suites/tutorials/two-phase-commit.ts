@@ -97,19 +97,21 @@ export const tutorialCommitSuite: Suite = suite({
       constants: base, scenario: { rules: { commit: "never" } }, violates: "terminates", steps: 6,
     }),
     violating("commit-not-awaited", "`node.commit()` without `await`", {
-      constants: base, scenario: { rules: { commit: "notAwaited" } }, violates: "kept", steps: 6,
+      constants: base, scenario: { rules: { commit: "notAwaited" } }, violates: "kept", steps: 6, kind: "flawed",
     }),
     violating("rollback-not-awaited", "`node.rollback()` without `await`", {
       constants: base, scenario: { rules: { rollback: "notAwaited" } }, violates: "terminates", steps: 6,
+      kind: "flawed",
     }),
     violating("decides-again", "Participants can reject `commit`", {
       constants: base, scenario: { rules: { commit: "asksAgain" } }, violates: "truthful", steps: 12,
     }),
     violating("exception-escapes", "`gather` propagates an exception", {
-      constants: base, scenario: { rules: { exception: "escapes" } }, violates: "terminates", steps: 6,
+      constants: base, scenario: { rules: { exception: "escapes" } }, violates: "terminates", steps: 6, kind: "flawed",
     }),
     violating("no-time-out", "A participant crashes, and there is no timeout", {
       constants: base, scenario: { rules: { timeout: "none" }, faults: stopping }, violates: "terminates", steps: 4,
+      kind: "flawed",
     }),
     violating("no-identifier", "`commit` and `rollback` have no transaction identifier", {
       constants: { ...base, coordinators: 2 }, scenario: { rules: { identifier: "none" } },
@@ -120,6 +122,7 @@ export const tutorialCommitSuite: Suite = suite({
     }),
     violating("no-log-of-participant", "All fixes; a participant crashes and recovers", {
       constants: base, scenario: { faults: { crashRecovery: { total: 1, of: ["p1"] } } }, violates: "kept", steps: 10,
+      kind: "flawed",
     }),
   ],
 })
