@@ -6,7 +6,7 @@
 import { Console, Effect } from "effect"
 import { Argument, Command } from "effect/cli"
 import { styleText } from "node:util"
-import { describedListText, overviewText } from "../report/reporters/suite-list.ts"
+import { describedListText, listText, overviewText } from "../report/reporters/suite-list.ts"
 import type { Paint } from "../report/text/paint.ts"
 import { CORE_PROTOCOLS } from "../suites/core-protocols.ts"
 import { checkFlags } from "./check/check-flags.ts"
@@ -108,13 +108,12 @@ const listCommand = (name: Argument.Argument<string>) =>
       const { targets, unnamed } = yield* withFiles(suites, names)
       const listed = yield* suitesNamed(suites, targets, unnamed)
       for (const note of implementationNotes(names)) yield* Console.error(note)
-      // Scripts read the full list. Suites from files are not targets, so the overview's advice would not fit them.
-      const isOverview = process.stdout.isTTY && listed.length > Math.max(1, names.length) &&
-        listed.every((suite) => suites.includes(suite))
+      // Scripts read the full table. A description would add words that they look for, such as "holds".
+      if (!process.stdout.isTTY) return yield* Console.log(listText(listed, paint))
+      // Suites from files are not targets, so the overview's advice would not fit them.
+      const isOverview = listed.length > Math.max(1, names.length) && listed.every((suite) => suites.includes(suite))
       const width = process.stdout.columns || 80
-      if (!isOverview) {
-        return yield* Console.log(describedListText(listed, paint, process.stdout.isTTY ? width : undefined))
-      }
+      if (!isOverview) return yield* Console.log(describedListText(listed, paint, width))
       const others = names.length === 0 ? listed.filter(({ name }) => !Object.hasOwn(CORE_PROTOCOLS, name)) : []
       const shown = listed.filter((suite) => !others.includes(suite))
       yield* Console.log(overviewText(shown, width, others))

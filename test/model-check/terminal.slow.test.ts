@@ -36,7 +36,7 @@ describe.concurrent("on a terminal", () => {
 
   it("shows progress even if the terminal's size is unknown", async () => {
     expect(visible(await onTerminal(["check", "two-phase/7-rms"], ">/dev/null", { size: "cols 0 rows 0" }))).toContain(
-      " distinct · ",
+      " · tla/two-phase/7-rms",
     )
   })
 
@@ -75,6 +75,11 @@ describe.concurrent("on a terminal", () => {
     for (const flag of ["--verbose", "--show=phase"]) {
       expect(await shown(flag)).toContain("\n        network: + store → c1:")
     }
+  })
+
+  it("describes the configurations of a suite", async () => {
+    expect(visible(await onTerminal(["list", "optimistic-lock"], "2>/dev/null")))
+      .toContain("\n    Flawed variant: The store compares nothing.\n")
   })
 
   it("wraps long lines, and truncates very long ones unless --full is set", async () => {

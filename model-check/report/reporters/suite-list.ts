@@ -62,7 +62,7 @@ const suiteText = ({ constants, description, name, source }: Suite, paint: Paint
   ].join("\n")
 
 /**
- * Formats suites with their configurations, constants and expected verdicts.
+ * Formats suites with their configurations, constants and expected verdicts, as `touchstone list` does for a script.
  *
  * @example
  * ```ts
@@ -76,17 +76,7 @@ const suiteText = ({ constants, description, name, source }: Suite, paint: Paint
 export const listText = (suites: ReadonlyArray<Suite>, paint: Paint): string =>
   suites.map((suite) => suiteText(suite, paint, columns(HEAD, suite.configurations.map(cellsOf)))).join("\n")
 
-/** A table with one line per configuration, whose last column has its kind and its description. */
-const describedTable = ({ configurations, page }: Suite): string =>
-  columns(
-    [...HEAD, "description"],
-    configurations.map((configuration) => {
-      const { kind, scenario } = descriptionOf(page, configuration)
-      return [...cellsOf(configuration), labelledText(kind, scenario)]
-    }),
-  )
-
-/** A paragraph per configuration, since that table is too wide for a terminal. */
+/** A paragraph per configuration, since a table with descriptions is too wide for a terminal. */
 const describedParagraphs = ({ configurations, page }: Suite, paint: Paint): string =>
   configurations.flatMap((configuration) => {
     const [name, constants, expected] = cellsOf(configuration)
@@ -95,15 +85,10 @@ const describedParagraphs = ({ configurations, page }: Suite, paint: Paint): str
     return ["", `${paint("bold", name)}  ${expected}`, ...indented(details.filter((line) => line !== ""), 4)]
   }).join("\n")
 
-/**
- * As {@link listText}, with the kind and the description of each configuration whose suite has a page.
- *
- * @param width - the width of the terminal, if the list is for one.
- */
-export const describedListText = (suites: ReadonlyArray<Suite>, paint: Paint, width?: number): string =>
-  suites.map((suite) => {
-    if (suite.page === undefined) return listText([suite], paint)
-    return width === undefined
-      ? suiteText(suite, paint, describedTable(suite))
+/** The list for a terminal, with the kind and the description of each configuration whose suite has a page. */
+export const describedListText = (suites: ReadonlyArray<Suite>, paint: Paint, width: number): string =>
+  suites.map((suite) =>
+    suite.page === undefined
+      ? listText([suite], paint)
       : wrapText(suiteText(suite, paint, describedParagraphs(suite, paint)), width)
-  }).join("\n")
+  ).join("\n")
