@@ -37,7 +37,8 @@ export const narration = (narrated: Narrated, { processes }: AnyModel): Narratio
     ...look !== undefined && { look: orElse(look, "free") },
     ...state !== undefined &&
       { state: Object.fromEntries(Object.entries(state).map(([name, valueIn]) => [name, orElse(valueIn, "?")])) },
-    ...lanes !== undefined && { lanes },
+    // A page that picks its lanes by position leaves holes in a smaller system.
+    ...lanes !== undefined && { lanes: lanes.filter(Boolean) },
     ...parties !== undefined && {
       parties: { names: orElse(parties.names, []), concerned: orElse(parties.concerned, []) },
     },

@@ -22,12 +22,18 @@ const isEmpty = (value: unknown): boolean => ["null", "[]", "{}"].includes(showV
 
 const membersOf = (state: PlainState, variable: string) => (state[variable] ?? []) as ReadonlyArray<Envelope>
 
-/** One line per sender and message, so that a broadcast takes one line. */
-const messageLines = (verb: string, envelopes: ReadonlyArray<Envelope>): ReadonlyArray<string> =>
-  Array.from(
-    Map.groupBy(envelopes, ({ from, message }) => showValue([from, message])).values(),
-    (group) => `${verb} ${group[0].from} → ${group.map(({ to }) => to).join(", ")}: ${showValue(group[0].message)}`,
-  )
+/** One line per sender and message, so that a broadcast takes one line. The messages of a channel keep their order. */
+const messageLines = (verb: string, envelopes: ReadonlyArray<Envelope>): ReadonlyArray<string> => {
+  const lines: Array<{ readonly from: string; readonly receivers: Array<string>; readonly text: string }> = []
+  for (const { from, message, to } of envelopes) {
+    const text = showValue(message)
+    const previous = lines.findLastIndex((line) => line.from === from && line.receivers.includes(to))
+    const shared = lines.slice(previous + 1).find((line) => line.from === from && line.text === text)
+    if (shared === undefined) lines.push({ from, receivers: [to], text })
+    else shared.receivers.push(to)
+  }
+  return lines.map(({ from, receivers, text }) => `${verb} ${from} → ${receivers.join(", ")}: ${text}`)
+}
 
 /** The variables that are not empty. Processes that start in the same state share a line. */
 const initialLines = (model: AnyModel, state: PlainState): ReadonlyArray<string> =>

@@ -14,9 +14,10 @@ import type { TextOptions } from "../../../../model-check/report/reporters/prope
 import { withStories } from "../../../../model-check/report/reporters/story-renderer.ts"
 import { describedListText } from "../../../../model-check/report/reporters/suite-list.ts"
 import { renderedText } from "../../../../model-check/report/reporters/text.ts"
-import { pageText } from "../../../../model-check/report/text/description.ts"
+import { descriptionOf, pageText } from "../../../../model-check/report/text/description.ts"
 import { type Paint, plain } from "../../../../model-check/report/text/paint.ts"
 import { wrapText } from "../../../../model-check/report/text/wrap.ts"
+import type { ProtocolPage } from "../../../../model-check/suite-definition/protocol-page.ts"
 import { CORE_PROTOCOLS } from "../../../../model-check/suites/core-protocols.ts"
 import { suites } from "../../../../model-check/suites/index.ts"
 import { connections, machine, named, system, unordered } from "../../../../src/index.ts"
@@ -45,6 +46,11 @@ const textOf = (subject: Subject, options?: TextOptions): string =>
 
 const blocked = shipped("commit/two-phase-commit/blocked-2")
 const lostUpdate = shipped("lock/optimistic-lock/lost-update")
+
+const checked = (model: Subject["model"]): Subject => {
+  const about = { suite: "", configuration: model.name, constants: {}, expected: { verdict: "holds" } } as const
+  return { ...about, model, report: Effect.runSync(check(model)) }
+}
 
 /** A sender greets two receivers when its timer fires. The property fails once one has a greeting and the other is down. */
 const greetings = (network: AnyNetwork): Subject => {
@@ -76,8 +82,7 @@ const greetings = (network: AnyNetwork): Subject => {
     greets: reachable((s) => s.state.a.isGreeted),
     senderIsUp: always((s) => s.status.s === "up"),
   })
-  const about = { suite: "", configuration: "greetings", constants: {}, expected: { verdict: "holds" } } as const
-  return { ...about, model, report: Effect.runSync(check(model)) }
+  return checked(model)
 }
 
 describe("the report of a shipped row", () => {
@@ -124,7 +129,21 @@ describe("the report of a shipped row", () => {
   )("has the changes instead of the description if it %s", (_, change) => {
     const text = textOf({ ...lostUpdate, ...change })
     expect(text).not.toMatch(/compares nothing|Broken rule/)
-    expect(text).toMatch(/The store writes 1 for c1\.\n[ │]+state\.store\.value: 2 → 1\n/)
+    expect(text).toMatch(
+      /The store writes 1 for c1\.\n[ │]+deliver\(c1 → store: CompareAndSet\{.*\n[ │]+state\.store\.value: 2 → 1\n/,
+    )
+  })
+
+  const fail = (): never => {
+    throw new Error("written for another trace")
+  }
+
+  it.each<[string, Partial<ProtocolPage>]>([
+    ["a sentence throws", { words: { CompareAndSet: fail } }],
+    ["the order of lanes throws", { words: {}, lanes: fail }],
+    ["the lanes are those of a larger system", { words: {}, lanes: ([store, c1, c2, c3]) => [c1, store, c2, c3] }],
+  ])("has the changes of each step if %s", (_, faulty) => {
+    expect(textOf({ ...lostUpdate, page: { ...lostUpdate.page!, ...faulty } })).toContain("state.store.value: 2 → 1")
   })
 
   it("is unchanged in JUnit", () => {
@@ -185,15 +204,38 @@ describe("the report of a user's system", () => {
     ])
   })
 
+  it("keeps the order of the messages to each receiver", () => {
+    const { next, process, send } = machine({ messages: Schema.TaggedUnion({ Data: {}, Done: {} }) })
+    const sender = process({
+      initial: {},
+      start: (state) =>
+        next(state, send("a", { _tag: "Done" }), send("b", { _tag: "Data" }), send("b", { _tag: "Done" })),
+    })
+    const receiver = process({ initial: {}, receive: { Data: (state) => next(state), Done: (state) => next(state) } })
+    const { always, model } = system({
+      name: "Order",
+      processes: [named("s", sender), named("a", receiver), named("b", receiver)],
+      network: connections(),
+    })
+    expect(textOf(checked(model({ fails: always(() => false) })))).toMatch(/s → b: Data\n +sends s → b: Done\n/)
+  })
+
   it("keeps a message that a crash drops", () => {
     expect(textOf(greetings(connections()))).toMatch(/3 crash\(process: b\)\n(.*\n)? +drops s → b: Hello\n/)
   })
 })
 
 it("lists each row with its kind and its description", () => {
-  const listed = (width?: number) => describedListText([suiteOf("lock/optimistic-lock")], plain, width)
-  expect(listed()).toMatch(/\n {2}lost-update .* steps +Flawed variant: The store compares nothing\.\n/)
-  expect(listed(80)).toMatch(/\n {2}starves .*\n {4}Limitation: One client conflicts repeatedly\.\n/)
+  const listed = describedListText([suiteOf("lock/optimistic-lock")], plain, 80)
+  expect(listed).toMatch(/\n {2}lost-update .* steps\n {4}Flawed variant: The store compares nothing\.\n/)
+  expect(listed).toMatch(/\n {2}starves .*\n {4}Limitation: One client conflicts repeatedly\.\n/)
+})
+
+it("does not call a setting that is one tick too short a limitation of the protocol", () => {
+  const kinds = suites.flatMap(({ configurations, page }) => configurations.map((one) => descriptionOf(page, one)))
+    .filter(({ scenario }) => scenario?.includes("one tick too short")).map(({ kind }) => kind)
+  expect(kinds).toContain("flawed")
+  expect(kinds).not.toContain("limitation")
 })
 
 it("shows a page's text without links and control characters", () => {
