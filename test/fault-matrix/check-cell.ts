@@ -65,7 +65,7 @@ const checkModel = async (
   if (maxStates > 0) await decide({ maxStates })
   const isExhaustive = Object.keys(undecided().properties).length === 0
   for (let batch = 0; batch < (isExhaustive ? 0 : MAX_BATCHES); batch++) {
-    await decide({ ...fuzzing, search: "walk", seed: seed + batch, omitsRounds: true })
+    await decide({ omitsRounds: true, ...fuzzing, search: "walk", seed: seed + batch })
     if (unreached().every(mayFail)) break
   }
   const failed = [...decided.filter(({ verdict }) => verdict === "violated"), ...unreached().map((name) => ({ name }))]

@@ -56,6 +56,8 @@ export const LONG_RUN_WALKS = 200
 /** The limits of one check. A search that exceeds `maxStates` is followed by random walks; 0 only fuzzes. */
 export interface Limits extends Fuzzing {
   readonly maxStates: number
+  /** Whether the fuzzer omits its extra walks in rounds. Default: true, as in the recorded results. */
+  readonly omitsRounds?: boolean
 }
 
 /** The fault matrix of a protocol with fixed options. */
