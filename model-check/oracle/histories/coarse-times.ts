@@ -5,7 +5,6 @@
  * @module
  */
 import { getOrInsert } from "../../../src/model/values/lookup.ts"
-import { counted } from "../../report/text/count.ts"
 import type { Evidence } from "./evidence.ts"
 
 /** An operation or a transaction. */
@@ -48,7 +47,7 @@ export const coarseTimesIn = (recorded: ReadonlyArray<Timed>): Pick<Evidence, "c
   if (!recorded.every(hasWholeSeconds) || recorded.every(({ invoked }) => invoked === 0)) return {}
   const operations = countTied(recorded.filter(({ outcome }) => outcome._tag !== "Failed"))
   if (operations === 0) return {}
-  const message = `The times are too coarse: whole seconds leave the order of ${counted(operations, "operation")} ` +
-    "open, which can hide a violation such as a stale read. Log times in microseconds, or at least in milliseconds."
+  const message = `The times are too coarse: whole seconds leave the order of ${operations.toLocaleString("en-US")} ` +
+    "operations open, which can hide a stale read. Log times in microseconds, or at least in milliseconds."
   return { coarseTimes: { operations, message } }
 }
