@@ -29,10 +29,12 @@ const marking = (): object => ({ [PLANTED]: true })
 export const inProcesses = (bug: SeededChange): Bug =>
   function plant() {
     vi.mocked(system).mockImplementationOnce((definition) => {
-      const { processes } = definition
-      const built = processes.some(({ process }) => PLANTED in process)
-        ? system(definition)
-        : system({ ...definition, processes: withBug(withBug(processes, bug), { ...bug, change: marking }) })
+      const processes = definition.processes.some(({ process }) => PLANTED in process)
+        ? definition.processes
+        : withBug(withBug(definition.processes, bug), { ...bug, change: marking })
+      const changed: typeof definition = { ...definition, processes }
+      // This implementation is used up, so the call reaches the constructor itself.
+      const built = system(changed)
       plant()
       return built
     })

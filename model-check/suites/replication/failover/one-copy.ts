@@ -4,8 +4,9 @@
  *
  * @module
  */
-import { type AnyModel, variant } from "../../../../src/index.ts"
+import type { AnyModel } from "../../../../src/index.ts"
 import type { AnyState } from "../../../../src/model/actions/action.ts"
+import { stepsWhen } from "../../restriction.ts"
 
 /** In `all-faults-5`, a server stops, one restarts, and one is wrongly suspected. Each of these can cost a copy. */
 const SERVER_FAULTS = 3
@@ -18,19 +19,12 @@ export const leavingOneCopy = (model: AnyModel, size: number): AnyModel => {
     servers.reduce((sum, name) => sum + leftOf.crashRecovery[name], left.crashStop + left.wrongSuspicions)
   const [initial] = model.initial
   const unused = faultsLeft(initial as AnyState) - (size - 1)
-  // A wrong suspicion is a timeout that spends a budget.
-  const faulty = Object.entries(model.actions).filter(([name, { fault }]) => fault || name === "timeout")
-  return variant(model, model.name, () => ({
-    assumption: `the servers suffer fewer than ${size} faults in all, so that one copy of the state remains`,
-    actions: Object.fromEntries(
-      faulty.map(([name, action]) => [name, {
-        ...action,
-        run: (s: AnyState, args: any) => {
-          const update = action.run(s, args)
-          const isFault = "left" in Object(update)
-          return (!isFault || faultsLeft(s) > unused) && update
-        },
-      }]),
-    ),
-  }))
+  const mayFail = (s: AnyState): boolean => faultsLeft(s) > unused
+  const crashes = Object.keys(model.actions).filter((name) => /(crash|stop)$/i.test(name))
+  const assumption = `the servers suffer fewer than ${size} faults in all, so that one copy of the state remains`
+  return stepsWhen(model, "with a surviving copy", assumption, {
+    ...Object.fromEntries(crashes.map((name) => [name, mayFail])),
+    // A timeout that spends a budget is a wrong suspicion.
+    timeout: (s, args) => mayFail(s) || !("left" in Object(model.actions["timeout"].run(s, args))),
+  })
 }
