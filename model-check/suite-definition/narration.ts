@@ -27,8 +27,8 @@ export interface StepDetails {
 /**
  * Sentences by event name: the tag of a delivered message, the name of an input or fault, `timeout`, `lose`, or `start`
  * for the initial state. For a model without processes, the name of an action. Events without a sentence get a generic
- * one, as do the steps for which a function returns `undefined`. If a step also crashes its process or duplicates its
- * message, a second sentence is added that says so.
+ * one, as do the steps for which a function returns `undefined`. If a step also crashes its process, duplicates its
+ * message or lets clocks drift, a second sentence is added that says so.
  */
 export interface Sentences {
   readonly [event: string]: string | ((details: StepDetails) => string | undefined)

@@ -40,9 +40,19 @@ const detailsOf = (step: TraceStep, before: PlainState | undefined, processes: R
   return { event: input?.name ?? event, details: { ...details, process: affected } }
 }
 
+/** Names the clocks that a tick advances further than the slowest. */
+const driftSentences = ({ parameters: { by = {} } }: TraceStep): ReadonlyArray<string> => {
+  const advances = by as { readonly [process: string]: number }
+  const least = Math.min(...Object.values(advances))
+  const fast = Object.keys(advances).filter((process) => advances[process] > least)
+  if (fast.length === 0) return []
+  return [fast.length === 1 ? `The clock of ${fast[0]} runs faster.` : `The clocks of ${fast.join(", ")} run faster.`]
+}
+
 /** The faults that are part of a step. Its own sentence tells only what the handler does. */
 const faultSentences = (step: TraceStep): ReadonlyArray<string> => [
   ...eventOf(step) === "redeliver" ? ["A duplicate stays in flight."] : [],
+  ...eventOf(step) === "tick" ? driftSentences(step) : [],
   ...crashesIn(step) ? ["A crash follows, before anything is sent."] : [],
 ]
 
@@ -55,7 +65,8 @@ export const narrationOf = (
     const { event, details } = detailsOf(step, before, processes)
     const sentence = Object.hasOwn(words, event) ? words[event] : undefined
     const text = typeof sentence === "function" ? sentence(details) : sentence
-    return text === undefined ? undefined : [text, ...faultSentences(step)].join(" ")
+    // Without processes, actions are the model's own, and their names imply no fault.
+    return text === undefined || processes.length === 0 ? text : [text, ...faultSentences(step)].join(" ")
   },
   label: ({ _tag }) => labels[_tag] ?? _tag,
   ...lanes !== undefined && { lanes: lanes(processes) },

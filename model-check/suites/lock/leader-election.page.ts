@@ -49,8 +49,11 @@ export const leaderElectionPage: ProtocolPage = {
         : `${process} sees that ${message.leader} leads.`,
     Update: ({ after, from }) =>
       after.state.store.owner === from ? `The record names ${from} now.` : `The store rejects the update from ${from}.`,
-    Updated: ({ after, process }) =>
-      after.phase[process] === "holding" ? `${process} leads.` : `${process} gets its confirmation too late.`,
+    Updated: (step) => {
+      const { after, process } = step
+      if (after.phase[process] !== "holding") return `${process} gets its confirmation too late.`
+      return isChanged(step) ? `${process} leads.` : `${process} ignores the confirmation.`
+    },
     timeout: onlyIf(
       (step) => isChanged(step) || isSent(step, "Get"),
       ({ after, before, process, timer }) =>

@@ -51,7 +51,7 @@ export const raftReadsPage: ProtocolPage = {
       message.result._tag === "ReadOk"
         ? `${process} reads ${message.result.value}.`
         : `The write of ${process} completes.`,
-    tick: "Time passes, and some clocks are faster.",
+    tick: "Time passes.",
   },
   claims: {
     linearizable: "a read returns the latest write",

@@ -103,7 +103,7 @@ export const viewstampedReplicationPage: ProtocolPage = {
       return `${process} restarts${isSent(step, "Recovery") ? " and starts recovery" : ""}.`
     },
     stop: ({ process }) => `${process} stops permanently.`,
-    Recovered: ({ from, process }) => `${process} asks ${from} again.`,
+    Recovered: ({ from, process }) => `${process} learns that ${from} has recovered.`,
     Heartbeat: ({ from, process }) => `${process} learns that ${from} is still receiving a log.`,
     Chunk: ({ process }) => `${process} receives a part of the state.`,
     SessionExpired: serviceNarration("primary")["SessionExpired"],

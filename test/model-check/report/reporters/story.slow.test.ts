@@ -168,6 +168,8 @@ describe("the report of a shipped row", () => {
     ["commit/two-phase-commit/asked-too-seldom-2", /(─✗│|│✗─).* is lost/],
     ["consensus/single-decree-paxos/sabotage-given-up", /timer retry of p1 fires\.\n.*no effect/],
     ["lock/optimistic-lock/crash-before-acknowledgement", /✗.*A duplicate stays in flight\. A crash follows/],
+    ["lock/pessimistic-lock/margin-too-small-2", /Time passes\. The clock of server runs faster\./],
+    ["lock/leader-election/timeout-too-short-1", /c1 ignores the confirmation/],
     ["service/deadline/sabotage-never-stops", /reaches its deadline, but does not stop/],
   ])("tells what really happens in %s", (target, sentence) => {
     expect(textOf(shipped(target))).toMatch(sentence)
