@@ -62,6 +62,19 @@ describe.each([false, true])("other participants, with a payload (acknowledgemen
       (from) => Number(!(isCut && from === "coordinator")),
     )
   })
+
+  it("lose no commit of a participant that is removed while it is in doubt", () => {
+    let votes = 0
+    return inMemory(
+      Effect.fn(function*(storeOf) {
+        expect(yield* deployed(storeOf, 2, ["a"], () => void votes++)).toEqual(["committed", "p1 a"])
+        votes = 0
+        expect(yield* Effect.isFailure(deployed(storeOf, 1, ["b"]))).toBe(acknowledgements)
+        expect(yield* deployed(storeOf, 2, ["a"])).toEqual(["committed", "p2 a"])
+      }),
+      (_, to) => Number(!(votes === 2 && to === "p2")),
+    )
+  })
 })
 
 it("accepts another participant without a payload once the coordinator has ended its commits", () =>
