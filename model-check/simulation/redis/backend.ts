@@ -69,7 +69,7 @@ export class Backend {
           { dryRun, isSeeded, isObserved: this.onNextDeadline !== undefined },
           !isSeeded && { seededAt: now },
         )
-        if (network.timeline.mayRewind) await this.existingData.inspect(isSeeded)
+        if (!isSeeded && network.timeline.mayRewind) await this.existingData.observe()
         await this.#expire(now)
         await job(now)
         this.onNextDeadline?.(Math.min(...this.#servers.values().map(({ nextDeadline }) => nextDeadline)) - EPOCH)
@@ -96,21 +96,11 @@ export class Backend {
     const now = this.#now
     return outside(async () => {
       await this.#tail
-      await this.#chooseTimeOfDay()
       await Promise.all([
         ...this.sessions.map((session) => session.close()),
         ...this.#servers.values().map((server) => server.release(now)),
       ])
     })
-  }
-
-  /** It waits for the end of an execution, because a setup may rely on the processes to consume what it has seeded. */
-  async #chooseTimeOfDay(): Promise<void> {
-    const { hasSetUp, timeline } = this.#network.fixture
-    if (!hasSetUp || !timeline.mayRewind) return
-    await this.existingData.inspect(true)
-    if (this.existingData.isFound) timeline.keepPresent()
-    else timeline.rewind()
   }
 
   async #expire(now: number): Promise<void> {

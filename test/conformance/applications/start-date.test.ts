@@ -96,6 +96,17 @@ describe("the clock starts at midnight", () => {
   })
 })
 
+it.each<[string, (world: World) => Redis]>([
+  ["world.server", (world) => (world.server(url), new Redis(url))],
+  ["world.redis", (world) => (world.redis(admin), admin)],
+])("runs a single process that reads the clock only once, under %s", async (_, connect) => {
+  const { report } = await simulate((world) => {
+    const redis = connect(world)
+    world.process("api", async () => expect(await redis.set("lock", Date.now(), "EX", 60, "NX")).toBe("OK"))
+  }, LIMITS)
+  expect(report).toMatch(/^holds[^]*T00:00:00.000Z/)
+})
+
 it.each(["a simulated client", "the test's client"])(
   "keeps a key until the absolute expiry that %s sets",
   async (by) => {
