@@ -29,6 +29,11 @@ export interface Workload<Plan> {
   readonly fault?: Faults
   /** Its share of the budget, by default 1. With 0 only its plain schedule runs, which suits a long execution. */
   readonly weight?: number
+  /**
+   * Whether its steps come on top of the budget. A workload that is added to a released kit needs this: with smaller
+   * shares, the others could miss a fault, and a test that has passed would become incomplete.
+   */
+  readonly isExtra?: boolean
 }
 
 /** A kit for clients of a store. Its scenarios reach `success` when an operation works as it does on a new store. */
@@ -136,16 +141,17 @@ const searchWorkloads = async <Plan>(
   const open = new Set(fixed)
   for (const [pass, [kind, budget]] of PASSES.entries()) {
     let left = effort * budget * Math.min(kit.fixed.length, MAX_SHARES)
-    let weights = open.values().reduce((sum, { weight = 1 }) => sum + weight, 0)
+    let weights = open.values().reduce((sum, { isExtra, weight = 1 }) => isExtra ? sum : sum + weight, 0)
     for (const workload of open) {
-      const { weight = 1 } = workload
+      const { isExtra, weight = 1 } = workload
       if (weight === 0 && pass > 0) continue
       // Unused budget passes to later workloads. One long execution may overrun its share, at no cost to them.
-      const share = weight && left * weight / weights
-      weights -= weight
+      const share = isExtra ? effort * budget * weight : weight && left * weight / weights
       const result = await search(workload, share, { search: kind, ...kind === "random" && { seed } })
       if (result.violation !== undefined) return run.violated(result, labelOf(kit, workload))
       if (result.verdict === "holds") open.delete(workload)
+      if (isExtra) continue
+      weights -= weight
       left -= Math.min(share, result.steps)
     }
   }

@@ -258,7 +258,7 @@ export const fixedWorkloads = (features: LockFeatures): Workloads => {
     ...permits > 1 ? methods.flatMap((method) => staggeredWorkloads(method, [], permits)) : [],
     ...hasSharedMode ? methods.flatMap((method) => readerWorkloads(features, method)) : [],
     ...methods.flatMap((method) => revivalWorkloads(features, method))
-      .map((workload) => withOccupants(workload, permits)),
+      .map((workload) => withOccupants({ ...workload, isExtra: true }, permits)),
   ]
 }
 

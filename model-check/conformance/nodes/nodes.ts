@@ -128,7 +128,7 @@ export const runNodeKit = async <Case extends string, Workload>(
   kit: NodeKit<Case, Workload>,
   settings: NodeSettings,
 ): Promise<KitResult> => {
-  const { atomicWrites, effort, ordered, seed } = settings
+  const { atomicWrites, effort, ordered, replay, seed, without } = settings
   const joinedKeys = new Set<string>()
   const assumedAtomic = (keys: ReadonlySet<string>): void => keys.forEach((key) => joinedKeys.add(key))
   const assumptions = (): Array<string> => [
@@ -136,21 +136,32 @@ export const runNodeKit = async <Case extends string, Workload>(
     ...ordered ? [ORDERED] : [],
   ]
   const generated = kit.generated(await loadFastCheck(kit.name))
-  return runKit({ ...kit, assumptions }, settings, {
-    scenario: (world, reach, injected) => {
-      currentExecution().population.cluster.configure({ atomicWrites, assumedAtomic }, ordered)
-      const mount: Mount = (disk, onLoss) =>
-        buffered(disk, () => {
-          injected("loss of unsynced writes")
-          onLoss?.()
+  let hadPowerFaults = false
+  const search = (cutsPower: boolean): Promise<KitResult> =>
+    runKit({ ...kit, assumptions }, settings, {
+      scenario: (world, reach, injected) => {
+        currentExecution().population.cluster.configure({ atomicWrites, assumedAtomic }, ordered)
+        const mount: Mount = (disk, onLoss) =>
+          buffered(disk, () => {
+            injected("loss of unsynced writes")
+            onLoss?.()
+          })
+        const power = new PowerCut({
+          mayCut: cutsPower && !without.includes("crash"),
+          maySlowDisks: !without.includes("late"),
+          onFault: () => hadPowerFaults = true,
+          onCut: () => injected("power cut"),
         })
-      const power = new PowerCut(settings, () => injected("power cut"))
-      return kit.scenario(world.choose("workload", generated), mount, power)(world, reach)
-    },
-    options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
-    ordinarySteps: ORDINARY_STEPS,
-    workloads: kit.workloads,
-  })
+        return kit.scenario(world.choose("workload", generated), mount, power)(world, reach)
+      },
+      options: { search: "swarm", seed, profiles: [{}], maxTotalSteps: Math.ceil(kit.steps * effort) },
+      ordinarySteps: ORDINARY_STEPS,
+      workloads: kit.workloads,
+    })
+  const result = await search(true)
+  // Power cuts take steps from the other faults, so a small budget may reach all of those only without them.
+  const lacksCoverage = result.verdict === "incomplete" && result.replay === undefined && replay === undefined
+  return lacksCoverage && hadPowerFaults ? search(false) : result
 }
 
 /** Rotates the nodes to start at `first`, and splits them into the largest minority and the rest. */

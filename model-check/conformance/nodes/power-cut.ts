@@ -11,7 +11,6 @@
  */
 import type { Host } from "../../simulation/cluster/host.ts"
 import { currentExecution } from "../../simulation/execution/execution.ts"
-import type { KitSettings } from "../kit/options.ts"
 import { pageCacheOf } from "./buffered-disk.ts"
 
 /** The milliseconds that a slow disk adds to a sync. It must outlast a retransmission timer, whose length is unknown. */
@@ -23,18 +22,24 @@ const SHARE = 0.3
 /** The assumption that a kit's result names. */
 const SLOW_DISKS = "Before a power cut, a slow disk delays a sync by at most 2.5 s."
 
+interface PowerOptions {
+  readonly mayCut: boolean
+  readonly maySlowDisks: boolean
+  /** Is called whenever the execution departs from one without slow disks and cuts. */
+  readonly onFault: () => void
+  readonly onCut: () => void
+}
+
 /** The slow disks and the power cuts of one execution. Nodes that never leave a write unsynced get neither. */
 export class PowerCut {
   /** The milliseconds for which a slow sync may outlast the faults. */
   delay = 0
   readonly #execution = currentExecution()
   readonly #sample = this.#execution.sample!
-  readonly #settings: KitSettings
-  readonly #onCut: () => void
+  readonly #options: PowerOptions
 
-  constructor(settings: KitSettings, onCut: () => void) {
-    this.#settings = settings
-    this.#onCut = onCut
+  constructor(options: PowerOptions) {
+    this.#options = options
   }
 
   /** Whether a cut could lose a write now. */
@@ -54,7 +59,7 @@ export class PowerCut {
 
   /** Lets each disk become slow at any of its next syncs, so that the first phase of a protocol may still be fast. */
   slowDisks(maxDelay = Infinity): void {
-    if (this.#settings.without.includes("late")) return
+    if (!this.#options.maySlowDisks) return
     const delay = Math.min(maxDelay, this.#sample.stream("slow disks").pick(DELAYS))
     for (const host of this.#hosts) {
       const cache = pageCacheOf(host)!
@@ -81,7 +86,7 @@ export class PowerCut {
     const rate = this.#sample.stream("extent of the cut").pick([1, 0.6])
     const victims = this.#hosts.filter(({ instance, name }) => this.#strikes(`power cut ${name}`, rate) && instance)
     if (victims.length === 0) return false
-    this.#onCut()
+    this.#options.onCut()
     this.#execution.trace?.note(
       undefined,
       `FAULT power cut at ${victims.map(({ name }) => name).join(", ")}`,
@@ -97,11 +102,13 @@ export class PowerCut {
 
   /** The nodes that may crash. */
   get #hosts(): Array<Host> {
-    if (this.#settings.without.includes("crash")) return []
+    if (!this.#options.mayCut) return []
     return [...this.#execution.population.cluster.hosts.values()].filter(({ isReliable }) => !isReliable)
   }
 
   #strikes(stream: string, rate: number): boolean {
-    return this.#sample.strikes(this.#sample.stream(stream), rate)
+    const strikes = this.#sample.strikes(this.#sample.stream(stream), rate)
+    if (strikes) this.#options.onFault()
+    return strikes
   }
 }

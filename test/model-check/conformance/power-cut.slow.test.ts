@@ -6,7 +6,7 @@ import {
 } from "../../../model-check/conformance/index.ts"
 import { all } from "../../support/replay.ts"
 import { forgetfulCommit, hedgedPaxos, hedgedStore, quorumNode } from "./subjects/repeated-requests.ts"
-import { groupCommit } from "./subjects/unsynced-writes.ts"
+import { groupCommit, syncedRaft } from "./subjects/unsynced-writes.ts"
 
 const effort = all ? 1 : 0.03
 
@@ -38,6 +38,10 @@ describe("a power cut", () => {
     const faults = faultsIn(await checkAtomicCommit(groupCommit(undefined), { effort, without: ["late"] }))
     expect(faults).toContain("power cut")
     expect(faults).not.toContain("late")
+  })
+
+  it("does not make a check incomplete whose small budget sufficed in 0.15.0", async () => {
+    expect((await syncedRaft.check(undefined, { effort: 0.01, seed: 3 })).report).toMatch(/^\w+ passed/)
   })
 
   /** Node 0 has the only copy, and never syncs it. The others write what they do not need. */

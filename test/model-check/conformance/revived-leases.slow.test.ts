@@ -17,6 +17,11 @@ describe.each(revivedLeases)("$name", ({ bugs, check }) => {
   })
 })
 
+it("a renewed lock passes with a small budget that sufficed in 0.15.0", async () => {
+  const { check } = revivedLeases.find(({ name }) => name === "a renewed lock with isHeld")!
+  expect((await check(undefined, { effort: 0.022 })).report).toMatch(/^checkLock passed/)
+})
+
 it("a spare permit excuses only one of two expired holders", () => {
   const continuity = new LockContinuity(2)
   continuity.granted("a", false, 0, [])
