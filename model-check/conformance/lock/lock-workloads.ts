@@ -210,6 +210,7 @@ const revivalWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
   return (hasSharedMode ? [[], [0], [1]] : [[]]).flatMap((readers) => {
     const plan = { method, readers, checksContinuity: true, ignoresLoss: true }
     const plain = workloadsOf(plan, 0)
+    const partitioned = workloadsOf({ ...plan, isPartitioned: true }, 0)
     return applicable(
       !renews && plain(NONE, holder(150), [110, [10]]),
       // The rival's lease expires too, so its entry stays in the store.
@@ -217,7 +218,8 @@ const revivalWorkloads = (features: LockFeatures, method: AcquireMethod): Worklo
       // The store may keep a lease for much longer than the subject declares.
       !renews && plain(NONE, holder(1_030), [1_000, [10]]),
       renews && workloadsOf(plan)(["pause", "late"], holder(250), [110, [5]]),
-      renews && mayPartition && workloadsOf({ ...plan, isPartitioned: true }, 0)(NONE, holder(500), [160, [10]]),
+      // A holder without `isHeld` may have no other way to stop than to end its process.
+      renews && detectsLoss && mayPartition && partitioned(NONE, holder(500), [160, [10]]),
     )
   })
 }

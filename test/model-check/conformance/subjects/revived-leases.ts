@@ -25,7 +25,7 @@ const tableOf = (permits: number, revives: boolean) => {
   }
 }
 
-const clientOf = (table: ReturnType<typeof tableOf>, renews: boolean, isShared: boolean) => {
+const clientOf = (table: ReturnType<typeof tableOf>, renews: boolean, detectsLoss: boolean, isShared: boolean) => {
   let owner = ""
   let deadline = 0
   let timer: NodeJS.Timeout | undefined
@@ -35,14 +35,20 @@ const clientOf = (table: ReturnType<typeof tableOf>, renews: boolean, isShared: 
     if (isGranted && caller === owner) deadline = start + LEASE
     return isGranted
   }
+  let failures = 0
+  /** Without `isHeld`, only the end of the process can stop a holder that cannot reach the table. */
+  const renew = (): Promise<unknown> =>
+    lease("renew").then(() => failures = 0, (error) => {
+      if (++failures === 3 && !detectsLoss) throw error
+    })
   return {
     async tryAcquire() {
       owner = crypto.randomUUID()
       if (!await lease("take")) return false
-      if (renews) timer = setInterval(() => lease("renew").catch(() => {}), 0.4 * LEASE)
+      if (renews) timer = setInterval(renew, 0.4 * LEASE)
       return true
     },
-    ...!renews && { extend: () => lease("renew") },
+    ...!(renews && detectsLoss) && { extend: () => lease("renew") },
     isHeld: () => Date.now() < deadline,
     release() {
       clearInterval(timer)
@@ -60,7 +66,10 @@ const leases = (name: string, { detectsLoss = false, permits = 1, renews = false
       renews,
       sharedMode,
       store: () => tableOf(permits, bug !== undefined),
-      client: (table) => ({ ...clientOf(table, renews, false), shared: clientOf(table, renews, true) }),
+      client: (table) => ({
+        ...clientOf(table, renews, detectsLoss, false),
+        shared: clientOf(table, renews, detectsLoss, true),
+      }),
     }, options))
 
 export const revivedLeases = [
@@ -68,6 +77,7 @@ export const revivedLeases = [
   leases("an extended lock with isHeld", { detectsLoss: true }),
   leases("an extended semaphore", { permits: 2 }),
   leases("an extended reader–writer lock", { sharedMode: true }),
+  leases("a renewed and extended lock", { renews: true }),
   leases("a renewed lock with isHeld", { detectsLoss: true, renews: true }),
   leases("a renewed semaphore with isHeld", { detectsLoss: true, permits: 2, renews: true }),
 ]
